@@ -58,9 +58,10 @@ final class OwnerTests: IntegrationTestCase {
             XCTAssertTrue(history.output.contains(words), history.output)
         }
 
-        let other = try TestRing(1, flags: ["-replicas", "1"], in: self)
-        try run(["restore", full, changes], at: other[0])
-        let keys = try other.client(0).getAll((0..<10).map { "load-0-\($0)" })
+        let other = try startNode("other", port: FreePorts.next(1)[0])
+        try other.waitUntilReady()
+        try run(["restore", full, changes], at: other)
+        let keys = try LineClient(port: other.port).getAll((0..<10).map { "load-0-\($0)" })
         XCTAssertFalse(keys.isEmpty)
     }
 }
