@@ -47,9 +47,12 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// Nodes of weight 0, and what they ask (`PeerMessage.freshnessQuestion`).
     package static let readers = PeerFeatures(rawValue: 1 << 12)
 
+    /// `Operation.procedure`, `SlotQuery.names`, and entries of a `Space`.
+    package static let procedures = PeerFeatures(rawValue: 1 << 13)
+
     /// All that this program understands.
     package static let own: PeerFeatures = [
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
-        .settings, .slotPieces, .readers,
+        .settings, .slotPieces, .readers, .procedures,
     ]
 }

@@ -12,6 +12,6 @@ package struct KeyedWrite: Equatable, Sendable {
     }
 
     package func isOf(_ slot: Slot) -> Bool {
-        Slot(key: key) == slot && write.source.map { Slot(key: $0) == slot } ?? true
+        slot.mayHold(key) && write.source.map(slot.mayHold) ?? true
     }
 }

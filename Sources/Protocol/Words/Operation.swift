@@ -19,9 +19,9 @@ package enum Operation: Equatable, Sendable {
     package func isOf(_ slot: Slot) -> Bool {
         switch self {
         case .get: true
-        case .query(.entries(let keys)): keys.allSatisfy { Slot(key: $0) == slot }
+        case .query(.entries(let keys)): keys.allSatisfy(slot.mayHold)
         case .query: true
-        case .write(let write): write.source.map { Slot(key: $0) == slot } ?? true
+        case .write(let write): write.source.map(slot.mayHold) ?? true
         case .batch(let items): items.allSatisfy { $0.isOf(slot) }
         case .transaction(let transaction):
             transaction.expectations.allSatisfy { $0.isOf(slot) }

@@ -161,7 +161,7 @@ struct SlotModel {
 
     /// What the table adds up to once everything up to `version` is applied.
     func tally(at version: Version) -> Tally {
-        var tally = Tally()
+        var tally = Tally(of: slot)
         // The sum does not depend on the order.
         for key in states.keys {
             if let entry = entry(of: key, at: version) { tally.add(entry, key: key) }

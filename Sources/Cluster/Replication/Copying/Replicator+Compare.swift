@@ -25,7 +25,7 @@ extension Replicator {
         if after == nil { replica.pull?.isEmptyAhead = false }
         if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
         guard let (entries, range) = ownPiece(of: replica, KeyRange(after: after, through: nil)) else { return }
-        let tally = Self.tally(of: entries)
+        let tally = entries.reduce(into: Tally(of: replica.slot)) { $0.add($1.entry, key: $1.key) }
         // What is held is written to, by the stream.
         replica.pull?.isEmptyAhead = entries.isEmpty && !replica.isHeld
         replica.pull?.compared = replica.isHeld ? nil : (range, tally)
@@ -188,9 +188,7 @@ extension Replicator {
         }
     }
 
-    static func tally(of entries: KeyedEntries) -> Tally {
-        entries.reduce(into: Tally()) { $0.add($1.entry, key: $1.key) }
+    static func digest(of entries: KeyedEntries) -> UInt64 {
+        entries.reduce(0) { $0 &+ EntryHash.sum(of: $1.entry, key: $1.key) }
     }
-
-    static func digest(of entries: KeyedEntries) -> UInt64 { tally(of: entries).digest }
 }

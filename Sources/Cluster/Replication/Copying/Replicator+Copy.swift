@@ -83,7 +83,7 @@ extension Replicator {
         }
         if replica.isHeld { replica.floor = max(replica.floor, replica.log.position) }
         replica.log = SlotLog(at: start)
-        replica.tally = Tally()
+        replica.tally = Tally(of: replica.slot)
         forgetScrub(of: replica)
         replica.generation &+= 1
         replica.holding = .partial

@@ -75,7 +75,7 @@ extension Replicator {
     /// Takes what is in the table for what was written: it counts so from now on, and large values have the digests that they
     /// have.
     func takeAsItIs(_ replica: Replica) {
-        var tally = Tally()
+        var tally = Tally(of: replica.slot)
         var changed: [KeyedEntry] = []
         walk(replica, after: nil, through: nil, by: pieceAsKept) { item in
             let entry = item.entry.recounted
@@ -88,7 +88,7 @@ extension Replicator {
 
     /// What is in the table, every entry read again.
     func counted(_ replica: Replica) -> Tally {
-        var tally = Tally()
+        var tally = Tally(of: replica.slot)
         walk(replica, after: nil, through: nil) { tally.add($0.entry, key: $0.key) }
         return tally
     }

@@ -68,7 +68,8 @@ extension Replicator {
         guard !members.isEmpty else { return }
         let source = members[replica.mendAttempts % members.count]
         replica.mendAttempts += 1
-        replica.scrub = Scrub(source: source, session: session(with: source.node) ?? 0, lastHeard: now)
+        replica.scrub = Scrub(
+            tally: Tally(of: replica.slot), source: source, session: session(with: source.node) ?? 0, lastHeard: now)
         askForMend(of: replica)
     }
 

@@ -33,7 +33,7 @@ extension Replicator {
     /// - Returns: how many bytes were read.
     private func scrubPiece(of replica: Replica) -> Int {
         if let bytes = replica.scrub?.goOnCounting() { return bytes }
-        var scrub = replica.scrub ?? Scrub()
+        var scrub = replica.scrub ?? Scrub(tally: Tally(of: replica.slot))
         guard let (entries, covered) = pieceAsKept(of: replica, KeyRange(after: scrub.cursor, through: nil)) else {
             return 0
         }

@@ -12,7 +12,7 @@ import TorcProtocol
 struct Scrub {
     /// Everything up to this key has been counted; nil: nothing has.
     var cursor: [UInt8]?
-    var tally = Tally()
+    var tally: Tally
     /// The entry behind the cursor, where it is too large to be looked at in one go.
     var counting: LargeCount?
 

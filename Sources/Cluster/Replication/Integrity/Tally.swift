@@ -7,66 +7,106 @@ import TorcProtocol
 /// (2⁻⁶⁴). The digest is that of what was written: an entry that changes on its way to the disk or there, without
 /// a write, makes the tally of what is read another than the one that was kept (`Scrub`).
 package struct Tally: Equatable, Sendable {
-    /// Without what the ring keeps for itself, here and in `bytes`: its names are longer.
+    /// What there is beside the keys of database 0 (`Space`).
+    package struct Spaces: Equatable, Sendable {
+        /// Of the database that lives in the slot, and those of them that expire.
+        package fileprivate(set) var keys: UInt32 = 0
+        package fileprivate(set) var expiring: UInt32 = 0
+        /// Replies that are kept; all of them expire.
+        package fileprivate(set) var replies: UInt32 = 0
+        package fileprivate(set) var replyBytes: UInt32 = 0
+    }
+
+    /// Of all databases; without what the ring keeps for itself, here and in `bytes`.
     package private(set) var keys: UInt64 = 0
     /// Of keys and values.
     package private(set) var bytes: UInt64 = 0
     /// The sum over `EntryHash` of the entries, modulo 2⁶⁴ so that it can be taken apart again.
     package private(set) var digest: UInt64 = 0
 
-    package init() {}
+    package internal(set) var spaces = Spaces()
+    private let slot: Slot
+
+    package init(of slot: Slot) { self.slot = slot }
 
     package mutating func add(_ entry: Entry, key: [UInt8]) {
-        let isKey = Self.counted(key.count)
-        keys &+= isKey
-        bytes &+= isKey &* UInt64(key.count + entry.value.count)
+        key.withUnsafeBytes { count(1, $0, valueBytes: entry.value.count, expires: entry.expiry != nil) }
         digest &+= EntryHash.sum(of: entry, key: key)
     }
 
     package mutating func add(_ view: EntryView) {
-        let isKey = Self.counted(view.key.count)
-        keys &+= isKey
-        bytes &+= isKey &* UInt64(view.key.count + view.value.count)
+        count(1, view.key, valueBytes: view.value.count, expires: view.expiry != nil)
         digest &+= EntryHash.sum(of: view)
     }
 
     /// - Parameter entry: as it was added.
     package mutating func remove(_ entry: Entry, key: [UInt8]) {
-        let isKey = Self.counted(key.count)
-        keys &-= isKey
-        bytes &-= isKey &* UInt64(key.count + entry.value.count)
+        key.withUnsafeBytes { count(-1, $0, valueBytes: entry.value.count, expires: entry.expiry != nil) }
         digest &-= EntryHash.sum(of: entry, key: key)
     }
 
     /// - Parameter view: of the entry as it was added.
     package mutating func remove(_ view: EntryView) {
-        let isKey = Self.counted(view.key.count)
-        keys &-= isKey
-        bytes &-= isKey &* UInt64(view.key.count + view.value.count)
+        count(-1, view.key, valueBytes: view.value.count, expires: view.expiry != nil)
         digest &-= EntryHash.sum(of: view)
     }
 
-    /// 1: it is a client's.
-    private static func counted(_ nameBytes: Int) -> UInt64 { nameBytes <= Limits.keyBytesMax ? 1 : 0 }
+    @inline(__always)
+    private mutating func count(_ sign: Int, _ name: UnsafeRawBufferPointer, valueBytes: Int, expires: @autoclosure () -> Bool) {
+        switch Space(of: name, in: slot) {
+        case nil: if name.count > Limits.keyBytesMax { return }
+        case .scripts: return
+        case .replies:
+            spaces.replies &+= UInt32(truncatingIfNeeded: sign)
+            spaces.replyBytes &+= UInt32(truncatingIfNeeded: sign &* valueBytes)
+            return
+        case .database:
+            spaces.keys &+= UInt32(truncatingIfNeeded: sign)
+            if expires() { spaces.expiring &+= UInt32(truncatingIfNeeded: sign) }
+        }
+        keys &+= UInt64(truncatingIfNeeded: sign)
+        bytes &+= UInt64(truncatingIfNeeded: sign &* (name.count &+ valueBytes))
+    }
 
     package static func + (one: Tally, other: Tally) -> Tally {
         var sum = one
         sum.keys &+= other.keys
         sum.bytes &+= other.bytes
         sum.digest &+= other.digest
+        sum.spaces.keys &+= other.spaces.keys
+        sum.spaces.expiring &+= other.spaces.expiring
+        sum.spaces.replies &+= other.spaces.replies
+        sum.spaces.replyBytes &+= other.spaces.replyBytes
         return sum
     }
 }
 
-extension Tally: WireFormat {
+/// Without `spaces`, which most slots have not.
+extension Tally {
     package func write(to writer: inout ByteWriter) {
         writer.write(keys)
         writer.write(bytes)
         writer.write(digest)
     }
-    package init(from reader: inout ByteReader) throws(DecodeError) {
+    package init(of slot: Slot, from reader: inout ByteReader) throws(DecodeError) {
+        self.slot = slot
         keys = try reader.readUInt64()
         bytes = try reader.readUInt64()
         digest = try reader.readUInt64()
+    }
+}
+
+extension Tally.Spaces: WireFormat {
+    package var isEmpty: Bool { self == Self() }
+
+    package func write(to writer: inout ByteWriter) {
+        for number in [keys, expiring, replies, replyBytes] { writer.write(number) }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        keys = try reader.readUInt32()
+        expiring = try reader.readUInt32()
+        replies = try reader.readUInt32()
+        replyBytes = try reader.readUInt32()
     }
 }

@@ -202,7 +202,7 @@ extension Replicator {
         replica.heldEpoch = 0
         replica.log = SlotLog()
         replica.requests = nil
-        replica.tally = Tally()
+        replica.tally = Tally(of: replica.slot)
         replica.soonestExpiry = Timestamp(milliseconds: 0)
         census.expiries[replica.slot] = nil
         forgetScrub(of: replica)

@@ -73,9 +73,11 @@ extension Replica {
     func encodeProgress() -> [UInt8] {
         var writer = ByteWriter()
         writer.write(log.commit)
-        writer.write(tally)
+        tally.write(to: &writer)
         writer.write(requestsForgotten)
-        if let requests, requests.forgotten != .zero { writer.write(requests.unmarked) }
+        guard requestsForgotten != .zero || !tally.spaces.isEmpty else { return writer.bytes }
+        writer.write(requests?.unmarked ?? UnmarkedRequests(clients: .zero, coordinators: .zero))
+        if !tally.spaces.isEmpty { writer.write(tally.spaces) }
         return writer.bytes
     }
 
@@ -83,10 +85,11 @@ extension Replica {
     func restoreProgress(_ bytes: [UInt8]) throws(DecodeError) {
         var reader = ByteReader(bytes)
         log = SlotLog(at: try reader.read())
-        tally = try reader.read()
+        tally = try Tally(of: slot, from: &reader)
         let forgotten: Version = try reader.read()
         // Records of earlier programs end here.
         forgetRequests(through: forgotten, unmarked: reader.isAtEnd ? nil : try reader.read())
+        if !reader.isAtEnd { tally.spaces = try reader.read() }
     }
 
     /// Takes log entries as they were on disk, ascending; those up to the table's state serve others that

@@ -24,7 +24,7 @@ package final class Replica {
     private let node: SlotCensus
     package internal(set) var log = SlotLog()
     /// What the table holds, and with `holding` whole all of it: exactly what the writes up to `log.commit` made.
-    package internal(set) var tally = Tally() {
+    package internal(set) var tally: Tally {
         didSet { node.note(oldValue, tally, isLed: leadership != nil) }
     }
     /// There while this node is the primary of `configuration` and has been since it was decided.
@@ -109,6 +109,7 @@ package final class Replica {
     init(slot: Slot, node: SlotCensus = SlotCensus()) {
         self.slot = slot
         self.node = node
+        tally = Tally(of: slot)
     }
 
     /// Whether the slot is at rest, and whose it is, is to be looked at again.

@@ -14,10 +14,10 @@ final class TallyTests: XCTestCase {
 
     /// Of disks and of other nodes: a change here is a change of format.
     func test_digests_areTheSameForEver() {
-        var tally = Tally()
+        var tally = Tally(of: Slot(key: []))
         tally.add(entry(5, bytes: 100, expiry: 7), key: [1, 2])
         XCTAssertEqual(tally.digest, 7_002_037_442_581_234_714)
-        tally = Tally()
+        tally = Tally(of: Slot(key: []))
         tally.add(entry(5, bytes: 100_000, expiry: 7, hasDigest: true), key: [1, 2])
         XCTAssertEqual(tally.digest, 12_172_792_463_130_117_421)
     }
@@ -30,10 +30,10 @@ final class TallyTests: XCTestCase {
             digest: sound.digest)
         XCTAssertEqual(sound.recounted, sound)
         XCTAssertEqual(rotten.recounted.digest, ContentDigest(of: rotten.value))
-        var kept = Tally()
+        var kept = Tally(of: Slot(key: []))
         kept.add(sound, key: [1])
         for (entry, isSame) in [(sound, true), (rotten, false)] {
-            var counted = Tally()
+            var counted = Tally(of: Slot(key: []))
             counted.add(entry.recounted, key: [1])
             XCTAssertEqual(counted == kept, isSame)
         }
@@ -43,14 +43,14 @@ final class TallyTests: XCTestCase {
         let items = (0..<50).map {
             KeyedEntry(key: [UInt8($0)], entry: entry($0, bytes: $0 * 7, expiry: $0 % 2 == 0 ? 5 : nil, hasDigest: $0 % 3 == 0))
         }
-        var one = Tally()
+        var one = Tally(of: Slot(key: []))
         for item in items.shuffled() { one.add(item.entry, key: item.key) }
-        var other = Tally()
+        var other = Tally(of: Slot(key: []))
         EntryRun(items).forEach { other.add($0) }
         XCTAssertEqual(one, other)
         XCTAssertEqual(other.bytes, UInt64(EntryRun(items).payloadBytes))
         for item in items { other.remove(item.entry, key: item.key) }
-        XCTAssertEqual(other, Tally())
+        XCTAssertEqual(other, Tally(of: Slot(key: [])))
     }
 
     /// What a write pays for digests: one entry out, one in. The numbers are in docs/design/sync.md; the limit here is only
@@ -61,7 +61,7 @@ final class TallyTests: XCTestCase {
             let old = entry(1, bytes: bytes)
             let new = entry(2, bytes: bytes)
             let rounds = 20_000_000 / (bytes + 200)
-            var tally = Tally()
+            var tally = Tally(of: Slot(key: []))
             tally.add(old, key: key)
             let clock = ContinuousClock()
             let span = clock.measure {

@@ -54,7 +54,7 @@ final class WriteAtOnceTests: XCTestCase {
         XCTAssertNil(replica.requests)
         for slot in TestNodes.slots {
             XCTAssertEqual(quick.store.table(of: slot).mapValues(\.value), slow.store.table(of: slot).mapValues(\.value))
-            var tally = Tally()
+            var tally = Tally(of: slot)
             for (key, entry) in quick.store.table(of: slot) { tally.add(entry, key: key) }
             XCTAssertEqual(quick.node?.replicator.replica(slot).tally, tally)
         }
