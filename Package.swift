@@ -67,6 +67,8 @@ let package = Package(
         face("CTorcTOML"),
         face("CTorcDecimal"),
         face("CTorcHTTP", linker: [.linkedLibrary("http_parser")]),
+        // Linked statically: who runs a node installs nothing for it.
+        face("CTorcLua", linker: [.linkedLibrary(":liblua5.1-bitop.a"), .linkedLibrary(":liblua5.1.a"), .linkedLibrary("m")]),
         // The page that a node shows to browsers.
         .target(name: "CTorcBoard", path: "Sources/Board", exclude: ["page"]),
 

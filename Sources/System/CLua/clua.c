@@ -1,0 +1,189 @@
+// The life of the interpreter and of one run: all protected calls from outside are here.
+#include <stdlib.h>
+
+#include "internal.h"
+
+// Between scripts these functions are on the stack: to call them allocates nothing, and so cannot fail outside of the protection.
+enum { ON_ERROR = 1, RUN, CHECK, COLLECT };
+// Their upvalues.
+enum { GLOBALS = 1, CACHE, KEYS_NAME, ARGV_NAME };
+enum { GARBAGE_BYTES_MAX = 2 << 20 };
+
+static const char *push_message(lua_State *L) {
+    if (lua_istable(L, 1)) {
+        lua_pushliteral(L, "err");
+        lua_rawget(L, 1);
+        return lua_isstring(L, -1) ? lua_tostring(L, -1) : "ERR unknown error";
+    }
+    lua_getglobal(L, "tostring");
+    lua_pushvalue(L, 1);
+    lua_call(L, 1, 1);
+    return lua_pushfstring(L, "ERR %s", lua_tostring(L, -1));
+}
+
+// Writes the reply while the stack still says where it happened.
+static int on_error(lua_State *L) {
+    torc_lua *lua = clua_of(L);
+    if (lua->end) return 1;
+    const char *message = push_message(L);
+    lua_Debug where;
+    bool is_known = lua_getstack(L, 1, &where) && lua_getinfo(L, "Sl", &where);
+    if (is_known && where.what[0] == 'C') is_known = lua_getstack(L, 2, &where) && lua_getinfo(L, "Sl", &where);
+    if (is_known) {
+        lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
+        message = lua_pushfstring(L, "%s script: %s, on %s:%d.", message, lua_tostring(L, -1), where.source, where.currentline);
+    }
+    lua->reply.count = 0;
+    clua_reply_error(lua, message);
+    lua_settop(L, 1);
+    return 1;
+}
+
+static void set_words(lua_State *L, int name, const torc_lua_bytes *words, size_t from, size_t to) {
+    torc_lua *lua = clua_of(L);
+    lua_pushvalue(L, lua_upvalueindex(name));
+    lua_createtable(L, (int)(to - from), 0);
+    for (size_t i = from; i < to; i++) {
+        clua_spend(lua, CLUA_STEPS_OF_VALUE);
+        lua_pushlstring(L, words[i].count ? (const char *)words[i].start : "", words[i].count);
+        lua_rawseti(L, -2, (int)(i - from + 1));
+    }
+    lua_rawset(L, lua_upvalueindex(GLOBALS));
+}
+
+static int refuse(lua_State *L) {
+    torc_lua *lua = clua_of(L);
+    lua->flags = -1;
+    lua->reply.count = 0;
+    clua_reply_error(lua, lua_tostring(L, -1));
+    return 0;
+}
+
+static int run(lua_State *L) {
+    const torc_lua_script *script = clua_of(L)->script;
+    if (!clua_push_script(L, lua_upvalueindex(CACHE))) return refuse(L);
+    set_words(L, KEYS_NAME, script->words, 0, script->key_count);
+    set_words(L, ARGV_NAME, script->words, script->key_count, script->word_count);
+    lua_call(L, 0, 1);
+    clua_reply_value(L);
+    return 0;
+}
+
+static int check(lua_State *L) { return clua_push_script(L, lua_upvalueindex(CACHE)) ? 0 : refuse(L); }
+
+static int collect(lua_State *L) {
+    set_words(L, KEYS_NAME, NULL, 0, 0);
+    set_words(L, ARGV_NAME, NULL, 0, 0);
+    lua_gc(L, LUA_GCSETPAUSE, LUAI_GCPAUSE);
+    lua_gc(L, LUA_GCSETSTEPMUL, LUAI_GCMUL);
+    // Each collection only halves Lua's own buffer, stack and table of strings.
+    torc_lua *lua = clua_of(L);
+    do {
+        lua->bytes_after_tidying = lua->used_bytes;
+        lua_gc(L, LUA_GCCOLLECT, 0);
+    } while (lua->used_bytes + CLUA_BUFFER_BYTES_KEPT < lua->bytes_after_tidying);
+    return 0;
+}
+
+static int furnish(lua_State *L) {
+    static const lua_CFunction functions[] = {[ON_ERROR] = on_error, [RUN] = run, [CHECK] = check, [COLLECT] = collect};
+    lua_settop(L, 0);
+    clua_open_sandbox(L);
+    lua_newtable(L);
+    lua_pushliteral(L, "KEYS");
+    lua_pushliteral(L, "ARGV");
+    for (int function = ON_ERROR; function <= COLLECT; function++) {
+        for (int upvalue = GLOBALS; upvalue <= ARGV_NAME; upvalue++) lua_pushvalue(L, upvalue);
+        lua_pushcclosure(L, functions[function], ARGV_NAME);
+        lua_rawseti(L, LUA_REGISTRYINDEX, function);
+    }
+    return 0;
+}
+
+static void close_state(torc_lua *lua) {
+    if (lua->state) lua_close(lua->state);
+    lua->state = NULL;
+    lua->compiled_count = lua->compiled_bytes = 0;
+    clua_release(lua, &lua->scratch);
+}
+
+static bool open_state(torc_lua *lua) {
+    lua->state = lua_newstate(clua_allocate, lua);
+    if (!lua->state || lua_cpcall(lua->state, furnish, NULL)) {
+        close_state(lua);
+        lua->end = CLUA_END_MEMORY;
+        return false;
+    }
+    for (int function = ON_ERROR; function <= COLLECT; function++) lua_rawgeti(lua->state, LUA_REGISTRYINDEX, function);
+    lua->bytes_after_tidying = lua->used_bytes;
+    return true;
+}
+
+static void tidy(torc_lua *lua) {
+    if (lua->scratch.capacity > CLUA_BUFFER_BYTES_KEPT) clua_release(lua, &lua->scratch);
+    if (!lua->is_collector_changed && lua->used_bytes <= lua->bytes_after_tidying + GARBAGE_BYTES_MAX) return;
+    lua->is_collector_changed = false;
+    lua_pushvalue(lua->state, COLLECT);
+    if (lua_pcall(lua->state, 0, 0, 0)) close_state(lua);
+}
+
+// The state goes with the script: that frees all at once, and nothing relies on how Lua got over a refused allocation.
+static int give_up(torc_lua *lua, torc_lua_bytes *reply) {
+    close_state(lua);
+    clua_release(lua, &lua->reply);
+    *reply = clua_end_reply(lua);
+    return TORC_LUA_EXCEEDED;
+}
+
+static int perform(torc_lua *lua, int function, const torc_lua_script *script, torc_lua_bytes *reply) {
+    static const uint8_t handler_failed[] = "-ERR Error running script: error in error handling\r\n";
+    if (lua->reply.capacity > CLUA_BUFFER_BYTES_KEPT) clua_release(lua, &lua->reply);
+    if (!lua->state && !open_state(lua)) return give_up(lua, reply);
+    lua->script = script;
+    clua_begin_bounds(lua);
+    lua_pushvalue(lua->state, function);
+    int status = lua_pcall(lua->state, 0, 0, ON_ERROR);
+    clua_lift_bounds(lua);
+    if (lua->end && lua->end != CLUA_END_HOST) return give_up(lua, reply);
+
+    if (status) lua_settop(lua->state, COLLECT);
+    if (lua->end) *reply = clua_end_reply(lua);
+    else if (status && status != LUA_ERRRUN) *reply = (torc_lua_bytes){handler_failed, sizeof handler_failed - 1};
+    else *reply = (torc_lua_bytes){(const uint8_t *)lua->reply.start, lua->reply.count};
+    tidy(lua);
+    return status || lua->flags < 0 ? TORC_LUA_FAILED : TORC_LUA_RETURNED;
+}
+
+int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *reply) {
+    lua->resp = 2;
+    clua_seed(lua, script->seed);
+    return perform(lua, RUN, script, reply);
+}
+
+int torc_lua_check(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, torc_lua_bytes *error) {
+    torc_lua_bytes reply;
+    if (perform(lua, CHECK, &(torc_lua_script){.text = text, .sha = sha}, &reply) == TORC_LUA_RETURNED) return lua->flags;
+    *error = (torc_lua_bytes){reply.start + strlen("-"), reply.count - strlen("-\r\n")};
+    return -1;
+}
+
+torc_lua *torc_lua_new(uint32_t milliseconds_max, size_t memory_bytes_max, size_t reply_bytes_max) {
+    torc_lua *lua = calloc(1, sizeof *lua);
+    if (!lua) return NULL;
+    lua->milliseconds_max = milliseconds_max;
+    // Lua's lexer and libraries count bytes in `int`.
+    lua->memory_bytes_max = memory_bytes_max < INT_MAX ? memory_bytes_max : INT_MAX;
+    lua->reply_bytes_max = reply_bytes_max;
+    if (open_state(lua)) return lua;
+    free(lua);
+    return NULL;
+}
+
+void torc_lua_free(torc_lua *lua) {
+    if (!lua) return;
+    close_state(lua);
+    clua_release(lua, &lua->reply);
+    free(lua);
+}
+
+size_t torc_lua_memory(const torc_lua *lua) { return lua->used_bytes; }

@@ -1,0 +1,72 @@
+// Text to functions, and the functions that are kept.
+#include "internal.h"
+
+enum { COMPILED_COUNT_MAX = 1024, COMPILED_BYTES_MAX = 16 << 20, PIECE_BYTES = 256 };
+
+typedef struct {
+    const char *at, *end;
+    bool has_begun;
+} source;
+
+// In pieces, because the compiler takes quadratic time for some texts, and no hook runs in it.
+static const char *next_piece(lua_State *L, void *context, size_t *count) {
+    source *text = context;
+    if (!text->has_begun) {
+        // Lua knows bytecode by the first byte: after a space all is text.
+        text->has_begun = true;
+        *count = 1;
+        return " ";
+    }
+    if (clua_has_ended(clua_of(L))) return NULL;
+    *count = text->end - text->at < PIECE_BYTES ? (size_t)(text->end - text->at) : PIECE_BYTES;
+    text->at += *count;
+    return text->at - *count;
+}
+
+// As `luaL_loadbuffer`.
+int clua_load(lua_State *L, const char *text, size_t count, const char *name) {
+    // The parser of Lua 5.1.5 does not keep the name from the collector.
+    lua_pushstring(L, name);
+    int status = lua_load(L, next_piece, &(source){text, text + count, false}, name);
+    lua_remove(L, -2);
+    clua_check(clua_of(L));
+    return status;
+}
+
+// All at once: who fills the cache makes up a text for each call, and the few that come again are compiled again.
+static void forget(lua_State *L, int cache) {
+    for (lua_pushnil(L); lua_next(L, cache);) {
+        lua_pushvalue(L, -2);
+        lua_pushnil(L);
+        lua_rawset(L, cache);
+        lua_pop(L, 1);
+    }
+    clua_of(L)->compiled_count = clua_of(L)->compiled_bytes = 0;
+}
+
+// Sets `flags` and pushes the function of the present script; or pushes why there is none, and returns false.
+bool clua_push_script(lua_State *L, int cache) {
+    torc_lua *lua = clua_of(L);
+    torc_lua_bytes text = lua->script->text;
+    if ((lua->flags = clua_read_shebang(L, &text)) < 0) return false;
+    lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
+    lua_rawget(L, cache);
+    if (!lua_isnil(L, -1)) return true;
+    lua_pop(L, 1);
+
+    size_t before = lua->bytes_ever;
+    if (clua_load(L, text.count ? (const char *)text.start : "", text.count, "@user_script")) {
+        lua_pushfstring(L, "ERR Error compiling script (new function): %s", lua_tostring(L, -1));
+        return false;
+    }
+    // The text stands for constants that Lua had already.
+    size_t bytes = lua->bytes_ever - before + text.count;
+    if (bytes > COMPILED_BYTES_MAX) return true;
+    if (lua->compiled_count == COMPILED_COUNT_MAX || lua->compiled_bytes + bytes > COMPILED_BYTES_MAX) forget(L, cache);
+    lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
+    lua_pushvalue(L, -2);
+    lua_rawset(L, cache);
+    lua->compiled_count++;
+    lua->compiled_bytes += bytes;
+    return true;
+}

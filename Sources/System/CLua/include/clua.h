@@ -1,0 +1,43 @@
+// Lua 5.1 with Redis's sandbox and libraries. Words go in, RESP comes out; no error of Lua crosses a frame of the caller.
+#pragma once
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+typedef struct torc_lua torc_lua;
+typedef struct { const uint8_t *start; size_t count; } torc_lua_bytes;
+
+// Of the first line, `#!lua flags=…`.
+enum { TORC_LUA_SHEBANG = 1, TORC_LUA_NO_WRITES = 2, TORC_LUA_ALLOW_OOM = 4 };
+
+enum {
+    TORC_LUA_RETURNED, // also where it returned an error as its value
+    TORC_LUA_FAILED,   // it raised an error, did not compile, or the host ended it
+    TORC_LUA_EXCEEDED, // its time or its memory
+};
+
+typedef struct {
+    torc_lua_bytes text;
+    const uint8_t *sha; // 40 digits in lower case
+    const torc_lua_bytes *words; // KEYS, then ARGV
+    size_t key_count, word_count;
+    int resp; // of the client: 2 or 3
+    uint64_t seed; // of math.random
+    void *host;
+    // redis.call: the reply in that version of RESP, valid until the next call. Nothing (count 0) ends the script, whatever it catches.
+    torc_lua_bytes (*call)(void *host, const torc_lua_bytes *words, size_t count, int resp);
+    void (*log)(void *host, int level, torc_lua_bytes line);
+} torc_lua_script;
+
+// NULL: no memory.
+torc_lua *torc_lua_new(uint32_t milliseconds_max, size_t memory_bytes_max, size_t reply_bytes_max);
+void torc_lua_free(torc_lua *lua);
+size_t torc_lua_memory(const torc_lua *lua);
+
+// Compiles it. Returns its flags, or -1 and in `error` a line such as `ERR Error compiling script…`, valid until the next use of `lua`.
+int torc_lua_check(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, torc_lua_bytes *error);
+// Runs it; compiled scripts are kept by `sha`, a bounded number. `reply` is RESP for the client, valid until the next use of `lua`.
+int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *reply);
+
+// Writes 40 digits.
+void torc_lua_sha1(torc_lua_bytes text, uint8_t *digits);
