@@ -8,8 +8,7 @@ static int protected_call(lua_State *L) {
     if (lua_toboolean(L, 1) || !lua_istable(L, 2)) return count;
     lua_getfield(L, 2, "err");
     if (lua_isstring(L, 3)) lua_replace(L, 2);
-    lua_settop(L, 2);
-    return 2;
+    return lua_gettop(L);
 }
 
 // The handler of an error that a hook raised would run without hooks, and so without end.
@@ -79,11 +78,15 @@ static int collect_garbage(lua_State *L) {
 
 // Lua 5.1.5 counts the results in an `int`, which overflows.
 static int unpack(lua_State *L) {
+    torc_lua *lua = clua_of(L);
     luaL_checktype(L, 1, LUA_TTABLE);
     int64_t first = luaL_optint(L, 2, 1), last = luaL_optint(L, 3, (int)lua_objlen(L, 1)), count = last - first + 1;
     if (count <= 0) return 0;
     if (count > LUAI_MAXCSTACK || !lua_checkstack(L, (int)count)) return luaL_error(L, "too many results to unpack");
-    for (int64_t i = first; i <= last; i++) lua_rawgeti(L, 1, (int)i);
+    for (int64_t i = first; i <= last; i++) {
+        clua_spend(lua, CLUA_STEPS_OF_VALUE);
+        lua_rawgeti(L, 1, (int)i);
+    }
     return (int)count;
 }
 

@@ -21,15 +21,19 @@ static const char *push_message(lua_State *L) {
     return lua_pushfstring(L, "ERR %s", lua_tostring(L, -1));
 }
 
+static bool find_line(lua_State *L, lua_Debug *where) {
+    for (int level = 1; lua_getstack(L, level, where); level++)
+        if (lua_getinfo(L, "Sl", where) && where->what[0] != 'C') return true;
+    return false;
+}
+
 // Writes the reply while the stack still says where it happened.
 static int on_error(lua_State *L) {
     torc_lua *lua = clua_of(L);
     if (lua->end) return 1;
     const char *message = push_message(L);
     lua_Debug where;
-    bool is_known = lua_getstack(L, 1, &where) && lua_getinfo(L, "Sl", &where);
-    if (is_known && where.what[0] == 'C') is_known = lua_getstack(L, 2, &where) && lua_getinfo(L, "Sl", &where);
-    if (is_known) {
+    if (find_line(L, &where)) {
         lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
         message = lua_pushfstring(L, "%s script: %s, on %s:%d.", message, lua_tostring(L, -1), where.source, where.currentline);
     }
@@ -85,9 +89,19 @@ static int collect(lua_State *L) {
     return 0;
 }
 
+// Lua makes these outside of any protection, and would panic if it were refused their memory. Strings that exist need none.
+static void keep_messages(lua_State *L) {
+    static const char *const messages[] = {"error in error handling", "C stack overflow", "cannot resume non-suspended coroutine", NULL};
+    for (const char *const *message = messages; *message; message++) {
+        lua_pushboolean(L, true);
+        lua_setfield(L, LUA_REGISTRYINDEX, *message);
+    }
+}
+
 static int furnish(lua_State *L) {
     static const lua_CFunction functions[] = {[ON_ERROR] = on_error, [RUN] = run, [CHECK] = check, [COLLECT] = collect};
     lua_settop(L, 0);
+    keep_messages(L);
     clua_open_sandbox(L);
     lua_newtable(L);
     lua_pushliteral(L, "KEYS");
@@ -156,6 +170,7 @@ static int perform(torc_lua *lua, int function, const torc_lua_script *script, t
 
 int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *reply) {
     lua->resp = 2;
+    lua->json = clua_json_defaults;
     clua_seed(lua, script->seed);
     return perform(lua, RUN, script, reply);
 }

@@ -44,15 +44,31 @@ static void forget(lua_State *L, int cache) {
     clua_of(L)->compiled_count = clua_of(L)->compiled_bytes = 0;
 }
 
+// The cache has functions by their digits, and recent ones by a number too: that spares making a string of the digits.
+static bool push_kept(torc_lua *lua, lua_State *L, int cache) {
+    const uint8_t *sha = lua->script->sha;
+    int place = (sha[0] * 97 + sha[1] * 11 + sha[2]) % CLUA_RECENT_SCRIPTS;
+    lua_rawgeti(L, cache, place + 1);
+    if (!lua_isnil(L, -1) && !memcmp(lua->recent_shas[place], sha, CLUA_SHA_DIGITS)) return true;
+    lua_pop(L, 1);
+    lua_pushlstring(L, (const char *)sha, CLUA_SHA_DIGITS);
+    lua_rawget(L, cache);
+    if (lua_isnil(L, -1)) {
+        lua_pop(L, 1);
+        return false;
+    }
+    lua_pushvalue(L, -1);
+    lua_rawseti(L, cache, place + 1);
+    memcpy(lua->recent_shas[place], sha, CLUA_SHA_DIGITS);
+    return true;
+}
+
 // Sets `flags` and pushes the function of the present script; or pushes why there is none, and returns false.
 bool clua_push_script(lua_State *L, int cache) {
     torc_lua *lua = clua_of(L);
     torc_lua_bytes text = lua->script->text;
     if ((lua->flags = clua_read_shebang(L, &text)) < 0) return false;
-    lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
-    lua_rawget(L, cache);
-    if (!lua_isnil(L, -1)) return true;
-    lua_pop(L, 1);
+    if (push_kept(lua, L, cache)) return true;
 
     size_t before = lua->bytes_ever;
     if (clua_load(L, text.count ? (const char *)text.start : "", text.count, "@user_script")) {

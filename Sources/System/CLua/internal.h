@@ -16,6 +16,7 @@
 
 enum {
     CLUA_SHA_DIGITS = 40,
+    CLUA_RECENT_SCRIPTS = 64,
     CLUA_DEPTH_MAX = 1000, // of replies, JSON, MessagePack and patterns
     CLUA_NUMBER_BYTES_MAX = 32,
     CLUA_BUFFER_BYTES_KEPT = 64 << 10,
@@ -40,6 +41,7 @@ struct torc_lua {
 
     size_t used_bytes, ceiling_bytes, collect_at_bytes, bytes_after_tidying, bytes_ever, large_blocks;
     size_t compiled_count, compiled_bytes;
+    uint8_t recent_shas[CLUA_RECENT_SCRIPTS][CLUA_SHA_DIGITS];
     clua_buffer reply;
     clua_buffer scratch; // of one function at a time, which calls no script meanwhile
 
@@ -129,7 +131,30 @@ void clua_amend_base(lua_State *L);
 void clua_amend_coroutine(lua_State *L);
 void clua_amend_math(lua_State *L);
 void clua_amend_bit(lua_State *L);
+void clua_amend_string(lua_State *L);
+void clua_amend_table(lua_State *L);
 void clua_fill_redis(lua_State *L);
+void clua_fill_json(lua_State *L);
+void clua_fill_msgpack(lua_State *L);
+void clua_fill_struct(lua_State *L);
+
+// keys.c
+typedef struct {
+    bool are_indices; // 1, 2, 3 and so on, perhaps with gaps; only then the others say something
+    int count;
+    double last;
+} clua_keys;
+clua_keys clua_survey_keys(lua_State *L);
+int clua_count_keys(lua_State *L);
+
+// json.c, json_encode.c, json_decode.c
+enum { CLUA_JSON_OFF, CLUA_JSON_ON, CLUA_JSON_AS_NULL };
+extern const clua_json_settings clua_json_defaults;
+static const char clua_json_escaped[] = "\"\\/\b\f\n\r\t", clua_json_escapes[] = "\"\\/bfnrt";
+static inline clua_json_settings *clua_json_settings_of(lua_State *L) { return lua_touserdata(L, lua_upvalueindex(1)); }
+int clua_json_encode(lua_State *L);
+int clua_json_decode(lua_State *L);
 
 // numbers.c
 void clua_seed(torc_lua *lua, uint64_t seed);
+int clua_with_many_numbers(lua_State *L);

@@ -1,7 +1,7 @@
 // What differs from stock `math` and `bit`.
 #include <math.h>
 
-#include "internal.h"
+#include "bits.h"
 
 // The generator of POSIX's `lrand48`, so that `math.randomseed` gives the numbers that it gives in Redis.
 static double next_fraction(torc_lua *lua) {
@@ -33,19 +33,38 @@ static int random_number(lua_State *L) {
     return 1;
 }
 
-void clua_amend_math(lua_State *L) { luaL_register(L, NULL, (const luaL_Reg[]){{"random", random_number}, {"randomseed", set_seed}, {0}}); }
+// For functions that take any number of numbers: thousands of arguments can be one string with millions of digits. They are read
+// once under the clock; if there was time for that, there is nearly time for doing it again.
+int clua_with_many_numbers(lua_State *L) {
+    int count = lua_gettop(L);
+    for (int i = 3; i <= count; i++) {
+        if (lua_type(L, i) != LUA_TSTRING || lua_objlen(L, i) <= CLUA_STEPS_OF_VALUE) continue;
+        lua_tonumber(L, i);
+        clua_check(clua_of(L));
+    }
+    return clua_original(L);
+}
+
+void clua_amend_math(lua_State *L) {
+    static const luaL_Reg functions[] = {
+        {"random", random_number}, {"randomseed", set_seed}, {"min", clua_with_many_numbers}, {"max", clua_with_many_numbers}, {0},
+    };
+    clua_replace(L, functions);
+}
 
 // BitOp 1.0.2 writes outside of its buffer for a width of -2^31, which it cannot negate.
 static int to_hex(lua_State *L) {
     // It takes the low 32 bits of this sum for the number.
-    double shifted = lua_tonumber(L, 2) + 0x1.8p52;
-    uint64_t bits;
-    memcpy(&bits, &shifted, sizeof bits);
-    if ((int32_t)bits == INT32_MIN) {
+    if ((int32_t)clua_bits_of_real(lua_tonumber(L, 2) + 0x1.8p52, 8) == INT32_MIN) {
         lua_pushinteger(L, -8);
         lua_replace(L, 2);
     }
     return clua_original(L);
 }
 
-void clua_amend_bit(lua_State *L) { clua_replace(L, (const luaL_Reg[]){{"tohex", to_hex}, {0}}); }
+void clua_amend_bit(lua_State *L) {
+    static const luaL_Reg functions[] = {
+        {"tohex", to_hex}, {"band", clua_with_many_numbers}, {"bor", clua_with_many_numbers}, {"bxor", clua_with_many_numbers}, {0},
+    };
+    clua_replace(L, functions);
+}

@@ -16,11 +16,14 @@ static const struct library {
     void (*complete)(lua_State *L);
 } libraries[] = {
     {"coroutine", clua_amend_coroutine},
-    {"table", NULL},
-    {"string", NULL},
+    {"table", clua_amend_table},
+    {"string", clua_amend_string},
     {"math", clua_amend_math},
     {"bit", clua_amend_bit},
     {"redis", clua_fill_redis},
+    {"cjson", clua_fill_json},
+    {"cmsgpack", clua_fill_msgpack},
+    {"struct", clua_fill_struct},
     {0},
 };
 
@@ -49,7 +52,7 @@ static void hide_metatable(lua_State *L) {
 
 static void add_library(lua_State *L, const struct library *library) {
     luaL_findtable(L, LUA_GLOBALSINDEX, library->name, 0);
-    if (library->complete) library->complete(L);
+    library->complete(L);
     clua_seal(L);
     lua_setfield(L, -2, library->name);
 }

@@ -78,11 +78,7 @@ static void put_map_or_set(torc_lua *lua, lua_State *L, bool is_map, int depth) 
         lua_gc(L, LUA_GCSTOP, 0);
         lua->is_collector_changed = true;
     }
-    int64_t count = 0;
-    for (lua_pushnil(L); lua_next(L, table); lua_pop(L, 1)) {
-        clua_spend(lua, CLUA_STEPS_OF_VALUE);
-        count++;
-    }
+    int64_t count = clua_count_keys(L);
     if (has_resp3(lua)) put_head(lua, is_map ? '%' : '~', count);
     else put_head(lua, '*', is_map ? 2 * count : count);
     for (lua_pushnil(L); lua_next(L, table);) {

@@ -20,7 +20,7 @@ typedef struct {
     torc_lua_bytes text;
     const uint8_t *sha; // 40 digits in lower case
     const torc_lua_bytes *words; // KEYS, then ARGV
-    size_t key_count, word_count;
+    size_t key_count, word_count; // the keys are among the words
     int resp; // of the client: 2 or 3
     uint64_t seed; // of math.random
     void *host;
