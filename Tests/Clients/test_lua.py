@@ -76,8 +76,9 @@ class Bounds(unittest.TestCase):
         self.assert_ended("return #('abcd'):rep(2^30)", b'bytes of memory')
         for script in lua_scripts.GREEDY: self.assert_ended(script, b'')
 
-    def test_garbage_does_not_count_as_memory(self):
-        script = "collectgarbage('stop') local s = ('a'):rep(2^18) for i = 1, 400 do local t = s .. i end return 1"
+    def test_garbage_is_collected_before_the_memory_is_gone(self):
+        script = """collectgarbage('stop') local s = ('a'):rep(2^18)
+            local now = 0 repeat local before, garbage = now, s .. now now = gcinfo() until now < before return 1"""
         self.assertEqual(results(script), [b'1'])
 
     def test_what_overflows_stacks_and_counters_elsewhere_is_answered(self):

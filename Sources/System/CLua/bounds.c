@@ -113,8 +113,10 @@ static int describe_end(torc_lua *lua) {
     case CLUA_END_REPLY_SIZE: what = "made a reply of more than", bound = lua->reply_bytes_max, unit = "bytes"; break;
     case CLUA_END_REPLY_DEPTH: what = "made a reply of more than", bound = CLUA_DEPTH_MAX, unit = "levels"; break;
     }
-    return snprintf(lua->end_message, sizeof lua->end_message, "-ERR The script %s %zu %s and was ended: nothing has happened\r\n", what,
-                    bound, unit);
+    return snprintf(lua->end_message, sizeof lua->end_message,
+                    "-ERR The script %s %zu %s and was ended: nothing has happened\r\n", what, bound, unit);
 }
 
-torc_lua_bytes clua_end_reply(torc_lua *lua) { return (torc_lua_bytes){(const uint8_t *)lua->end_message, (size_t)describe_end(lua)}; }
+torc_lua_bytes clua_end_reply(torc_lua *lua) {
+    return (torc_lua_bytes){(const uint8_t *)lua->end_message, (size_t)describe_end(lua)};
+}

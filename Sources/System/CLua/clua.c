@@ -91,7 +91,8 @@ static int collect(lua_State *L) {
 
 // Lua makes these outside of any protection, and would panic if it were refused their memory. Strings that exist need none.
 static void keep_messages(lua_State *L) {
-    static const char *const messages[] = {"error in error handling", "C stack overflow", "cannot resume non-suspended coroutine", NULL};
+    static const char *const messages[] = {"error in error handling", "C stack overflow", "cannot resume non-suspended coroutine",
+                                           NULL};
     for (const char *const *message = messages; *message; message++) {
         lua_pushboolean(L, true);
         lua_setfield(L, LUA_REGISTRYINDEX, *message);

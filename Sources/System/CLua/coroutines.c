@@ -1,7 +1,8 @@
 // Each coroutine counts its instructions anew and catches errors, so the bounds are checked at every switch.
 #include "internal.h"
 
-// Lua would panic if it were refused the room for the arguments, since the coroutine is in no protected call: it is paid for afterwards.
+// Lua would panic if it were refused the room for the arguments, since the coroutine is in no protected call: it is paid for
+// afterwards.
 static void make_room(torc_lua *lua, lua_State *L, lua_State *thread, int count) {
     clua_lift_bounds(lua);
     bool has_room = lua_checkstack(thread, count);

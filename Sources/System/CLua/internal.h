@@ -30,7 +30,8 @@ typedef struct {
 } clua_buffer;
 
 typedef struct {
-    int sparse_convert, sparse_ratio, sparse_safe, encode_depth, decode_depth, precision, keep_buffer, encode_invalid, decode_invalid;
+    int sparse_convert, sparse_ratio, sparse_safe, encode_depth, decode_depth, precision, keep_buffer, encode_invalid,
+        decode_invalid;
 } clua_json_settings;
 
 struct torc_lua {
@@ -96,7 +97,9 @@ static inline char *clua_extend(torc_lua *lua, clua_buffer *buffer, size_t count
     buffer->count += count;
     return buffer->start + buffer->count - count;
 }
-static inline void clua_put(torc_lua *lua, const void *bytes, size_t count) { memcpy(clua_extend(lua, &lua->scratch, count), bytes, count); }
+static inline void clua_put(torc_lua *lua, const void *bytes, size_t count) {
+    memcpy(clua_extend(lua, &lua->scratch, count), bytes, count);
+}
 static inline void clua_put_byte(torc_lua *lua, int byte) { *clua_extend(lua, &lua->scratch, 1) = (char)byte; }
 
 // compile.c

@@ -1,5 +1,5 @@
-// The table `cjson` and its settings. Not Debian's lua-cjson: that takes its buffers from `malloc` past all bounds, ends the process
-// where it gets none, loses them at an error of Lua, and cannot be interrupted.
+// The table `cjson` and its settings. Not Debian's lua-cjson: that takes its buffers from `malloc` past all bounds, ends the
+// process where it gets none, loses them at an error of Lua, and cannot be interrupted.
 #include "internal.h"
 
 const clua_json_settings clua_json_defaults = {
@@ -50,9 +50,17 @@ static int new_library(lua_State *L);
 // On top are the table and its settings, which are popped.
 static void fill(lua_State *L) {
     static const luaL_Reg functions[] = {
-        {"encode", clua_json_encode}, {"decode", clua_json_decode}, {"new", new_library}, {"encode_sparse_array", sparse_array},
-        {"encode_max_depth", encode_depth}, {"decode_max_depth", decode_depth}, {"encode_number_precision", precision},
-        {"encode_keep_buffer", keep_buffer}, {"encode_invalid_numbers", encode_invalid}, {"decode_invalid_numbers", decode_invalid}, {0},
+        {"encode", clua_json_encode},
+        {"decode", clua_json_decode},
+        {"new", new_library},
+        {"encode_sparse_array", sparse_array},
+        {"encode_max_depth", encode_depth},
+        {"decode_max_depth", decode_depth},
+        {"encode_number_precision", precision},
+        {"encode_keep_buffer", keep_buffer},
+        {"encode_invalid_numbers", encode_invalid},
+        {"decode_invalid_numbers", decode_invalid},
+        {0},
     };
     luaL_openlib(L, NULL, functions, 1);
     lua_pushlightuserdata(L, NULL);

@@ -1,4 +1,5 @@
-// `cjson.decode`. It takes what that takes, which is more than JSON, and has its words for what it does not. A zero ends the text.
+// `cjson.decode`. It takes what that takes, which is more than JSON, and has its words for what it does not. A zero ends the
+// text.
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -109,7 +110,8 @@ static void push_scalar(decoder *d) {
 }
 
 static const char *const mark_names[256] = {
-    ['{'] = "T_OBJ_BEGIN", ['}'] = "T_OBJ_END", ['['] = "T_ARR_BEGIN", [']'] = "T_ARR_END", [':'] = "T_COLON", [','] = "T_COMMA", [0] = "T_END",
+    ['{'] = "T_OBJ_BEGIN", ['}'] = "T_OBJ_END", ['['] = "T_ARR_BEGIN", [']'] = "T_ARR_END",
+    [':'] = "T_COLON",     [','] = "T_COMMA",   [0] = "T_END",
 };
 
 static _Noreturn void refuse_next(decoder *d) {

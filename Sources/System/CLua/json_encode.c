@@ -43,14 +43,19 @@ static void put_number(const encoder *e, int index) {
     char digits[CLUA_NUMBER_BYTES_MAX];
     if (isfinite(number)) clua_put(e->lua, digits, clua_format_number(digits, number, e->settings->precision));
     else if (e->settings->encode_invalid == CLUA_JSON_OFF) refuse(e, index, "must not be NaN or Inf");
-    else put_word(e, e->settings->encode_invalid == CLUA_JSON_AS_NULL ? "null" : isnan(number) ? "nan" : number < 0 ? "-inf" : "inf");
+    else
+        put_word(e, e->settings->encode_invalid == CLUA_JSON_AS_NULL ? "null"
+                    : isnan(number)                                  ? "nan"
+                    : number < 0                                     ? "-inf"
+                                                                     : "inf");
 }
 
 // 0: it is an object.
 static int array_length(const encoder *e) {
     const clua_json_settings *settings = e->settings;
     clua_keys keys = clua_survey_keys(e->L);
-    bool is_sparse = settings->sparse_ratio && keys.last > settings->sparse_safe && keys.last > (double)keys.count * settings->sparse_ratio;
+    bool is_sparse =
+        settings->sparse_ratio && keys.last > settings->sparse_safe && keys.last > (double)keys.count * settings->sparse_ratio;
     // Keys beyond an `int`, such as times in milliseconds, make an object in Redis too.
     if (!keys.are_indices || keys.last > INT_MAX) return 0;
     if (is_sparse && !settings->sparse_convert) refuse(e, -1, "excessively sparse array");

@@ -146,7 +146,8 @@ static int unpack_some(lua_State *L, int limit, int offset) {
     size_t size;
     const char *bytes = luaL_checklstring(L, 1, &size);
     // Redis names the size for the limit.
-    if (limit < 0 || offset < 0) return luaL_error(L, "Invalid request to unpack with offset of %d and limit of %d.", offset, (int)size);
+    if (limit < 0 || offset < 0)
+        return luaL_error(L, "Invalid request to unpack with offset of %d and limit of %d.", offset, (int)size);
     if ((size_t)offset > size) return luaL_error(L, "Start offset %d greater than input length %d.", offset, (int)size);
     reader from = {L, clua_of(L), bytes + offset, bytes + size};
     bool wants_all = !limit && !offset;
@@ -167,7 +168,8 @@ static int unpack_limit(lua_State *L) {
 }
 
 void clua_fill_msgpack(lua_State *L) {
-    static const luaL_Reg functions[] = {{"pack", pack}, {"unpack", unpack}, {"unpack_one", unpack_one}, {"unpack_limit", unpack_limit}, {0}};
+    static const luaL_Reg functions[] = {
+        {"pack", pack}, {"unpack", unpack}, {"unpack_one", unpack_one}, {"unpack_limit", unpack_limit}, {0}};
     luaL_register(L, NULL, functions);
     lua_pushliteral(L, "cmsgpack");
     lua_setfield(L, -2, "_NAME");

@@ -47,7 +47,11 @@ int clua_with_many_numbers(lua_State *L) {
 
 void clua_amend_math(lua_State *L) {
     static const luaL_Reg functions[] = {
-        {"random", random_number}, {"randomseed", set_seed}, {"min", clua_with_many_numbers}, {"max", clua_with_many_numbers}, {0},
+        {"random", random_number},
+        {"randomseed", set_seed},
+        {"min", clua_with_many_numbers},
+        {"max", clua_with_many_numbers},
+        {0},
     };
     clua_replace(L, functions);
 }
@@ -64,7 +68,11 @@ static int to_hex(lua_State *L) {
 
 void clua_amend_bit(lua_State *L) {
     static const luaL_Reg functions[] = {
-        {"tohex", to_hex}, {"band", clua_with_many_numbers}, {"bor", clua_with_many_numbers}, {"bxor", clua_with_many_numbers}, {0},
+        {"tohex", to_hex},
+        {"band", clua_with_many_numbers},
+        {"bor", clua_with_many_numbers},
+        {"bxor", clua_with_many_numbers},
+        {0},
     };
     clua_replace(L, functions);
 }

@@ -1,5 +1,5 @@
-// Patterns have no alternatives and repeat single bytes only: so there is at most one open choice for each quantifier, and going back
-// to one needs no more of the captures than which there were.
+// Patterns have no alternatives and repeat single bytes only: so there is at most one open choice for each quantifier, and going
+// back to one needs no more of the captures than which there were.
 #include "pattern.h"
 
 #include <ctype.h>
@@ -153,7 +153,8 @@ static bool choose_again(clua_matcher *m, place *here, choices *open) {
     for (; open->count; open->count--) {
         choice *last = &open->all[open->count - 1];
         bool is_lazy = *last->quantifier == '-';
-        if (is_lazy ? last->at == m->end || !accepts(m, last->item, last->quantifier, *last->at) : last->at == last->least) continue;
+        if (is_lazy ? last->at == m->end || !accepts(m, last->item, last->quantifier, *last->at) : last->at == last->least)
+            continue;
         last->at += is_lazy ? 1 : -1;
         m->capture_count = last->capture_count;
         m->open_captures = last->open_captures;

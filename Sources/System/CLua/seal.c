@@ -1,5 +1,6 @@
-// Tables that cannot be changed, which stock Lua has not. A seal is an empty table whose metatable reads from the real one and refuses
-// writes; the registry maps it to the real one. The functions that go around metatables are taught about seals here and in tables.c.
+// Tables that cannot be changed, which stock Lua has not. A seal is an empty table whose metatable reads from the real one and
+// refuses writes; the registry maps it to the real one. The functions that go around metatables are taught about seals here and
+// in tables.c.
 #include "internal.h"
 
 static const char refusal[] = "Attempt to modify a readonly table";

@@ -32,7 +32,8 @@ static int push_captures(clua_matcher *m, const char *start, const char *end) {
 }
 
 static const char *first_place(clua_matcher *m) {
-    ptrdiff_t position = luaL_optinteger(m->L, 3, 1), count = m->end - m->start, offset = position < 0 ? count + position : position - 1;
+    ptrdiff_t position = luaL_optinteger(m->L, 3, 1), count = m->end - m->start,
+              offset = position < 0 ? count + position : position - 1;
     return m->start + (offset < 0 ? 0 : offset > count ? count : offset);
 }
 

@@ -39,7 +39,8 @@ static field read_field(format *f) {
     case 'l': case 'L': case 'T': return (field){integer, 8};
     case 'i': case 'I': {
         size_t size = read_size(f, 4);
-        if (size > INTEGER_BYTES_MAX) luaL_error(f->L, "integral size %d is larger than limit of %d", (int)size, INTEGER_BYTES_MAX);
+        if (size > INTEGER_BYTES_MAX)
+            luaL_error(f->L, "integral size %d is larger than limit of %d", (int)size, INTEGER_BYTES_MAX);
         return (field){integer, size};
     }
     case 'f': return (field){REAL, 4};
@@ -92,7 +93,9 @@ static int pack(lua_State *L) {
         case UNKNOWN: refuse_letter(&f); break;
         case SIGNED:
         case UNSIGNED: clua_put_bits(lua, bits_of_integer(luaL_checknumber(L, argument++)), next.size, f.is_big_endian); break;
-        case REAL: clua_put_bits(lua, clua_bits_of_real(luaL_checknumber(L, argument++), next.size), next.size, f.is_big_endian); break;
+        case REAL:
+            clua_put_bits(lua, clua_bits_of_real(luaL_checknumber(L, argument++), next.size), next.size, f.is_big_endian);
+            break;
         case PADDING: clua_put_byte(lua, 0); break;
         case COUNTED_STRING:
         case ENDED_STRING: put_string(L, next, argument++); break;
@@ -167,4 +170,6 @@ static int size_of(lua_State *L) {
     return 1;
 }
 
-void clua_fill_struct(lua_State *L) { luaL_register(L, NULL, (const luaL_Reg[]){{"pack", pack}, {"unpack", unpack}, {"size", size_of}, {0}}); }
+void clua_fill_struct(lua_State *L) {
+    luaL_register(L, NULL, (const luaL_Reg[]){{"pack", pack}, {"unpack", unpack}, {"size", size_of}, {0}});
+}
