@@ -82,9 +82,12 @@ let package = Package(
         .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
         layer("TorcFlags", on: ["CTorcGNU"]),
         layer("TorcRedis", on: ["TorcProtocol", "CTorcDecimal"]),
-        layer("TorcServer", on: ["TorcRedis", "TorcProtocol", "TorcCluster", "TorcStorage", "TorcUV", "CTorcBoard"]),
+        layer("TorcProcedures", on: ["TorcRedis", "TorcProtocol", "CTorcLua"]),
+        layer(
+            "TorcServer",
+            on: ["TorcProcedures", "TorcRedis", "TorcProtocol", "TorcCluster", "TorcStorage", "TorcUV", "CTorcBoard"]),
         layer("TorcHistory", on: ["TorcCluster"]),
-        layer("TorcSimulator", on: ["TorcHistory", "TorcCluster", "TorcProtocol"]),
+        layer("TorcSimulator", on: ["TorcProcedures", "TorcHistory", "TorcCluster", "TorcProtocol"]),
         layer("TorcBench", on: ["TorcCluster", "TorcProtocol", "TorcUV", "TorcFlags"]),
         program(
             "torc-node", in: "Node",
@@ -97,7 +100,8 @@ let package = Package(
 
         tests("ProtocolTests", of: ["TorcProtocol"]),
         tests("RedisTests", of: ["TorcRedis", "TorcCluster", "TorcProtocol"]),
-        tests("ClusterTests", of: ["TorcCluster", "TorcProtocol"]),
+        tests("ProceduresTests", of: ["TorcProcedures", "TorcRedis", "TorcProtocol"]),
+        tests("ClusterTests", of: ["TorcProcedures", "TorcCluster", "TorcProtocol"]),
         tests("HistoryTests", of: ["TorcHistory", "TorcCluster"]),
         tests("SimulatorTests", of: ["TorcSimulator", "TorcCluster", "TorcProtocol"]),
         tests("StorageTests", of: ["TorcStorage", "TorcCluster", "TorcProtocol"], linker: [faultyDisk]),

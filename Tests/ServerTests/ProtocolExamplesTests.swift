@@ -58,10 +58,11 @@ final class ProtocolExamplesTests: XCTestCase {
         let computation: Computation
         switch operation {
         case .get: return entries[key].map { .found($0) } ?? .notFound
-        case .query, .transaction: return .unavailable("no form in JSON")
+        case .query, .transaction, .procedure: return .unavailable("no form in JSON")
         case .write(let write): computation = write.computed(on: entries[key], at: time)
         case .batch(let items):
-            computation = Batch.computed(items, version: version, at: time) { self.entries[$0] }
+            var batch = Batch(version: version, at: time)
+            computation = batch.compute(.batch(items), key: []) { self.entries[$0] }
         }
         LogEntry(
             version: version, request: RequestID(origin: 1, number: sequence), timestamp: time, key: key,

@@ -28,6 +28,7 @@ package final class Coordinator {
     /// Nodes for which requests are gathered.
     var gathering: [PeerConnection] = []
     var routes = Routes()
+    var fetched = FetchedReplies()
     /// For so long a request is tried, in microseconds.
     private let patience: UInt64
     /// Of each slot the requests that wait to be sent, and have a place in its order: those without a target.
@@ -85,6 +86,9 @@ package final class Coordinator {
             return replies.complete(token, with: .unavailable(reason), servedBy: replicator.me.node)
         }
         let slot = slot ?? Slot(key: key)
+        if operation.needsProcedures(key: key, in: slot), let reason = replicator.procedures.obstacle {
+            return replies.complete(token, with: .unavailable(reason), servedBy: replicator.me.node)
+        }
         if case .get = operation, let outcome = readAtOnce(key, slot, consistency) {
             return replies.complete(token, with: outcome, servedBy: replicator.me.node)
         }
@@ -118,10 +122,11 @@ package final class Coordinator {
     }
 
     /// A request of the node itself, about a name of the ring's own. `take` hears the outcome once, perhaps before this returns.
-    func ask(_ operation: Operation, of name: [UInt8], _ take: @escaping (Outcome) -> Void) {
+    func ask(_ operation: Operation, of name: [UInt8], in slot: Slot? = nil, _ take: @escaping (Outcome) -> Void) {
         let number = inFlight.next
         let new = RequestInFlight(
-            token: 0, request: RequestID(origin: origin, number: number), slot: Slot(key: name), key: name, operation: operation,
+            token: 0, request: RequestID(origin: origin, number: number), slot: slot ?? Slot(key: name), key: name,
+            operation: operation,
             consistency: .quorum, deadline: nextDeadline, isRetry: false)
         new.onEnd = take
         inFlight.append(new)
@@ -264,6 +269,7 @@ package final class Coordinator {
 
     private func finish(_ number: UInt64, with outcome: Outcome, servedBy node: NodeID) {
         guard let request = remove(number) else { return }
+        if case .written(_, _, .reply(let reply?)) = outcome { fetched.note(reply, to: request) }
         complete(request, with: outcome, servedBy: node)
         goOnBehind(request)
     }
@@ -304,6 +310,7 @@ package final class Coordinator {
     /// To be called at the end of each turn: configurations may have changed in it.
     package func onTurn() {
         if !outcomes.isEmpty { tellOutcomes() }
+        if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         let changed = replicator.configurations.changed
         guard !changed.isEmpty else { return }
@@ -326,7 +333,14 @@ package final class Coordinator {
 
     package func onSessionClosed(with node: NodeID) {
         routes.removeAll()
-        sendAgain(inFlight.numbers { $0.target == node })
+        let numbers = inFlight.numbers { $0.target == node }
+        for number in numbers {
+            inFlight[number]?.noteLoss()
+            if replicator.has(.interruptUnasked), inFlight[number]?.operation == .procedure(.inquiry) {
+                finish(number, with: .refused(.interrupted), servedBy: node)
+            }
+        }
+        sendAgain(numbers)
     }
 
     /// Each once, and none before all of them are known to wait.
@@ -343,6 +357,7 @@ package final class Coordinator {
     package func onTick() {
         let now = replicator.now
         if !replicator.peers.order.isEmpty { calls.onTick() }
+        deleteFetchedReplies()
         // Of what came a moment ago nothing is hopeless (`isHopeless`).
         let due = now + replicator.settings.requestTimeout * 3 / 4
         for number in inFlight.numbers(dueBy: due, where: { now >= $0.deadline || isHopeless($0) }) { giveUp(number) }

@@ -49,7 +49,7 @@ final class RequestInFlight {
     convenience init(_ entered: EnteredRequest, at node: NodeID) {
         let entry = entered.entry
         self.init(
-            token: entered.token, as: entry.request.general, entry.withKey { Slot(key: $0) },
+            token: entered.token, as: entry.request.general, entered.slot,
             entered.addition.map { .add($0, entry) } ?? .set(entry), isWrite: true, entered.consistency,
             epoch: entry.version.epoch, deadline: entered.deadline, to: node)
     }
@@ -115,6 +115,15 @@ final class RequestInFlight {
         contents = .submitted([], .query(.entries(keys)))
         consistency = .quorum
         isAskedPlainly = true
+    }
+
+    /// The node that it was sent to has vanished, perhaps by it.
+    func noteLoss() {
+        guard case .submitted(let key, .procedure(var procedure)) = contents, !procedure.isInquiry else { return }
+        procedure.lossesMax -= min(procedure.lossesMax, 1)
+        var inquiry = Procedure.inquiry
+        inquiry.isWrite = isWrite
+        contents = .submitted(key, .procedure(procedure.lossesMax > 0 ? procedure : inquiry))
     }
 
     /// Any copy answers reads at `one`.

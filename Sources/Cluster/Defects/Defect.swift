@@ -24,6 +24,13 @@ package enum Defect: String, CaseIterable, Sendable {
 
     case fillShortMembers = "fill-short-members"
 
+    // Procedures
+    case runOnTheTable = "run-on-the-table"
+    case keepHalfAScript = "keep-half-a-script"
+    case forgetLongReplies = "forget-long-replies"
+    case forgetIdleProcedures = "forget-idle-procedures"
+    case interruptUnasked = "interrupt-unasked"
+
     // Reads
     case readWithoutConfirmation = "read-without-confirmation"
     case confirmByAnybody = "confirm-by-anybody"

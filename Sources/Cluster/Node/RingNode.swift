@@ -104,6 +104,7 @@ package final class RingNode {
             member: settings.member, store: store, outbox: outbox, settings: settings.replication,
             seed: seeds.next(), now: now)
         coordinator = Coordinator(replicator: replicator, outbox: outbox, replies: replies, origin: origin)
+        replicator.procedures.olderNode = { [unowned self] in whoKnowsNoHistory }
         replicator.features = { [unowned self] in features(of: $0) }
         replicator.notice = { [unowned host] in host.note($0) }
         replicator.isLost = { [unowned self] in isLost($0) }

@@ -28,6 +28,10 @@ package final class Replicator {
     /// The same of GETs that were read together.
     var deliverGroup: (ReadGroup, ReadGroup.End) -> Void = { _, _ in }
 
+    /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
+    package var onKeyEvent: ((KeyEvent) -> Void)?
+    var pendingEvents: [PendingEvents] = []
+    package var procedures = Procedures()
     /// What another node understands.
     package var features: (NodeID) -> PeerFeatures = { _ in .own }
 
@@ -154,6 +158,8 @@ package final class Replicator {
         askForDrops()
         sweep()
         removeExpired()
+        takeUpProcedures()
+        if !pendingEvents.isEmpty { tellEvents() }
         unsaved.hurrySome()
         scrubSome()
         reportSync()

@@ -107,7 +107,7 @@ package enum JSONResponseWriter {
     /// What an increment came to, as GET would tell it; how long a value has become; what was there before.
     private static func write(_ result: WriteResult, _ kind: JSONRequest.Kind, _ output: inout [UInt8]) {
         switch result {
-        case .none, .value(nil): break
+        case .none, .value(nil), .reply: break
         case .value(let value?): JSONText.appendValue(value, to: &output)
         case .number(let number):
             if case .operation(.write(let write)) = kind, case .add = write.action {

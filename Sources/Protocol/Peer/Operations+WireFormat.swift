@@ -14,6 +14,9 @@ extension Operation: WireFormat {
         case .query(let query):
             writer.write(UInt8(5))
             writer.write(query)
+        case .procedure(let procedure):
+            writer.write(UInt8(6))
+            writer.write(procedure)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -26,6 +29,7 @@ extension Operation: WireFormat {
             self = .batch(items)
         case 4: self = .transaction(try reader.read())
         case 5: self = .query(try reader.read())
+        case 6: self = .procedure(try reader.read())
         default: throw .invalid("operation")
         }
     }
@@ -132,6 +136,10 @@ extension WriteResult: WireFormat {
         case .number(let number):
             writer.write(UInt8(1))
             writer.write(number)
+        case .reply(nil): writer.write(UInt8(5))
+        case .reply(let bytes?):
+            writer.write(UInt8(6))
+            writer.write(bytes)
         case .value(nil): writer.write(UInt8(2))
         case .value(let value?):
             writer.write(UInt8(3))
@@ -148,6 +156,8 @@ extension WriteResult: WireFormat {
         case 2: self = .value(nil)
         case 3: self = .value(try reader.readBytes(max: Limits.valueBytesMax))
         case 4: self = .old(try reader.read())
+        case 5: self = .reply(nil)
+        case 6: self = .reply(try reader.readBytes(max: Limits.valueBytesMax))
         default: throw .invalid("result")
         }
     }

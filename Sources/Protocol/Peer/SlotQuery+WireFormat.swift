@@ -31,6 +31,12 @@ extension SlotQuery: WireFormat {
         case .changes(let version):
             writer.write(UInt8(8))
             writer.write(version)
+        case .names(let space, let after, let countMax, let withExpired):
+            writer.write(UInt8(9))
+            writer.write(space.rawValue)
+            writer.write(after)
+            writer.write(countMax)
+            writer.write(withExpired)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -51,6 +57,10 @@ extension SlotQuery: WireFormat {
             let known: Version? = try reader.readOptional()
             self = .page(after: after, known: known, takesLarge: try reader.readBool())
         case 8: self = .changes(since: try reader.read())
+        case 9:
+            guard let space = Space(rawValue: try reader.readUInt8()) else { throw .invalid("space") }
+            self = try .names(
+                space, after: reader.readOptionalKey(), countMax: reader.readUInt32(), withExpired: reader.readBool())
         default: throw .invalid("query")
         }
     }
@@ -78,6 +88,9 @@ extension SlotAnswer: WireFormat {
         case .piece(let piece):
             writer.write(UInt8(5))
             writer.write(piece)
+        case .reply(let bytes):
+            writer.write(UInt8(6))
+            writer.write(bytes)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -91,6 +104,7 @@ extension SlotAnswer: WireFormat {
         case 3: self = .count(try reader.readUInt64())
         case 4: self = .entriesAt(try reader.readEntries(), try reader.read())
         case 5: self = .piece(try reader.readOptional())
+        case 6: self = .reply(try reader.readBytes(max: Limits.valueBytesMax))
         default: throw .invalid("answer of a slot")
         }
     }

@@ -29,10 +29,32 @@ package struct RESPCommand: Equatable, Sendable {
         self.init(bytes, words: ranges)
     }
 
+    /// A copy of words that lie elsewhere.
+    package init(count: Int, word: (Int) -> UnsafeRawBufferPointer) {
+        var end = 0
+        let ranges = (0..<count).map { index in
+            defer { end += word(index).count }
+            return end..<(end + word(index).count)
+        }
+        let bytes = [UInt8](unsafeUninitializedCapacity: end) { buffer, filled in
+            for index in 0..<count {
+                UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(buffer)[ranges[index]]).copyMemory(
+                    from: word(index))
+            }
+            filled = end
+        }
+        self.init(bytes, words: ranges)
+    }
+
+    /// Shows all words at once, as ranges of bytes.
+    package func withWords<R>(_ body: (UnsafeRawBufferPointer, [Range<Int>]) -> R) -> R {
+        large.isEmpty ? bytes.withUnsafeBytes { body($0, words) } : RESPCommand((0..<count).map { self[$0] }).withWords(body)
+    }
+
     /// How many words it has, its name included.
     package var count: Int { words.count }
     /// How many bytes its words have together.
-    package var size: Int { words.indices.reduce(0) { $0 + slice($1).count } }
+    package var size: Int { words.reduce(0) { $0 + $1.count } + large.reduce(0) { $0 + $1.bytes.count } }
 
     package subscript(index: Int) -> [UInt8] { large(index)?.bytes ?? Array(bytes[words[index]]) }
 

@@ -47,9 +47,19 @@ package enum Limits {
     /// Writes of one batch.
     package static let batchWritesMax = 4_096
     /// Keys and values of one batch together: one of each has room, whatever they are.
-    package static let batchBytesMax = valueBytesMax + keyBytesMax
+    package static let batchBytesMax = valueBytesMax + nameBytesMax
     /// A value in an answer that is remembered with its request id; of a longer one the version is.
     package static let rememberedValueBytesMax = 128
+    /// The words of a procedure, with its scripts: a key and a value have room, whatever they are.
+    package static let procedureBytesMax = valueBytesMax + 64 * 1024
+    /// Its effects and its reply together: they are one entry of the log, which has to fit into a frame with others.
+    package static let procedureEntryBytesMax = 24 * 1024 * 1024
+    /// Names that one command of a procedure looks at.
+    package static let procedureNamesMax = 100_000
+    /// The reply of a procedure that is remembered with its request id; a longer one is an entry of the slot.
+    package static let rememberedReplyBytesMax = 256
+    /// Such entries of one slot; then `busy`.
+    package static let keptReplyBytesPerSlotMax = 64 * 1024 * 1024
     /// Request ids that a slot remembers however old they are.
     package static let requestIDsPerSlotMin = 64
     /// Request ids that a slot remembers at the most: of all writes that may be pending when a primary is lost, and of as

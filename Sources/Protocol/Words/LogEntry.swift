@@ -8,7 +8,8 @@ package struct LogEntry: Sendable {
         case delete
         /// The operation was decided and changed nothing; the entry remembers its answer.
         case nothing
-        /// Of several keys, each named once; none of them is `several`.
+        /// Of several keys, each named once; none of them is `several`. More than `Limits.batchWritesMax` are in the order of
+        /// their keys.
         case several([KeyedChange])
     }
 
@@ -76,7 +77,12 @@ package struct LogEntry: Sendable {
     /// The entry that it makes under `key`; nil: none.
     package func entry(of key: [UInt8]) -> Entry? {
         guard case .several(let changes) = change else { return key == self.key ? entry(by: change) : nil }
-        return changes.first { $0.key == key }.flatMap { entry(by: $0.change) }
+        var range = changes.indices
+        while changes.count > Limits.batchWritesMax, range.count > 1 {
+            let middle = range.lowerBound + range.count / 2
+            range = key.lexicographicallyPrecedes(changes[middle].key) ? range.lowerBound..<middle : middle..<range.upperBound
+        }
+        return changes[range].first { $0.key == key }.flatMap { entry(by: $0.change) }
     }
 
     /// What it changes: for each key the entry that it makes there; nil: none.
@@ -107,7 +113,7 @@ extension LogEntry.Change {
     package static func set(value: [UInt8], expiry: Timestamp?) -> Self { .set(.plain(value), expiry: expiry) }
 
     /// Bytes beside those of the key, roughly.
-    var size: Int {
+    package var size: Int {
         switch self {
         case .set(let content, _): content.bytes.count
         case .delete, .nothing: 0

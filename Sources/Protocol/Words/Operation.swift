@@ -7,11 +7,13 @@ package enum Operation: Equatable, Sendable {
     /// one version. At most `Limits.batchWritesMax`.
     case batch([KeyedWrite])
     case transaction(Transaction)
+    indirect case procedure(Procedure)
 
     package var isWrite: Bool {
         switch self {
         case .get, .query: false
         case .write, .batch, .transaction: true
+        case .procedure(let procedure): procedure.isWrite
         }
     }
 
@@ -21,6 +23,8 @@ package enum Operation: Equatable, Sendable {
         case .get: true
         case .query(.entries(let keys)): keys.allSatisfy(slot.mayHold)
         case .query: true
+        case .procedure(let procedure):
+            procedure.database.slot ?? slot == slot && procedure.expectations.allSatisfy { $0.isOf(slot) }
         case .write(let write): write.source.map(slot.mayHold) ?? true
         case .batch(let items): items.allSatisfy { $0.isOf(slot) }
         case .transaction(let transaction):
@@ -48,5 +52,17 @@ extension Operation {
     /// Sets the value, without expiry, if what is there is what was expected; else nothing changes.
     package static func compareAndSet(expect: Expectation, value: [UInt8]) -> Operation {
         .write(Write(.set(value), if: expect, for: .forever))
+    }
+}
+
+extension Operation {
+    /// Whether all nodes must have `PeerFeatures.procedures` for it: any may come to keep what it leaves.
+    package func needsProcedures(key: [UInt8], in slot: Slot) -> Bool {
+        switch self {
+        case .procedure: true
+        case .get, .write: Space(of: key, in: slot) != nil
+        case .batch(let items): items.contains { Space(of: $0.key, in: slot) != nil }
+        case .query, .transaction: false
+        }
     }
 }

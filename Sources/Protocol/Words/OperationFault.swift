@@ -8,6 +8,8 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
     case notFinite = 5
     case batchTooLarge = 6
     case otherSlot = 7
+    case interrupted = 8
+    case procedureTooLarge = 9
 
     package var message: String {
         switch self {
@@ -17,6 +19,9 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
         case .notADecimal: "value is not a decimal number"
         case .batchTooLarge: "values of the batch would be over the limit of \(Limits.valueBytesMax) bytes together"
         case .otherSlot: "keys of one write must be of one slot: give them one {tag}"
+        case .interrupted: "the node that was to run the script went away; nothing was done"
+        case .procedureTooLarge:
+            "a script or transaction may answer with 16 MiB, and take 24 MiB with what it writes; nothing was done"
         case .notFinite: "increment would produce NaN or Infinity"
         }
     }

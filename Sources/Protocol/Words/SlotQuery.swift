@@ -2,7 +2,7 @@
 package enum SlotQuery: Equatable, Sendable {
     /// What is under each of these keys, all at the same moment.
     case entries([[UInt8]])
-    /// Keys in bytewise order, about `countMax` of them; fewer where some have expired, or their values are large.
+    /// Keys of database 0 in bytewise order, about `countMax` of them; fewer where some have expired, or their values are large.
     /// - Parameters:
     ///   - after: nil: from the first on.
     ///   - withExpired: also those that have expired and are not removed yet.
@@ -27,6 +27,8 @@ package enum SlotQuery: Equatable, Sendable {
     case page(after: [UInt8]?, known: Version? = nil, takesLarge: Bool = true)
     /// What was written since this version, for who has taken pages meanwhile.
     case changes(since: Version)
+    /// As `keys`, and so is its answer: the names of a space.
+    case names(Space, after: [UInt8]?, countMax: UInt32, withExpired: Bool = false)
 
     /// What a node must understand to be asked.
     package var features: PeerFeatures {
@@ -35,6 +37,7 @@ package enum SlotQuery: Equatable, Sendable {
         case .place, .randomKey: .keyPlaces
         case .entriesSince: .seenVersions
         case .page, .changes: .slotPieces
+        case .names: .procedures
         }
     }
 }
@@ -52,4 +55,6 @@ package enum SlotAnswer: Equatable, Sendable {
     case entriesAt([Entry?], Version)
     /// Nil: what was written since is forgotten, or what is known was undone: only from the first page on is there a copy of the slot.
     case piece(SlotPiece?)
+    /// Of a procedure that only reads (`ProcedureReply`).
+    case reply([UInt8])
 }

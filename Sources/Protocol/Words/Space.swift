@@ -36,18 +36,17 @@ package enum Space: UInt8, Sendable {
         self = space
     }
 
-    /// What its names begin with, as it lies in memory.
+    /// - Parameter name: has room for the prefix and the key.
     @inline(__always)
-    package func prefix(in slot: Slot) -> UInt32 {
-        (0x7B00_7D00 | UInt32(Self.tag(in: slot)) << 16 | UInt32(rawValue)).bigEndian
+    package func writeName(of key: UnsafeRawBufferPointer, in slot: Slot, to name: UnsafeMutableRawBufferPointer) {
+        (name[0], name[1], name[2], name[3]) = (UInt8(ascii: "{"), Self.tag(in: slot), UInt8(ascii: "}"), rawValue)
+        UnsafeMutableRawBufferPointer(rebasing: name[Self.prefixBytes...]).copyMemory(from: key)
     }
 
     package func name(of key: UnsafeRawBufferPointer, in slot: Slot) -> [UInt8] {
         Array(unsafeUninitializedCapacity: Self.prefixBytes + key.count) { buffer, count in
             count = Self.prefixBytes + key.count
-            let bytes = UnsafeMutableRawBufferPointer(buffer)
-            bytes.storeBytes(of: prefix(in: slot), as: UInt32.self)
-            UnsafeMutableRawBufferPointer(rebasing: bytes[Self.prefixBytes...]).copyMemory(from: key)
+            writeName(of: key, in: slot, to: UnsafeMutableRawBufferPointer(buffer))
         }
     }
 

@@ -22,6 +22,7 @@ package enum WriteAnswer: Equatable, Sendable {
         switch self {
         case .written(.old(let present)): .written(.old(present.remembered))
         case .written(.value(let value?)) where value.count > Limits.rememberedValueBytesMax: .written(.value(nil))
+        case .written(.reply(let bytes?)) where bytes.count > Limits.rememberedReplyBytesMax: .written(.reply(nil))
         case .conflict(let present): .conflict(present.remembered)
         case .batch(let answers): .batch(answers.map(\.remembered))
         case .aborted(let index, let answer): .aborted(at: index, answer.remembered)
@@ -39,4 +40,6 @@ package enum WriteResult: Equatable, Sendable {
     case value([UInt8]?)
     /// What was there before.
     case old(Present)
+    /// Of a procedure (`ProcedureReply`); nil: it is long, and an entry of the slot (`Space.replies`).
+    case reply([UInt8]?)
 }

@@ -9,9 +9,13 @@ package struct Call: Equatable, Sendable {
         case whole
     }
 
-    package let steps: [Step]
+    /// Once it is placed in a database they have names in the place of keys.
+    package private(set) var steps: [Step]
     package let unity: Unity
     package let reply: Reply
+    package private(set) var database = Database.zero
+    /// Of COPY and MOVE: where the key is to go.
+    var destination: Database?
 
     package init(_ steps: [Step], _ unity: Unity = .loose, reply: Reply) {
         self.steps = steps
@@ -27,8 +31,25 @@ package struct Call: Equatable, Sendable {
 
     /// The slot of all its keys; nil: they are of several.
     package var slot: Slot? {
-        guard let first = steps.first.map({ Slot(key: $0.key) }) else { return nil }
-        return steps.dropFirst().allSatisfy { Slot(key: $0.key) == first } ? first : nil
+        guard let first = steps.first.map({ database.slot(of: $0.key) }) else { return nil }
+        return steps.dropFirst().allSatisfy { database.slot(of: $0.key) == first } ? first : nil
+    }
+
+    /// Has it be about the keys of that database.
+    package mutating func place(in database: Database) throws(RedisFault) {
+        guard destination ?? database == database else { throw .otherDatabase }
+        if case .write(let item)? = steps.first, let source = item.write.source {
+            guard source != item.key else { throw RedisFault("ERR source and destination objects are the same") }
+            guard database.slot(of: source) == database.slot(of: item.key) else { throw .crossSlot }
+        }
+        guard database != .zero else { return }
+        self.database = database
+        for index in steps.indices {
+            switch steps[index] {
+            case .read(let key): steps[index] = .read(database.name(of: key))
+            case .write(let item): steps[index] = .write(database.named(item))
+            }
+        }
     }
 
     package var isWrite: Bool { steps.contains(where: \.isWrite) }

@@ -22,7 +22,7 @@ extension Part {
 extension Call {
     /// - Throws: where keys that must be of one slot are not, or all together are too much for one operation.
     package func parts() throws(RedisFault) -> [Part] {
-        if steps.count == 1 { return [Part(of: steps[0], at: 0, Slot(key: steps[0].key))] }
+        if steps.count == 1 { return [Part(of: steps[0], at: 0, database.slot(of: steps[0].key))] }
         if unity == .whole {
             guard let slot else { throw .crossSlot }
             return [try part(of: Array(steps.indices), slot)]
@@ -30,7 +30,7 @@ extension Call {
         var places: [Slot: Int] = [:]
         var groups: [(slot: Slot, steps: [Int])] = []
         for (index, step) in steps.enumerated() {
-            let slot = Slot(key: step.key)
+            let slot = database.slot(of: step.key)
             if let place = places[slot], groups[place].steps.count < Limits.batchWritesMax {
                 groups[place].steps.append(index)
             } else {

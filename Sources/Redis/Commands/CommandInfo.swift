@@ -5,6 +5,8 @@ package final class CommandInfo: Sendable {
     package enum Kind: Sendable {
         /// It asks keys.
         case call(@Sendable (RESPCommand) throws(RedisFault) -> Call)
+        /// EVAL and its kin.
+        case script(ScriptCommand)
         /// Of the connection.
         case session(SessionCommand)
         /// Of the node, or of the whole ring.
@@ -21,6 +23,8 @@ package final class CommandInfo: Sendable {
     /// Whether what it does is said by its first argument.
     package let isContainer: Bool
     package let isWrite: Bool
+    package let isForScripts: Bool
+    package let publishes: Bool
     /// Of its page in `CommandTable.pages`; behind it come those beneath it.
     package let place: Int
 
@@ -31,6 +35,8 @@ package final class CommandInfo: Sendable {
         name = page.name
         arity = page.arity
         isWrite = page.flags.contains("write")
+        isForScripts = !page.flags.contains("noscript")
+        publishes = ["publish", "spublish"].contains(page.name)
         isContainer = !page.beneath.isEmpty
         needsOneSlot = ["copy", "rename", "renamenx", "msetnx"].contains(page.name)
     }
@@ -39,7 +45,7 @@ package final class CommandInfo: Sendable {
 
     /// The place of what a command asks of it.
     /// - Throws: where there is no such command beneath it, or its words are too many or too few.
-    func checkedPlace(of command: RESPCommand) throws(RedisFault) -> Int {
+    package func checkedPlace(of command: RESPCommand) throws(RedisFault) -> Int {
         guard command.count > 1 else { return place }
         guard let index = index(beneath: command.slice(1)) else {
             throw Unsupported.subcommand(command.slice(1), of: name)
@@ -62,7 +68,7 @@ package final class CommandInfo: Sendable {
     }
 
     /// The page of what a command asks of it.
-    func page(of command: RESPCommand) -> CommandPage? {
+    package func page(of command: RESPCommand) -> CommandPage? {
         isContainer && command.count > 1 ? page(beneath: command.slice(1)) : page
     }
 

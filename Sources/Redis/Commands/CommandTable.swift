@@ -5,7 +5,7 @@ package enum CommandTable {
     package static let all: [CommandInfo] = {
         let tables = [
             StringCommands.table, NumberCommands.table, BitCommands.table, KeyCommands.table, ExpiryCommands.table,
-            SessionCommand.table, NodeCommand.table,
+            SessionCommand.table, ScriptCommand.table, NodeCommand.table,
         ]
         var all: [CommandInfo] = []
         var place = 0
@@ -40,6 +40,10 @@ package enum CommandTable {
     static func findPage(_ name: ArraySlice<UInt8>) -> CommandPage? {
         guard let bar = name.firstIndex(of: UInt8(ascii: "|")) else { return find(name)?.page }
         return find(name[..<bar])?.page(beneath: name[(bar + 1)...])
+    }
+
+    package static func unknownInScript(_ command: RESPCommand) -> RedisFault {
+        RedisFault("ERR Unknown Redis command called from script" + (Unsupported.reason(command.nameText).map { " " + $0 } ?? ""))
     }
 
     /// In Redis's words, and where Redis has the command, why Torc has not.

@@ -22,6 +22,7 @@ package enum Help {
         ],
         "CONFIG": ["GET <pattern> ...", "RESETSTAT", "REWRITE", "SET <name> <value> ..."],
         "LATENCY": ["HISTORY <event>", "LATEST", "RESET [<event> ...]"],
+        "SCRIPT": ["EXISTS <sha1> ...", "FLUSH [ASYNC|SYNC]", "KILL", "LOAD <script>"],
         "DEBUG": ["SLEEP <seconds>"],
     ]
 

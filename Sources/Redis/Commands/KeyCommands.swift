@@ -9,6 +9,8 @@ enum KeyCommands {
         "touch": .call(count),
         "type": .call { c throws(RedisFault) in .read(try c.key(1), reply: .view(.type)) },
         "copy": .call(copy),
+        "move": .call(move),
+        "swapdb": .call(swap),
         "rename": .call { c throws(RedisFault) in try rename(c, if: .any, reply: .renamed) },
         "renamenx": .call { c throws(RedisFault) in try rename(c, if: .absent, reply: .renamedIfAbsent) },
         "object": .call(object),
@@ -27,13 +29,13 @@ enum KeyCommands {
 
     private static func copy(_ command: RESPCommand) throws(RedisFault) -> Call {
         var condition = Expectation.absent
+        var destination: Database?
         var index = 3
         while index < command.count {
             if command.slice(index).means("replace") {
                 condition = .any
             } else if command.slice(index).means("db"), index + 1 < command.count {
-                guard let database = command.slice(index + 1).integer else { throw .notAnInteger }
-                guard database == 0 else { throw Unsupported.otherDatabase }
+                destination = try command.database(index + 1)
                 index += 1
             } else {
                 throw .syntax
@@ -42,9 +44,25 @@ enum KeyCommands {
         }
         let source = try command.key(1)
         let key = try command.key(2)
-        guard source != key else { throw RedisFault("ERR source and destination objects are the same") }
-        guard Slot(key: source) == Slot(key: key) else { throw .crossSlot }
-        return .write(key, Write(.copy(of: source), if: condition, for: .kept), reply: .flag)
+        var call = Call.write(key, Write(.copy(of: source), if: condition, for: .kept), reply: .flag)
+        call.destination = destination
+        return call
+    }
+
+    private static func move(_ command: RESPCommand) throws(RedisFault) -> Call {
+        let key = try command.key(1)
+        var call = renaming(key, to: key, if: .absent, reply: .allOrNone)
+        call.destination = try command.database(2)
+        return call
+    }
+
+    private static func swap(_ command: RESPCommand) throws(RedisFault) -> Call {
+        for (index, which) in [(1, "first"), (2, "second")]
+        where command.slice(index).integer.flatMap(Int32.init(exactly:)) == nil {
+            throw RedisFault("ERR invalid \(which) DB index")
+        }
+        guard try command.database(1) == command.database(2) else { throw Unsupported.swap }
+        return Call([], reply: .constant(.ok))
     }
 
     private static func rename(
@@ -55,7 +73,10 @@ enum KeyCommands {
         guard source != key else {
             return .read(source, reply: .view(reply == .renamed ? .renamedToItself : .copiedToItself))
         }
-        guard Slot(key: source) == Slot(key: key) else { throw .crossSlot }
+        return renaming(source, to: key, if: condition, reply: reply)
+    }
+
+    private static func renaming(_ source: [UInt8], to key: [UInt8], if condition: Expectation, reply: Reply) -> Call {
         let steps: [Step] = [
             .write(KeyedWrite(key: key, write: Write(.copy(of: source), if: condition, for: .kept))),
             .write(KeyedWrite(key: source, write: Write(.delete, for: .forever))),

@@ -3,19 +3,29 @@ import TorcProtocol
 /// Commands that concern the node, or all keys of the ring.
 package enum NodeCommand: Sendable {
     case client, cluster, config, info, role, latency, debug
-    case databaseSize, scan, keys, randomKey, flush
+    case databaseSize, scan, keys, randomKey, flush, flushAll
+    case script
 
     package var hasOthersBeneath: Bool {
         switch self {
-        case .client, .cluster, .config, .latency, .debug: true
+        case .client, .cluster, .config, .latency, .debug, .script: true
         default: false
         }
+    }
+
+    /// Whether it is about all keys of one database: a procedure can do that where they are in one slot.
+    package var isOfDatabase: Bool { [.databaseSize, .scan, .keys, .randomKey, .flush].contains(self) }
+
+    /// Torc flushes in one way, whichever is asked for.
+    package static func isFlush(_ command: RESPCommand, from index: Int = 1) -> Bool {
+        command.count == index
+            || command.count == index + 1 && (command.slice(index).means("async") || command.slice(index).means("sync"))
     }
 
     /// Whether it asks no slot, so that it can stand in a transaction.
     func isKnownAtOnce(_ command: RESPCommand) -> Bool {
         switch self {
-        case .databaseSize, .scan, .keys, .randomKey, .flush: false
+        case .databaseSize, .scan, .keys, .randomKey, .flush, .flushAll, .script: false
         case .cluster: !command.slice(1).means("countkeysinslot") && !command.slice(1).means("getkeysinslot")
         // The reply to EXEC could not leave out a part of itself.
         case .client: !command.slice(1).means("reply")
@@ -26,7 +36,8 @@ package enum NodeCommand: Sendable {
     static let table: [String: CommandInfo.Kind] = [
         "client": .node(.client), "cluster": .node(.cluster), "config": .node(.config), "info": .node(.info),
         "role": .node(.role), "latency": .node(.latency), "debug": .node(.debug), "dbsize": .node(.databaseSize),
-        "scan": .node(.scan), "keys": .node(.keys), "randomkey": .node(.randomKey), "flushall": .node(.flush),
+        "scan": .node(.scan), "keys": .node(.keys), "randomkey": .node(.randomKey), "flushall": .node(.flushAll),
+        "script": .node(.script),
         "flushdb": .node(.flush),
     ]
 }

@@ -44,7 +44,7 @@ enum Unsupported {
         ("pfadd pfcount pfmerge pfdebug pfselftest", "Torc has no HyperLogLog"),
         ("bitop bitfield bitfield_ro", "of bits Torc has SETBIT, GETBIT, BITCOUNT and BITPOS"),
         ("lcs sort sort_ro", "Torc does not compare or sort values"),
-        ("eval evalsha eval_ro evalsha_ro script function fcall fcall_ro", "Torc runs no scripts; MULTI and WATCH are there"),
+        ("function fcall fcall_ro", "Torc has no functions; EVAL and SCRIPT LOAD are there"),
         (
             "subscribe unsubscribe psubscribe punsubscribe publish pubsub ssubscribe sunsubscribe spublish",
             "Torc has no publish and subscribe"
@@ -53,7 +53,7 @@ enum Unsupported {
         ("slowlog", "Torc keeps no list of slow commands"),
         ("acl", "Torc has no users, passwords or access lists"),
         ("module", "Torc loads no modules"),
-        ("move swapdb", "Torc has one database, 0"),
+
         ("dump restore restore-asking migrate", "Torc hands out no serialized values; its nodes move data by themselves"),
         (
             "save bgsave bgrewriteaof lastsave",
@@ -66,6 +66,7 @@ enum Unsupported {
 
     private static let beneath: [(container: String, names: String, reason: String)] = [
         ("client", "tracking trackinginfo caching getredir", "Torc tells no client which keys have changed"),
+        ("script", "debug", "Torc has no debugger for scripts"),
         ("client", "unblock", "Torc has no commands that wait for data"),
         ("memory", "doctor malloc-stats purge stats", "INFO memory says what there is"),
         ("latency", "doctor graph histogram", "Torc measures no latency; torc bench does"),
@@ -104,5 +105,5 @@ enum Unsupported {
         return RedisFault(bytes: fault.bytes + Array(" \(reason)".utf8))
     }
 
-    static let otherDatabase = RedisFault("ERR DB index is out of range (Torc has one database, 0: \(manual))")
+    static let swap = RedisFault("ERR two databases are in different slots, and Torc cannot swap them in one step (\(manual))")
 }

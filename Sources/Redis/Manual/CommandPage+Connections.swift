@@ -19,7 +19,7 @@ extension CommandPage {
             .init(
                 "reset", 1, "6.2.0", flags: "noscript loading stale fast no_auth allow_busy",
                 "Has the connection be as a new one."),
-            .init("select", 2, "1.0.0", flags: "loading stale fast", takes: "index:integer", "There is one database, 0."),
+            .init("select", 2, "1.0.0", flags: "loading stale fast", takes: "index:integer", "Chooses a database."),
             .init(
                 "client", -2, "2.4.0", categories: "", "Of this connection and the others.",
                 beneath: [

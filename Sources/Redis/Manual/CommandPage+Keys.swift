@@ -25,6 +25,9 @@ extension CommandPage {
                 takes: "source:key destination:key [DB destination-db:integer] [REPLACE]",
                 "Copies a value to another key of its slot."),
             .init(
+                "move", 3, "1.0.0", flags: "write fast", keys: [.one("RW access update")], takes: "key db:integer",
+                "Moves a key to another database."),
+            .init(
                 "rename", 3, "1.0.0", flags: "write", keys: [.one("RW access delete"), .one("OW update", at: 2)],
                 takes: "key newkey:key", "Gives a value another key of its slot."),
             .init(

@@ -7,9 +7,10 @@ extension CommandPage {
         writer.bulk(name)
         writer.integer(arity)
         writer.words(flags)
-        writer.integer(keys.first?.first ?? 0)
-        writer.integer(keys.last?.lastOfCommand ?? 0)
-        writer.integer(keys.first?.step ?? 0)
+        let fixed = keys.filter { !$0.isCounted }
+        writer.integer(fixed.first?.first ?? 0)
+        writer.integer(fixed.last?.lastOfCommand ?? 0)
+        writer.integer(fixed.first?.step ?? 0)
         writer.words(categories)
         writer.set(tips.count)
         for tip in tips { writer.bulk(tip) }
@@ -49,6 +50,7 @@ extension KeyPositions {
         writer.bulk("begin_search")
         writer.search("index", [("index", first)])
         writer.bulk("find_keys")
+        if isCounted { return writer.search("keynum", [("keynumidx", 0), ("firstkey", 1), ("keystep", step)]) }
         writer.search("range", [("lastkey", last), ("keystep", step), ("limit", 0)])
     }
 }

@@ -81,7 +81,10 @@ extension CommandPage {
             .init("debug", -2, "1.0.0", flags: "admin noscript loading stale", "For tests."),
             .init(
                 "dbsize", 1, "1.0.0", flags: "readonly fast", categories: "keyspace",
-                tips: "request_policy:all_shards response_policy:agg_sum", "How many keys the ring has."),
+                tips: "request_policy:all_shards response_policy:agg_sum", "How many keys the database has."),
+            .init(
+                "swapdb", 3, "4.0.0", flags: "write fast", categories: "dangerous keyspace",
+                takes: "index1:integer index2:integer", "An error, unless both are the same."),
             .init(
                 "flushall", -1, "1.0.0", flags: "write", categories: "dangerous keyspace",
                 tips: "request_policy:all_shards response_policy:all_succeeded", cost: "O(N)",
@@ -89,7 +92,7 @@ extension CommandPage {
             .init(
                 "flushdb", -1, "1.0.0", flags: "write", categories: "dangerous keyspace",
                 tips: "request_policy:all_shards response_policy:all_succeeded", cost: "O(N)",
-                takes: "[async(ASYNC|SYNC)]", "Deletes every key of the ring."),
+                takes: "[async(ASYNC|SYNC)]", "Deletes every key of the database."),
         ])
 
     static let cluster: [CommandPage] = pages(

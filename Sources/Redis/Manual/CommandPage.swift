@@ -1,7 +1,7 @@
 /// What COMMAND tells of a command: facts that client libraries and tools go by, and a sentence for people. What the command
 /// does is its `CommandInfo.Kind`.
 package struct CommandPage: Sendable {
-    package enum Group: String, Sendable { case string, bitmap, generic, connection, server, cluster, transactions }
+    package enum Group: String, Sendable { case string, bitmap, generic, connection, server, cluster, transactions, scripting }
 
     /// In lower case; beneath another command with its name: `client|id`.
     package private(set) var name: String
@@ -46,7 +46,7 @@ package struct CommandPage: Sendable {
         self.beneath = beneath
     }
 
-    static let all = strings + bitmaps + keys + server + cluster + connections + transactions
+    static let all = strings + bitmaps + keys + server + cluster + connections + transactions + scripts
 
     package func accepts(count: Int) -> Bool { arity >= 0 ? count == arity : count >= -arity }
 
@@ -67,7 +67,7 @@ package struct CommandPage: Sendable {
     private func orderedCategories(of group: Group) -> [String] {
         var names = Set((ownCategories ?? group.category).split(separator: " ").map(String.init))
         if flags.contains("write") { names.insert("write") }
-        if flags.contains("readonly") { names.insert("read") }
+        if flags.contains("readonly"), group != .scripting { names.insert("read") }
         if flags.contains("admin") { names.formUnion(["admin", "dangerous"]) }
         names.insert(flags.contains("fast") ? "fast" : "slow")
         return Self.categoryOrder.filter(names.contains).map { "@" + $0 }
@@ -75,6 +75,7 @@ package struct CommandPage: Sendable {
 
     private static let categoryOrder = [
         "keyspace", "read", "write", "string", "bitmap", "admin", "fast", "slow", "dangerous", "connection", "transaction",
+        "scripting",
     ]
 }
 
@@ -82,7 +83,7 @@ extension CommandPage.Group {
     /// Of most of its commands.
     fileprivate var category: String {
         switch self {
-        case .string, .bitmap, .connection: rawValue
+        case .string, .bitmap, .connection, .scripting: rawValue
         case .generic: "keyspace"
         case .transactions: "transaction"
         case .server, .cluster: ""

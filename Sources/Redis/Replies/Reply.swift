@@ -40,6 +40,8 @@ package enum Reply: Equatable, Sendable {
         case fault(RedisFault)
         /// Of the node: whoever writes the reply serves it.
         case command(RESPCommand)
+        /// Only a procedure can say it.
+        case ofProcedure
     }
 
     /// The reply to a SET without options.
@@ -97,6 +99,15 @@ package enum Reply: Equatable, Sendable {
         }
     }
 
+    /// The reply to a call of one step.
+    package func write(only result: StepResult, at now: Timestamp, to writer: inout RESPWriter) {
+        if isOfOneStep, fault(result) == nil {
+            writeOne(result, at: now, to: &writer)
+        } else {
+            write([result], at: now, to: &writer)
+        }
+    }
+
     private func writeOne(_ result: StepResult, at now: Timestamp, to writer: inout RESPWriter) {
         switch self {
         case .value: writer.bulk(result.entry?.value)
@@ -125,7 +136,7 @@ package enum Reply: Equatable, Sendable {
         case .number(let number): writer.integer(number)
         case .value(let text?): writer.bulk(text)
         case .value(nil): writer.refuse(RedisFault.notKept)
-        case .none, .old: writer.refuse(RedisFault.unexpected)
+        case .none, .old, .reply: writer.refuse(RedisFault.unexpected)
         }
     }
 
@@ -165,7 +176,7 @@ extension Reply.Constant {
         case .texts(let texts): writer.simples(texts)
         case .holders(let count): writer.integer(count ?? 0)
         case .fault(let fault): writer.refuse(fault)
-        case .command: writer.refuse(.unexpected)
+        case .command, .ofProcedure: writer.refuse(.unexpected)
         case .time:
             writer.array(2)
             writer.bulk(String(now.milliseconds / 1_000))

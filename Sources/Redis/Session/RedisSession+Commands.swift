@@ -15,7 +15,7 @@ extension RedisSession {
             return .closing
         case .reset: reset(&writer)
         case .select:
-            if let fault = RedisSession.selected(command) { throw fault }
+            try select(command.database(1))
             writer.ok()
         case .time: Reply.constant(.time).write([], at: now, to: &writer)
         case .command: try CommandCommand.write(command, to: &writer)
@@ -51,15 +51,18 @@ extension RedisSession {
         }
     }
 
-    /// Why there is no such database; nil: there is.
-    static func selected(_ command: RESPCommand) -> RedisFault? {
-        guard let number = command.slice(1).integer else { return .notAnInteger }
-        return number == 0 ? nil : Unsupported.otherDatabase
+    mutating func select(_ database: Database) throws(RedisFault) {
+        if database != .zero {
+            guard !isOfCluster else { throw RedisFault("ERR SELECT is not allowed in cluster mode") }
+            if let reason = obstacle() { throw RedisFault(.unavailable(reason)) }
+        }
+        self.database = database
     }
 
     private mutating func reset(_ writer: inout RESPWriter) {
         endTransaction()
         muting = .none
+        database = .zero
         version = .two
         name = []
         consistency = .quorum

@@ -14,6 +14,8 @@ package struct RedisSession {
         case call(Call)
         /// What was queued, where the watched keys are as they were.
         case transaction([Call], watched: [Watched])
+        indirect case procedure(ProcedureCall)
+        indirect case transfer(Transfer)
         case watch([[UInt8]])
         /// - Parameter patience: nil: without end.
         case wait(replicas: Int64, patience: Duration?)
@@ -23,12 +25,18 @@ package struct RedisSession {
     /// A key, and what was there.
     package struct Watched: Equatable {
         package let key: [UInt8]
+        package let database: Database
         /// Nil: nothing.
         package let version: Version?
 
-        package init(key: [UInt8], version: Version?) {
+        package init(key: [UInt8], in database: Database = .zero, version: Version?) {
+            self.database = database
             self.key = key
             self.version = version
+        }
+
+        var expectation: KeyedWrite {
+            KeyedWrite(key: database.name(of: key), write: Write(.read, if: version.map { .version($0) } ?? .absent, for: .kept))
         }
     }
 
@@ -38,10 +46,13 @@ package struct RedisSession {
     package var name: [UInt8] = []
     package var library: [UInt8] = []
     package var libraryVersion: [UInt8] = []
+    package internal(set) var database = Database.zero
     package var consistency = Consistency.quorum
     package internal(set) var isReadOnly = false
     /// Whether its node tells clients where to go, as Redis Cluster does: HELLO says so.
     package var isOfCluster = false
+    /// Why the ring has no databases but 0 yet; nil: it has.
+    package var obstacle: () -> String? = { nil }
     /// The place of the latest command in `CommandTable.pages`; -1: there was none, or nobody has it.
     package private(set) var lastCommand = -1
     /// Whether it had a name that nobody knows, or too many or too few words.
@@ -86,7 +97,9 @@ package struct RedisSession {
 
     /// WATCH has been answered.
     package mutating func watch(_ keys: [Watched]) {
-        for item in keys where !watched.contains(where: { $0.key == item.key }) { watched.append(item) }
+        for item in keys where !watched.contains(where: { $0.key == item.key && $0.database == item.database }) {
+            watched.append(item)
+        }
     }
 
     /// A command was refused before it could be taken up. It counts as one for what is said without a reply.
@@ -110,13 +123,14 @@ package struct RedisSession {
             if info.isContainer { lastCommand = try info.checkedPlace(of: command) }
             hasRejected = false
             if queue != nil, !info.isForQueue { return try enqueue(command, info, &writer) }
-            try checkSlots(of: command, info)
             switch info.kind {
             case .call(let make):
-                let call = try make(command)
-                guard call.steps.isEmpty else { return .call(call) }
-                call.reply.write([], at: now, to: &writer)
-                return .answered
+                return try take(call: make, command, info, at: now, &writer)
+            case .script(let kind):
+                _ = try kind.keyCount(of: command)
+                return try procedure(of: command, info)
+            case .node(.databaseSize) where database != .zero, .node(.randomKey) where database != .zero:
+                return try procedure(of: command, info)
             case .session(let kind): return try take(kind, command, at: now, &writer)
             case .node(let kind): return .node(kind)
             }
@@ -125,6 +139,28 @@ package struct RedisSession {
             writer.refuse(error)
             return .answered
         }
+    }
+
+    private func take(
+        call make: (RESPCommand) throws(RedisFault) -> Call, _ command: RESPCommand, _ info: CommandInfo, at now: Timestamp,
+        _ writer: inout RESPWriter
+    ) throws(RedisFault) -> Step {
+        if info.needsOneSlot, database == .zero, (try? make(command))?.destination ?? .zero == .zero {
+            try checkSlots(of: command, info)
+        }
+        var call = try make(command)
+        if let transfer = Transfer(call, from: database) { return .transfer(transfer) }
+        try call.place(in: database)
+        guard call.steps.isEmpty else { return .call(call) }
+        call.reply.write([], at: now, to: &writer)
+        return .answered
+    }
+
+    private func procedure(of command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> Step {
+        var call = ProcedureCall()
+        call.add(command, info, in: database, keys: info.keys(of: command))
+        if let fault = call.fault { throw fault }
+        return .procedure(call)
     }
 
     /// Of a wrong number of words. EXEC ends its transaction with it.
@@ -137,7 +173,7 @@ package struct RedisSession {
     /// Before anything else of the command is looked at, as Redis Cluster does.
     private func checkSlots(of command: RESPCommand, _ info: CommandInfo) throws(RedisFault) {
         // Of MSETNX with half a pair the keys cannot be told.
-        guard info.needsOneSlot, info.page.keys.first?.step == 1 || command.count % 2 == 1 else { return }
+        guard info.page.keys.first?.step == 1 || command.count % 2 == 1 else { return }
         let slots = info.keys(of: command).map { Slot(key: $0) }
         guard slots.allSatisfy({ $0 == slots.first }) else { throw .crossSlot }
     }

@@ -3,6 +3,10 @@ import TorcProtocol
 /// The commands between MULTI and EXEC.
 package struct TransactionQueue: Equatable {
     var calls: [Call] = []
+    /// Those of them that ask a slot.
+    var procedure = ProcedureCall()
+    /// Of the next one: a SELECT may be among them.
+    var database: Database
     /// One of them was refused: EXEC will be.
     var isBroken = false
     /// What the words of all commands take, about.
@@ -12,21 +16,33 @@ package struct TransactionQueue: Equatable {
     private static let bytesMax = 2 * Limits.valueBytesMax
     private static let callBytes = 128
 
+    init(in database: Database) { self.database = database }
+
     mutating func add(_ command: RESPCommand, _ info: CommandInfo) throws(RedisFault) {
         bytes += (0..<command.count).reduce(Self.callBytes) { $0 + command.slice($1).count }
         guard bytes <= Self.bytesMax else {
             calls = []
+            procedure = ProcedureCall()
             throw RedisFault("ERR a transaction may hold \(Limits.valueBytesMax) bytes at most")
         }
-        calls.append(try Self.call(of: command, info))
+        let call = try call(of: command, info)
+        calls.append(call)
+        if call.asksSlot { procedure.add(command, info, in: database, keys: info.keys(of: command)) }
+    }
+
+    /// Else it is a `Transaction`, which nodes of the first release know too.
+    var isProcedure: Bool {
+        procedure.database != .zero || procedure.scripts.contains { $0 != nil }
     }
 
     /// - Throws: where it cannot be part of a transaction.
-    static func call(of command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> Call {
+    private mutating func call(of command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> Call {
         switch info.kind {
         case .call(let make):
             do throws(RedisFault) {
-                return try make(command)
+                var call = try make(command)
+                try call.place(in: database)
+                return call
             } catch {
                 // Redis finds out when it does it, and does the rest.
                 return Call([], reply: .constant(.fault(error)))
@@ -45,7 +61,14 @@ package struct TransactionQueue: Equatable {
                 return Call([], reply: .constant(.fault(error)))
             }
         case .session(.select):
-            return Call([], reply: .constant(RedisSession.selected(command).map { .fault($0) } ?? .ok))
+            do throws(RedisFault) {
+                database = try command.database(1)
+                return Call([], reply: .constant(.ok))
+            } catch {
+                return Call([], reply: .constant(.fault(error)))
+            }
+        case .script: return Call([], reply: .constant(.ofProcedure))
+        case .node(let kind) where kind.isOfDatabase && database != .zero: return Call([], reply: .constant(.ofProcedure))
         case .session(.command): return Call([], reply: .constant(.command(command)))
         case .node(let kind) where kind.isKnownAtOnce(command): return Call([], reply: .constant(.command(command)))
         case .session, .node: throw RedisFault("ERR Command not allowed inside a transaction")
@@ -56,7 +79,7 @@ package struct TransactionQueue: Equatable {
 extension RedisSession {
     mutating func takeMulti(_ writer: inout RESPWriter) {
         guard queue == nil else { return writer.error("ERR MULTI calls can not be nested") }
-        queue = TransactionQueue()
+        queue = TransactionQueue(in: database)
         writer.ok()
     }
 
@@ -77,7 +100,17 @@ extension RedisSession {
             writer.array(0)
             return .answered
         }
-        return .transaction(queue.calls, watched: watched)
+        if queue.database != database {
+            // Commands behind it are taken up before it is known whether it was done.
+            guard watched.isEmpty else { throw RedisFault("ERR a transaction with WATCH cannot change the database") }
+            try select(queue.database)
+        }
+        guard queue.isProcedure else { return .transaction(queue.calls, watched: watched) }
+        var procedure = queue.procedure
+        procedure.expect(watched)
+        procedure.transaction = queue.calls
+        if let fault = procedure.fault { throw fault }
+        return .procedure(procedure)
     }
 
     mutating func endTransaction() {
@@ -95,14 +128,15 @@ package struct TransactionCall: Equatable {
     /// - Throws: where its keys are of several slots, or there are too many.
     package init(_ calls: [Call], watched: [RedisSession.Watched]) throws(RedisFault) {
         self.calls = calls
-        let keys = watched.map(\.key) + calls.flatMap { $0.steps.map(\.key) }
-        let slot = keys.first.map { Slot(key: $0) }
-        self.slot = slot
-        guard keys.allSatisfy({ Slot(key: $0) == slot }) else { throw .crossSlot }
-        let expectations = watched.map { item in
-            let condition = item.version.map { Expectation.version($0) } ?? .absent
-            return KeyedWrite(key: item.key, write: Write(.read, if: condition, for: .kept))
+        let slots =
+            watched.map { $0.database.slot(of: $0.key) }
+            + calls.flatMap { call in call.steps.map { call.database.slot(of: $0.key) } }
+        slot = slots.first
+        guard slots.allSatisfy({ $0 == slots.first }) else {
+            throw watched.allSatisfy { $0.database == .zero } && calls.allSatisfy { $0.database == .zero }
+                ? .crossSlot : .otherDatabase
         }
+        let expectations = watched.map(\.expectation)
         let transaction = Transaction(
             expectations: expectations,
             batches: calls.filter { !$0.steps.isEmpty }.map { $0.steps.map(\.keyedWrite) })
@@ -161,11 +195,17 @@ extension [Call] {
     ) {
         writer.array(count)
         for call in self {
-            if case .constant(.command(let command)) = call.reply {
-                if !CommandCommand.answer(command, to: &writer) { serve(command, &writer) }
-            } else {
-                call.reply.write(call.steps.isEmpty ? [] : results(call)[...], at: now, to: &writer)
-            }
+            call.write(call.steps.isEmpty ? [] : results(call), at: now, to: &writer, serve: serve)
         }
+    }
+}
+
+extension Call {
+    /// Its part of the reply to EXEC.
+    func write(
+        _ results: [StepResult], at now: Timestamp, to writer: inout RESPWriter, serve: (RESPCommand, inout RESPWriter) -> Void
+    ) {
+        guard case .constant(.command(let command)) = reply else { return reply.write(results[...], at: now, to: &writer) }
+        if !CommandCommand.answer(command, to: &writer) { serve(command, &writer) }
     }
 }

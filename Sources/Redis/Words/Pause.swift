@@ -36,10 +36,14 @@ extension Pause.Scope {
             info.page(of: command)?.accepts(count: command.count) == true
         else { return false }
         if case .session(.exec) = info.kind { return self == .all || session.hasQueuedWrite }
-        return self == .all || info.isWrite
+        return self == .all || info.isWrite || info.runsWritingScript
     }
 }
 
 extension RedisSession {
-    fileprivate var hasQueuedWrite: Bool { queue?.calls.contains(where: \.isWrite) ?? false }
+    fileprivate var hasQueuedWrite: Bool { queue?.procedure.mayWrite ?? false }
+}
+
+extension CommandInfo {
+    fileprivate var runsWritingScript: Bool { if case .script(let kind) = kind { !kind.isReadOnly } else { false } }
 }

@@ -12,7 +12,7 @@ package struct RedisFault: Error, Equatable, Sendable {
         bytes = Array(before.utf8) + word.printed(upTo: count) + Array(after.utf8)
     }
 
-    init(bytes: [UInt8]) { self.bytes = bytes }
+    package init(bytes: [UInt8]) { self.bytes = bytes }
 
     package static let syntax = RedisFault("ERR syntax error")
     package static let notAnInteger = RedisFault("ERR value is not an integer or out of range")
@@ -21,7 +21,10 @@ package struct RedisFault: Error, Equatable, Sendable {
     package static let noSuchKey = RedisFault("ERR no such key")
     package static let tooLong = RedisFault("ERR string exceeds maximum allowed size (proto-max-bulk-len)")
     package static let crossSlot = RedisFault(
-        "CROSSSLOT Keys in request don't hash to the same slot: give them the same {tag}, as in {tag}a and {tag}b")
+        "CROSSSLOT Keys in request don't hash to the same slot: give them the same {tag}, as in {tag}a and {tag}b, "
+            + "or use one of the databases 1 to 255")
+    package static let otherDatabase = RedisFault("ERR a transaction or script can use the keys of one database only")
+    package static let noScript = RedisFault("NOSCRIPT No matching script. Please use EVAL.")
     package static let keyTooLong = RedisFault("ERR key is over the limit of \(Limits.keyBytesMax) bytes")
 
     package static func arity(_ command: String) -> RedisFault {
@@ -50,6 +53,8 @@ package struct RedisFault: Error, Equatable, Sendable {
         case .notADecimal: self = .notAFloat
         case .notFinite: self = .notFinite
         case .otherSlot: self = .crossSlot
+        case .interrupted: self = RedisFault("TRYAGAIN \(fault.message)")
+        case .procedureTooLarge: self = RedisFault("ERR \(fault.message)")
         case .batchTooLarge:
             self = RedisFault(
                 "ERR keys and values of one slot are over the limit of \(Limits.valueBytesMax) bytes together")

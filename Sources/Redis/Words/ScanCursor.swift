@@ -50,7 +50,7 @@ package struct ScanRequest: Equatable, Sendable {
     package let cursor: ScanCursor
     /// About how many keys to look at.
     package private(set) var count = 10
-    private var pattern: [UInt8]?
+    package private(set) var pattern: [UInt8]?
     private var hasOtherType = false
 
     private static let countMax = 100_000

@@ -15,10 +15,17 @@ extension ArraySlice<UInt8> {
 
     /// Decimal, as Redis reads integers: no sign but `-`, no leading zero, no space.
     package var integer: Int64? {
-        guard let first, count <= 20, first != UInt8(ascii: "+"),
-            let number = Int64(String(decoding: self, as: UTF8.self)), String(number).utf8.count == count
-        else { return nil }
-        return number
+        withUnsafeBufferPointer { bytes in
+            let digits = bytes.dropFirst(bytes.first == UInt8(ascii: "-") ? 1 : 0)
+            guard (1...19).contains(digits.count), digits.first != UInt8(ascii: "0") || bytes.count == 1 else { return nil }
+            var number: UInt64 = 0
+            for digit in digits {
+                guard digit &- UInt8(ascii: "0") < 10 else { return nil }
+                number = number * 10 + UInt64(digit - UInt8(ascii: "0"))
+            }
+            if digits.count == bytes.count { return Int64(exactly: number) }
+            return number <= Int64.min.magnitude ? Int64(truncatingIfNeeded: 0 &- number) : nil
+        }
     }
 
     package var text: String { String(decoding: self, as: UTF8.self) }
@@ -28,6 +35,14 @@ extension RESPCommand {
     package func integer(_ index: Int) throws(RedisFault) -> Int64 {
         guard let number = slice(index).integer else { throw .notAnInteger }
         return number
+    }
+
+    package func database(_ index: Int) throws(RedisFault) -> Database {
+        guard let number = Int32(exactly: try integer(index)) else {
+            throw RedisFault("ERR value is out of range, value must between \(Int32.min) and \(Int32.max)")
+        }
+        guard let database = Database(number) else { throw RedisFault("ERR DB index is out of range") }
+        return database
     }
 
     /// - Throws: where it is too long.

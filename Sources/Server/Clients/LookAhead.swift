@@ -15,6 +15,8 @@ struct LookAhead {
 
     private var items: [Item] = []
     private var next = 0
+    /// Whose keys they name. It changes only where none waits.
+    var database = Database.zero
     /// Whether none of those that were read has been taken.
     var isFresh: Bool { next == 0 }
 
@@ -85,8 +87,27 @@ struct LookAhead {
                         consistency: item.isWrite ? writes : gets)
                     views.initializeElement(at: index, to: view)
                 }
-                body(UnsafeBufferPointer(views))
+                if database == .zero { body(UnsafeBufferPointer(views)) } else { Self.withNames(in: views, body) }
             }
+        }
+    }
+
+    /// Shows them with what their keys are called in the slot of their database.
+    @inline(never)
+    private static func withNames(
+        in views: UnsafeMutableBufferPointer<RequestView>, _ body: (UnsafeBufferPointer<RequestView>) -> Void
+    ) {
+        withUnsafeTemporaryAllocation(byteCount: views.reduce(0) { $0 + Space.prefixBytes + $1.key.count }, alignment: 1) {
+            names in
+            var start = 0
+            for (index, view) in views.enumerated() {
+                let name = UnsafeMutableRawBufferPointer(rebasing: names[start..<(start + Space.prefixBytes + view.key.count)])
+                Space.database.writeName(of: view.key, in: view.slot, to: name)
+                views[index] = RequestView(
+                    view.kind, slot: view.slot, key: UnsafeRawBufferPointer(name), consistency: view.consistency)
+                start += name.count
+            }
+            body(UnsafeBufferPointer(views))
         }
     }
 
@@ -102,7 +123,7 @@ struct LookAhead {
         reader.withBytes { bytes in
             var last: PlainCommand?
             while items.count < Self.countMax, let command = reader.plain(after: last, in: bytes) {
-                let slot = Slot(key: UnsafeRawBufferPointer(rebasing: bytes[command.key]))
+                let slot = database.slot ?? Slot(key: UnsafeRawBufferPointer(rebasing: bytes[command.key]))
                 items.append(Item(command: command, slot: slot))
                 last = command
             }

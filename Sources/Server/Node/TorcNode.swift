@@ -91,6 +91,7 @@ final class TorcNode {
 
     private func wire() {
         clients.requests = ringNode.coordinator
+        wireProcedures()
         clients.desk = self
         clients.willHandOver = { [unowned self] in _ = now }
         clients.onWarning = { [log] in log.warning($0) }

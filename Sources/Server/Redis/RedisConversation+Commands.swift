@@ -12,6 +12,7 @@ extension RedisConversation {
         session.isOfCluster = clients.redis.redirects
         var writer = RESPWriter(session.version)
         let step = session.take(command, at: clients.redis.ring?.time ?? now, &writer)
+        ahead.database = session.database
         clients.redis.counters.take(session.lastCommand, isRejected: session.hasRejected)
         switch step {
         case .answered:
@@ -24,7 +25,9 @@ extension RedisConversation {
         case .transaction(let calls, let watched) where calls.asksForHolders:
             schedule(WaitJob(before: { [unowned self] in carryOut(calls.answeringWait(with: $0), watched) }))
         case .transaction(let calls, let watched): carryOut(calls, watched)
-        case .watch(let keys): schedule(WatchJob(keys))
+        case .procedure(let call): carryOut(call)
+        case .transfer(let transfer): schedule(TransferJob(transfer))
+        case .watch(let keys): schedule(WatchJob(keys, in: session.database))
         case .wait(let replicas, let patience): schedule(WaitJob(replicas, patience))
         case .node(let kind): return take(kind, command)
         }
@@ -115,12 +118,12 @@ extension RedisConversation {
     }
 
     /// The latest command, for what its words say.
-    private func refuse(_ fault: RedisFault) {
+    func refuse(_ fault: RedisFault) {
         clients.redis.counters.fail(Array("-".utf8) + fault.bytes, place: session.lastCommand)
         say { $0.refuse(fault) }
     }
 
-    private func noteError(_ output: Output, place: Int?) {
+    func noteError(_ output: Output, place: Int?) {
         if output.bytes.first == UInt8(ascii: "-") { clients.redis.counters.fail(output.bytes, place: place) }
     }
 

@@ -28,6 +28,13 @@ extension RedisConversation: SlotAsker {
 
     func ask(_ operation: Operation, slot: Slot, tag: Int) { ask(operation, key: [], slot: slot, tag: tag) }
 
+    /// As `ask`, whatever level the client has chosen.
+    func askLeader(_ operation: Operation, key: [UInt8], slot: Slot) {
+        guard let job else { return }
+        seen?.seeUnknown(in: slot)
+        submit(operation, key, slot, .quorum, answers.append(.question(job, 0)))
+    }
+
     func walksOver(_ slot: Slot) -> Bool { clients.redis.walksOver(slot) }
 
     func askKeyCount(tag: Int) {

@@ -1,3 +1,4 @@
+import TorcProcedures
 import TorcProtocol
 import TorcRedis
 
@@ -15,6 +16,7 @@ final class RedisConversation: Conversation {
         case increment(Slot, RESPVersion)
         indirect case part(PartGatherer, Int, Slot)
         indirect case transaction(TransactionCall, RESPVersion)
+        indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
         /// Its reply is not written: CLIENT REPLY. The commands of a transaction are carried out all the same.
         indirect case muted(Slot, TransactionCall?)
         /// A question of the job.
@@ -26,7 +28,7 @@ final class RedisConversation: Conversation {
     let place: Int
     var session: RedisSession
     private let reader = RESPReader()
-    private var ahead = LookAhead()
+    var ahead = LookAhead()
     private var foresight = KeyForesight()
     var answers: AnswerQueue<Open>
     var job: (any RedisJob)?
@@ -47,6 +49,7 @@ final class RedisConversation: Conversation {
         self.place = place
         answers = AnswerQueue(first: firstSequence)
         session = RedisSession(id: clients.redis.nextClientID())
+        session.obstacle = { [unowned clients] in clients.redis.obstacle() }
         begin = clients.redis.ring?.time ?? Timestamp(milliseconds: clients.loop.walltime)
     }
 
@@ -103,7 +106,7 @@ final class RedisConversation: Conversation {
             return .taken
         }
         if takePlain(openMax: openMax) { return reader.pendingBytes == 0 ? .takenAll : .taken }
-        foresight.look(into: reader, by: clients)
+        if session.database == .zero { foresight.look(into: reader, by: clients) }
         do throws(RESPFault) {
             guard let command = try reader.next() else { return .needsBytes }
             return take(command)
@@ -248,6 +251,12 @@ final class RedisConversation: Conversation {
         case .transaction(let transaction, let version):
             if let slot = transaction.slot { note(outcome, slot) }
             replyToTransaction(sequence, version) { transaction.write(outcome, at: now, to: &$0, serve: serve) }
+        case .procedure(let prepared, let slot, let isMuted):
+            note(outcome, slot)
+            hasRead = true
+            if !prepared.procedure.isWrite { seen?.seeUnknown(in: slot) }
+            let reply = reply(to: prepared, outcome)
+            answers.answer(sequence) { _, output in if !isMuted { output += reply } }
         case .muted(let slot, let transaction):
             note(outcome, slot)
             var unheard = RESPWriter(session.version)

@@ -41,4 +41,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case settings
     /// One node more is a reader, which is cut off and paused.
     case reader
+    /// Clients do most of their work by scripts, some of which fail halfway, and have keys in database 1.
+    case script
 }

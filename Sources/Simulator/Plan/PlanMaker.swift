@@ -44,12 +44,13 @@ struct PlanMaker {
         // In one world in four everything happens; in the others some of it.
         let permille = random.chance(permille: 250) ? 1_000 : Int.random(in: 150...600, using: &random)
         // Folders are put back and copied, disks filled, settings changed and readers there where that is asked for.
-        let apart: [FaultKind] = [.maim, .misset, .restore, .clone, .fill, .settings, .reader]
+        let apart: [FaultKind] = [.maim, .misset, .restore, .clone, .fill, .settings, .reader, .script]
         var kinds = FaultKind.allCases.filter { !apart.contains($0) && random.chance(permille: permille) }
         // Once in a while: what comes after it says less.
         var other = Random(seed: request.seed, purpose: 3)
         if other.chance(permille: 100) { kinds.append(.maim) }
         if other.chance(permille: 150) { kinds.append(.misset) }
+        if other.chance(permille: 200) { kinds.append(.script) }
         return possible(kinds)
     }
 
@@ -76,6 +77,7 @@ struct PlanMaker {
         // Where an answer takes longer than is waited for it, nothing ever comes about.
         let isFast = settings.latency.upperBound < .milliseconds(5) && settings.syncTime.upperBound < .milliseconds(6)
         if isFast, random.chance(permille: 500) { shortenPatience(&settings.replication) }
+        settings.hasScripts = kinds.contains(.script)
         settings.hasSettings = kinds.contains(.settings)
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }
         settings.replication.antiEntropyInterval = .seconds(1)

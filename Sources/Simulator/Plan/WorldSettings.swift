@@ -9,6 +9,8 @@ package struct WorldSettings: Sendable {
     package var keysPerSlot = 2
     /// Whether the slot is there in which the ring keeps its settings.
     package var hasSettings = false
+    /// Whether clients send scripts, and the first slot is that of database 1.
+    package var hasScripts = false
     /// The number of the node that is a reader; nil: none is.
     package var reader: Int?
     package var replication = ReplicatorSettings()

@@ -20,6 +20,8 @@ struct AwaitedAnswer {
     /// The node that was asked last, and its life.
     var node: Int
     var life: Int
+    /// As which it is sent; nil: as it is.
+    var script: ScriptedOperation?
     /// Whether its coordinator named it, not the client.
     var isUnnamed = false
     /// Whether that one has been there and awake all the while.

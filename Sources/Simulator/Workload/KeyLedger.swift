@@ -13,7 +13,7 @@ struct KeyLedger {
 
     init(key: [UInt8], skew: Duration) {
         self.key = key
-        slot = Slot(key: key)
+        slot = Slot(ofSimulated: key)
         history = KeyHistory(skew: skew, resolution: SimulatedClock.wallResolution)
     }
 }

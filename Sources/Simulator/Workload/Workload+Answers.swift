@@ -21,7 +21,7 @@ extension Workload {
         }
     }
 
-    private func checkWrite(_ version: Version, _ model: SlotModel, _ item: AwaitedAnswer) {
+    func checkWrite(_ version: Version, _ model: SlotModel, _ item: AwaitedAnswer) {
         if item.plan.consistency == .one {
             let isKept = model.committed[version] != nil || world.checks.wasDurable(version, in: model.slot)
             guard !isKept else { return }

@@ -4,6 +4,7 @@ import TorcProtocol
 /// Reads at `one` that never go back behind what their client has seen and written.
 extension Workload {
     func question(_ item: AwaitedAnswer) -> Operation {
+        if let script = item.script { return .procedure(script.procedure) }
         guard item.plan.kind == .getInSession else { return item.operation }
         let ledger = ledgers[item.ledger]
         return sessions[item.client].seen.question(item.operation, key: ledger.key, in: ledger.slot)

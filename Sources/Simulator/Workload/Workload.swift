@@ -101,6 +101,9 @@ final class Workload {
             request: RequestID(origin: RequestID.originOfClient(UInt64(client)), number: token),
             begin: world.now, burst: burst,
             retriesLeft: plan.retries, node: node.number, life: node.life)
+        if world.settings.hasScripts, plan.consistency != .one, token % 5 != 0 {
+            pending[token]?.script = ScriptedOperation(operation, of: ledgers[index].key, token: token)
+        }
         return token
     }
 
@@ -162,14 +165,15 @@ final class Workload {
         world.note("client \(item.client) asks \(node): \(item.operation.words) (\(token))", node: node.number)
         node.receive { [self] process in
             // Half of all GETs, and of the SETs that nobody sends again, as those of pipelines come.
-            if token % 2 == 0, item.operation == .get || item.isSentOnce, item.plan.kind != .getInSession,
+            if token % 2 == 0, item.script == nil, item.operation == .get || item.isSentOnce, item.plan.kind != .getInSession,
                 node.take(item.operation, key, item.plan.consistency, token: token)
             {
                 pending[token]?.isUnnamed = item.plan.isWrite
                 return
             }
             process.coordinator.submit(
-                question(item), key: key, consistency: item.plan.consistency, token: token, request: request)
+                question(item), key: key, slot: ledgers[item.ledger].slot, consistency: item.plan.consistency, token: token,
+                request: request)
         }
         let attempt = item.retriesLeft
         if let patience = item.plan.patience, attempt > 0 {
@@ -194,6 +198,11 @@ final class Workload {
             world.countUnavailable()
             checkMemory(outcome.unavailability ?? "", item)
             if item.node == node.number { retryOrGiveUp(token) }
+        case .refused(.interrupted): finish(token, nil, isRefused: true)
+        case .written(let version, _, .reply(let reply)):
+            if let model = world.checks.model(of: ledgers[item.ledger].slot), !model.hasLost { checkWrite(version, model, item) }
+            finish(token, result(of: reply, item))
+        case .answer(.reply(let reply)): finish(token, result(of: reply, item))
         case .busy, .full:
             finish(token, nil, isRefused: item.retriesLeft == item.plan.retries)
         default:
@@ -210,6 +219,19 @@ final class Workload {
             }
             finish(token, result)
         }
+    }
+
+    /// - Returns: nil: nobody will know.
+    private func result(of reply: [UInt8]?, _ item: AwaitedAnswer) -> KeyResult? {
+        let result = reply.flatMap { item.script?.result(of: $0) }
+        let isIntact = world.checks.rot.keys.isEmpty && world.checks.model(of: ledgers[item.ledger].slot)?.hasLost == false
+        if result == nil, isIntact, world.now.since(item.begin) < Workload.memoryMin, reply?.firstRange(of: "-OOM".utf8) == nil {
+            world.fail(
+                .answer,
+                "the script of \(item.operation.words) was answered \(reply.map { String(decoding: $0, as: UTF8.self) } ?? "nothing")"
+            )
+        }
+        return result
     }
 
     private func noAnswer(_ token: UInt64) {
@@ -262,9 +284,10 @@ final class Workload {
             let key = ledgers[item.ledger].key
             let request = ClientRequest(id: item.request, isRetry: false)
             world.note("a copy of \(item.request.words) of client \(item.client) arrives at \(node)", node: node.number)
-            node.receive { [token] process in
+            node.receive { [token, operation = question(item)] process in
                 process.coordinator.submit(
-                    item.operation, key: key, consistency: item.plan.consistency, token: token, request: request)
+                    operation, key: key, slot: Slot(ofSimulated: key), consistency: item.plan.consistency, token: token,
+                    request: request)
             }
         }
     }

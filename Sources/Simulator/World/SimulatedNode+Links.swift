@@ -259,7 +259,7 @@ extension SimulatedNode: Replies {
 
     private func take(_ kind: RequestView.Kind, _ key: [UInt8], _ consistency: Consistency, _ token: UInt64) {
         key.withUnsafeBytes { key in
-            let request = RequestView(kind, slot: Slot(key: key), key: key, consistency: consistency)
+            let request = RequestView(kind, slot: Slot(ofSimulated: Array(key)), key: key, consistency: consistency)
             withUnsafePointer(to: request) {
                 _ = process?.coordinator.take(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
                     switch reception {

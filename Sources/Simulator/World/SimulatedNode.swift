@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcProcedures
 import TorcProtocol
 
 /// One machine of the world: a process that runs the real `RingNode`, or does not, on its disk and clocks.
@@ -166,9 +167,11 @@ package final class SimulatedNode {
         settings.replication = world.settings.replication
         settings.membership = world.settings.membership
         if isReader { settings.becomeReader(lagMax: World.readerLagMax) }
-        return RingNode(
+        let process = RingNode(
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
+        process.replicator.procedures.runner = CommandRunner()
+        return process
     }
 
     // MARK: Turns

@@ -49,8 +49,8 @@ package final class World {
         var keys: [[UInt8]] = []
         var tag = 0
         while slots.count < settings.slots {
-            let probe = Array("{\(tag)}".utf8)
-            if slots.insert(Slot(key: probe)).inserted {
+            let probe = tag == 0 && settings.hasScripts ? Database(number: 1).name(of: []) : Array("{\(tag)}".utf8)
+            if slots.insert(Slot(ofSimulated: probe)).inserted {
                 for number in 0..<settings.keysPerSlot { keys.append(probe + Array("key\(number)".utf8)) }
             }
             tag += 1

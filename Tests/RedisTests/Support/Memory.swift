@@ -17,14 +17,10 @@ struct Memory {
         switch operation {
         case .get: return entry(key).map { .found($0) } ?? .notFound
         case .query(.entries(let keys)): return .answer(.entries(keys.map { entry($0) }))
-        case .query: return .unavailable("not of one key")
-        case .write(let write):
-            let item = KeyedWrite(key: key, write: write, isRequired: false)
-            return take(Batch.computed(item, version: version, at: now) { present.entry($0) }, version, key)
-        case .batch(let items):
-            return take(Batch.computed(items, version: version, at: now) { present.entry($0) }, version, key)
-        case .transaction(let transaction):
-            return take(Batch.computed(transaction, version: version, at: now) { present.entry($0) }, version, key)
+        case .query, .procedure: return .unavailable("not of one key")
+        case .write, .batch, .transaction:
+            var batch = Batch(version: version, at: now)
+            return take(batch.compute(operation, key: key) { present.entry($0) }, version, key)
         }
     }
 

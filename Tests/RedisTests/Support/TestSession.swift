@@ -35,6 +35,8 @@ final class TestSession {
             writer.ok()
         case .wait(let replicas, let patience):
             writer.simple("wait for \(replicas), \(patience.map { "\($0.components.seconds) s" } ?? "without end")")
+        case .procedure(let call): writer.simple("procedure of \(call.commands.count) in \(call.slot?.description ?? "no slot")")
+        case .transfer(let transfer): writer.simple("transfer to \(transfer.target.slot)")
         case .node(let kind): writer.simple("node \(kind)")
         }
         return writer.output.whole
@@ -45,7 +47,7 @@ final class TestSession {
             var results = [StepResult](repeating: .skipped, count: call.steps.count)
             for part in try call.parts() {
                 XCTAssertTrue(part.operation.isOf(part.slot))
-                XCTAssertTrue(part.steps.allSatisfy { Slot(key: call.steps[$0].key) == part.slot })
+                XCTAssertTrue(part.steps.allSatisfy { part.slot.mayHold(call.steps[$0].key) })
                 let outcome = shared.memory.carryOut(part.operation, key: part.key)
                 let steps = part.steps.map { call.steps[$0] }
                 for (place, result) in zip(part.steps, StepResult.of(outcome, to: steps[...])) { results[place] = result }

@@ -48,7 +48,8 @@ class RedisTestCase: ClientsTestCase {
             let rest = sorted.filter { key in after.map { $0.lexicographicallyPrecedes(key) } ?? true }
             let page = Array(rest.prefix(Int(countMax)))
             return .answer(.keys(page, after: page.count < rest.count ? page.last : nil, total: UInt64(sorted.count)))
-        case .query(.page), .query(.changes): return .unsupported(clients.node)
+        case .query(.names): return .answer(.keys([], after: nil, total: 0))
+        case .query(.page), .query(.changes), .procedure: return .unsupported(clients.node)
         case .write(let write):
             change(submission.key, write, slot)
             return .written(version: version, timestamp: Timestamp(milliseconds: 1))

@@ -22,6 +22,8 @@ final class DefectTests: XCTestCase {
         case .dropWithoutComparing: [.rot, .leave, .join]
         case .goByTheOwnClock: [.misset]
         case .changeSettingsBlindly: [.settings, .partition]
+        case .runOnTheTable, .keepHalfAScript, .forgetLongReplies, .forgetIdleProcedures, .interruptUnasked:
+            [.script, .crash, .breaks]
         case .freshenUnconfirmed: [.reader]
         case .skipTheScrub, .mendOverNewer: [.rot, .pause, .partition]
         case .trustOldDisks: [.restore]

@@ -57,6 +57,10 @@ final class PlanTests: XCTestCase {
     func test_plan_ofOneKindOfFault_hasThatKind() {
         for kind in FaultKind.allCases {
             let plans = (UInt64(0)..<8).map { plan($0, faults: [kind]) }
+            if kind == .script {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasScripts })
+                continue
+            }
             if kind == .loss {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.packetLossPermille > 0 })
                 continue
@@ -79,7 +83,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss: []
+        case .loss, .script: []
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]
         case .misset: ["missetClock"]

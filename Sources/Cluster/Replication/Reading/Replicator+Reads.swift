@@ -26,6 +26,7 @@ extension Replicator {
     }
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
+        if case .procedure(let procedure) = request.operation { return read(procedure, of: replica) }
         guard case .query(let query) = request.operation else { return readEntry(request.key, in: replica.slot) }
         let answer = answer(to: query, of: replica)
         guard failure == nil else { return .unavailable(failureReason) }
@@ -54,6 +55,7 @@ extension Replicator {
             outcome =
                 entries(of: keys) { latestEntry($0, of: replica) }.map { .answer(.entriesAt($0, replica.log.position)) }
                 ?? .refused(.batchTooLarge)
+        case .procedure(let procedure): return read(procedure, of: replica)
         default: return nil
         }
         return failure == nil ? outcome : .unavailable(failureReason)
@@ -88,6 +90,8 @@ extension Replicator {
             }
         case .keys(let after, let countMax, let withExpired):
             return keys(after: after, countMax: Int(countMax), withExpired: withExpired, of: replica)
+        case .names(let space, let after, let countMax, let withExpired):
+            return keys(in: space, after: after, countMax: Int(countMax), withExpired: withExpired, of: replica)
         case .holders(let version): return .count(UInt64(holders(of: version, in: replica)))
         case .place(let mark, let after): return place(of: mark, after: after, in: replica)
         case .randomKey: return randomKey()
@@ -111,7 +115,9 @@ extension Replicator {
         case .query(.entries(let keys)):
             keys.reduce(.zero) { max($0, replica.log.lastPending(of: $1)?.version ?? .zero) }
         // Its answer names the position.
-        case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes): replica.log.position
+        case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
+        // It may have read anything.
+        case .procedure: replica.log.position
         case .query(.holders), .query(.place), .query(.randomKey): .zero
         default: replica.log.lastPending(of: request.key)?.version ?? .zero
         }
@@ -169,6 +175,11 @@ extension Replicator {
             guard !replica.isUnsound else {
                 // Its table may have shown what was never written: once it is mended it is read again.
                 read.snapshot = nil
+                // A procedure would see what is pending by then.
+                if case .procedure = read.request.operation {
+                    respond(.again, to: read.request.number, at: read.origin)
+                    return true
+                }
                 return false
             }
             guard read.after <= replica.log.commit, read.round <= readRounds.asked,

@@ -33,6 +33,7 @@ final class WaitingRead: AwaitsRound {
         case .found(let entry): entry.value.count
         case .answer(.entries(let entries)), .answer(.entriesAt(let entries, _)):
             entries.reduce(0) { $0 + ($1?.value.count ?? 0) }
+        case .answer(.reply(let bytes)): bytes.count
         default: 0
         }
     }

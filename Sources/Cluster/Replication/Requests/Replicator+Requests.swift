@@ -35,9 +35,13 @@ extension Replicator {
         {
             return hold(request, from: origin, leadership)
         }
-        switch request.operation {
-        case .get, .query: startRead(request, from: origin, replica, leadership)
-        case .write, .batch, .transaction: write(request, from: origin, replica, leadership)
+        if mustHold(request.operation, leadership) {
+            procedures.holding.insert(request.slot)
+            hold(request, from: origin, leadership)
+        } else if request.operation.isWrite {
+            write(request, from: origin, replica, leadership)
+        } else {
+            startRead(request, from: origin, replica, leadership)
         }
     }
 

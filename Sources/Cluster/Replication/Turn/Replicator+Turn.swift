@@ -39,6 +39,7 @@ extension Replicator {
             commitBatch()
             releaseDurable()
         } while hasWork
+        if !pendingEvents.isEmpty { tellEvents() }
     }
 
     /// The node ends in the midst of a turn: what clients were told in it is kept, whole as every batch.

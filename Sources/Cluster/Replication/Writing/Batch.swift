@@ -1,122 +1,109 @@
 import TorcProtocol
 
-/// Computes several writes of one slot as one: each on what those before it left.
+/// Computes several writes of one slot as one: each on what those before it left. Batches, transactions and procedures are made of it.
 ///
 /// Invariant: what it comes to is what the writes would come to one after another, or, where a required one does
 /// not take effect, nothing at all. In a transaction that holds for each of its batches.
 struct Batch {
+    /// What is under a key after all writes before this one; nil: nothing, or it has expired.
+    typealias Before = (_ key: [UInt8]) -> Entry?
+
     private let version: Version
     private let now: Timestamp
-    private let present: (_ key: [UInt8]) -> Entry?
-    private var made = Made()
+    var effects = Effects()
+    /// Nil: nobody wants to know.
+    private(set) var events: [NameEvent]?
+    private var bytes = 0
 
-    /// What the writes so far have come to.
-    private struct Made {
-        /// What is under each key that they change; nil: nothing.
-        var entries: [[UInt8]: Entry?] = [:]
-        /// Of each key the latest change, in the order of the first ones.
-        var changes: [LogEntry.KeyedChange] = []
-        var places: [[UInt8]: Int] = [:]
-        var bytes = 0
-    }
-
-    /// - Parameters:
-    ///   - version: that of the whole.
-    ///   - present: what is under a key after all writes before this one; nil: nothing, or it has expired.
-    static func computed(
-        _ items: [KeyedWrite], version: Version, at now: Timestamp, on present: (_ key: [UInt8]) -> Entry?
-    ) -> Computation {
-        withoutActuallyEscaping(present) { present in
-            var batch = Batch(version: version, now: now, present: present)
-            let answer = batch.run(items)
-            return batch.computation(answer)
-        }
-    }
-
-    static func computed(
-        _ transaction: Transaction, version: Version, at now: Timestamp, on present: (_ key: [UInt8]) -> Entry?
-    ) -> Computation {
-        withoutActuallyEscaping(present) { present in
-            var batch = Batch(version: version, now: now, present: present)
-            let answer = batch.run(transaction)
-            return batch.computation(answer)
-        }
-    }
-
-    /// One that is no batch, and may read another key.
-    static func computed(
-        _ item: KeyedWrite, version: Version, at now: Timestamp, on present: (_ key: [UInt8]) -> Entry?
-    ) -> Computation {
-        withoutActuallyEscaping(present) { present in
-            Batch(version: version, now: now, present: present).compute(item)
-        }
-    }
-
-    private init(version: Version, now: Timestamp, present: @escaping (_ key: [UInt8]) -> Entry?) {
+    /// - Parameter version: that of the whole.
+    init(version: Version, at now: Timestamp, notesEvents: Bool = false) {
         self.version = version
         self.now = now
-        self.present = present
+        events = notesEvents ? [] : nil
     }
 
-    private func computation(_ answer: WriteAnswer) -> Computation {
-        Computation(change: made.changes.isEmpty ? .nothing : .several(made.changes), answer: answer)
+    /// What the operation comes to. Reads and procedures come to nothing here.
+    mutating func compute(_ operation: Operation, key: [UInt8], on before: Before) -> Computation {
+        let answer: WriteAnswer
+        switch operation {
+        case .get, .query, .procedure: answer = .written()
+        case .write(let write): return take(KeyedWrite(key: key, write: write, isRequired: false), before)
+        case .batch(let items): answer = run(items, on: before)
+        case .transaction(let transaction):
+            answer = unmet(transaction.expectations, on: before) ?? .batch(transaction.batches.map { run($0, on: before) })
+        }
+        return Computation(change: effects.change, answer: answer)
     }
 
-    private mutating func run(_ transaction: Transaction) -> WriteAnswer {
-        for (index, item) in transaction.expectations.enumerated() {
-            let answer = compute(item).answer
+    /// The answer for the first that is not met.
+    func unmet(_ expectations: [KeyedWrite], on before: Before) -> WriteAnswer? {
+        for (index, item) in expectations.enumerated() {
+            let answer = compute(item, before).answer
             guard answer.tookEffect else { return .aborted(at: UInt32(index), answer) }
         }
-        return .batch(transaction.batches.map { run($0) })
+        return nil
     }
 
     /// All of it or, where a required one does not take effect, nothing.
-    private mutating func run(_ items: [KeyedWrite]) -> WriteAnswer {
-        let before = made
+    mutating func run(_ items: [KeyedWrite], on before: Before) -> WriteAnswer {
+        let start = mark
         var answers: [WriteAnswer] = []
         for (index, item) in items.enumerated() {
-            let computation = compute(item)
-            if item.isRequired, !computation.answer.tookEffect {
-                made = before
-                return .aborted(at: UInt32(index), computation.answer)
+            let answer = run(item, on: before)
+            guard answer.tookEffect || !item.isRequired && answer != .refused(.batchTooLarge) else {
+                undo(to: start)
+                return .aborted(at: UInt32(index), answer)
             }
-            take(computation, item.key)
-            answers.append(computation.answer)
-            guard made.bytes <= Limits.batchBytesMax else {
-                made = before
-                return .aborted(at: UInt32(index), .refused(.batchTooLarge))
-            }
+            answers.append(answer)
         }
+        events?.noteRenaming(by: items)
         return .batch(answers)
     }
 
-    private func compute(_ item: KeyedWrite) -> Computation {
-        guard let write = item.write.resolved(entry) else {
-            return Computation(change: .nothing, answer: .conflict(.nothing))
-        }
-        return write.computed(on: write.needsPresent ? entry(item.key) : nil, at: now)
+    mutating func run(_ item: KeyedWrite, on before: Before) -> WriteAnswer {
+        let start = mark
+        let answer = take(item, before).answer
+        guard bytes > Limits.batchBytesMax else { return answer }
+        undo(to: start)
+        return .refused(.batchTooLarge)
     }
 
-    private func entry(_ key: [UInt8]) -> Entry? { made.entries[key] ?? present(key) }
+    var mark: WriteMark { (effects.count, events?.count ?? 0, bytes) }
 
-    private mutating func take(_ computation: Computation, _ key: [UInt8]) {
-        made.bytes += computation.answer.bytes
+    mutating func undo(to mark: WriteMark) {
+        effects.truncate(to: mark.effects)
+        events?.removeSubrange(mark.events...)
+        bytes = mark.bytes
+    }
+
+    func entry(_ key: [UInt8], on before: Before) -> Entry? {
+        switch effects[key] {
+        case nil: before(key)
+        case .set(let content, let expiry): Entry(content, version: version, timestamp: now, expiry: expiry)
+        default: nil
+        }
+    }
+
+    private func compute(_ item: KeyedWrite, _ before: Before) -> Computation {
+        guard let write = item.write.resolved({ entry($0, on: before) }) else {
+            return Computation(change: .nothing, answer: .conflict(.nothing))
+        }
+        return write.computed(on: write.needsPresent ? entry(item.key, on: before) : nil, at: now)
+    }
+
+    private mutating func take(_ item: KeyedWrite, _ before: Before) -> Computation {
+        let computation = compute(item, before)
+        bytes += computation.answer.bytes
         switch computation.change {
-        case .set(let content, let expiry):
-            made.entries[key] = .some(Entry(content, version: version, timestamp: now, expiry: expiry))
-            made.bytes += key.count + content.bytes.count
-        case .delete:
-            made.entries[key] = .some(nil)
-            made.bytes += key.count
-        case .nothing, .several: return
+        case .set(let content, _): bytes += item.key.count + content.bytes.count
+        case .delete: bytes += item.key.count
+        case .nothing, .several: return computation
         }
-        let change = LogEntry.KeyedChange(key: key, change: computation.change)
-        if let place = made.places[key] {
-            made.changes[place] = change
-        } else {
-            made.places[key] = made.changes.count
-            made.changes.append(change)
+        if events != nil, case let wasThere = entry(item.key, on: before) != nil {
+            events?.note(item, computation.change, wasThere: wasThere)
         }
+        effects.append(computation.change, of: item.key)
+        return computation
     }
 }
 

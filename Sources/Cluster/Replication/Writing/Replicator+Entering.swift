@@ -9,7 +9,7 @@ extension Replicator {
     ///   - number: under which that will hear of the outcome, not before the turn ends.
     /// - Returns: its entry; nil: nothing was done.
     func enter(_ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin) -> LogEntry? {
-        guard let replica = replicasBySlot[request.slot.index], takesData(replica), isLedSteadily(replica),
+        guard !notesEvents, let replica = replicasBySlot[request.slot.index], takesData(replica), isLedSteadily(replica),
             let leadership = replica.leadership, leadership.phase == .open, hasRoom(replica),
             let version = replica.log.position.next(in: replica.epoch),
             // Who waits for all members may be answered long after the commit.

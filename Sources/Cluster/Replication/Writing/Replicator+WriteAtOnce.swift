@@ -32,6 +32,7 @@ extension Replicator {
     /// - Returns: what the write came to; nil: it is to be sent to the primary.
     func writeAtOnce(_ operation: Operation, key: [UInt8], in slot: Slot) -> Outcome? {
         guard mayPassLog, isSole(slot), operation.isOf(slot) else { return nil }
+        if case .procedure = operation, procedures.isTurnLong() { return nil }
         let replica = replica(slot)
         guard takesData(replica), let version = replica.log.position.next(in: replica.epoch) else { return nil }
         let computation = compute(operation, key, version, replica)
@@ -80,7 +81,7 @@ extension Replicator {
     private func writeAtOnce(
         _ value: UnsafeRawBufferPointer, at key: UnsafeRawBufferPointer, in slot: Slot
     ) -> Version? {
-        guard mayPassLog, isSole(slot), let replica = replicasBySlot[slot.index], takesData(replica),
+        guard mayPassLog, !notesEvents, isSole(slot), let replica = replicasBySlot[slot.index], takesData(replica),
             let version = replica.log.position.next(in: replica.epoch)
         else { return nil }
         var expiry: Timestamp?

@@ -21,9 +21,12 @@ extension Replicator {
             let reason = "slot \(request.slot) has used up the versions of its epoch"
             return respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
         }
-        let computation = compute(request.operation, request.key, version, replica)
+        let computation = compute(request.operation, request.key, version, replica, as: request.request)
         guard failure == nil else {
             return respond(.outcome(.unavailable(failureReason)), to: request.number, at: origin)
+        }
+        if has(.forgetIdleProcedures), case .procedure = request.operation, computation.change == .nothing {
+            return wait(replica.log.position, wallTime, computation.answer, request, from: origin, replica, leadership)
         }
         let entry = LogEntry(
             version: version, request: request.request, timestamp: wallTime, key: request.key,
@@ -32,20 +35,21 @@ extension Replicator {
         wait(version, wallTime, computation.answer, request, from: origin, replica, leadership)
     }
 
-    func compute(_ operation: Operation, _ key: [UInt8], _ version: Version, _ replica: Replica) -> Computation {
+    /// - Parameter request: under which it may come again; nil: it will not.
+    func compute(_ operation: Operation, _ key: [UInt8], _ version: Version, _ replica: Replica, as request: RequestID? = nil)
+        -> Computation
+    {
         switch operation {
-        case .get, .query: return Computation(change: .nothing, answer: .written())
-        case .write(let write) where write.source == nil:
+        case .write(let write) where write.source == nil && !notesEvents:
             let present = write.needsPresent ? latestEntry(key, of: replica) : nil
             return write.computed(on: present, at: wallTime)
-        case .write(let write):
-            let item = KeyedWrite(key: key, write: write, isRequired: false)
-            return Batch.computed(item, version: version, at: wallTime) { latestEntry($0, of: replica) }
-        case .batch(let items):
-            return Batch.computed(items, version: version, at: wallTime) { latestEntry($0, of: replica) }
-        case .transaction(let given):
-            let transaction = has(.ignoreExpectations) ? Transaction(batches: given.batches) : given
-            return Batch.computed(transaction, version: version, at: wallTime) { latestEntry($0, of: replica) }
+        case .procedure(let procedure): return compute(procedure, as: request, version, replica)
+        case .transaction(let given) where has(.ignoreExpectations) && !given.expectations.isEmpty:
+            return compute(.transaction(Transaction(batches: given.batches)), key, version, replica)
+        default:
+            var batch = Batch(version: version, at: wallTime, notesEvents: notesEvents)
+            defer { note(batch.events, version, in: replica) }
+            return batch.compute(operation, key: key) { latestEntry($0, of: replica) }
         }
     }
 
@@ -57,6 +61,9 @@ extension Replicator {
         guard request.operation.isOf(request.slot) else { return .refused(.otherSlot) }
         if let reason = shortage(in: replica, for: request.operation) { return full(reason, for: origin) }
         guard hasRoom(replica) else { return .busy("too many writes of slot \(request.slot) are under way") }
+        if case .procedure = request.operation, replica.tally.spaces.replyBytes >= Limits.keptReplyBytesPerSlotMax {
+            return .busy("slot \(request.slot) keeps too many long replies that nobody has fetched")
+        }
         return nil
     }
 
@@ -86,8 +93,11 @@ extension Replicator {
 
     /// The first answer of a write that came again.
     private func answer(of known: RememberedRequest, key: [UInt8], _ replica: Replica) -> WriteAnswer {
-        guard case .conflict(let met) = known.answer.answer else { return known.answer.answer }
-        return .conflict(met.completed(by: latestEntry(key, of: replica)))
+        switch known.answer.answer {
+        case .conflict(let met): .conflict(met.completed(by: latestEntry(key, of: replica)))
+        case .written(.reply(nil)): .written(.reply(latestEntry(known.request.nameOfReply(in: replica.slot), of: replica)?.value))
+        case let answer: answer
+        }
     }
 
     private func wait(

@@ -9,6 +9,8 @@ struct WaitingWrites: ~Copyable {
     /// At `one` and `all`: each waits for something else.
     private var others: [WaitingWrite] = []
 
+    /// Since when the first at `quorum` waits.
+    var oldestSince: Instant? { quorum.isEmpty ? nil : quorum[0].since }
     var hasOthers: Bool { !others.isEmpty }
 
     var isEmpty: Bool { quorum.isEmpty && others.isEmpty }

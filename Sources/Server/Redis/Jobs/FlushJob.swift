@@ -1,25 +1,31 @@
 import TorcProtocol
 import TorcRedis
 
-/// FLUSHALL: deletes every key that is there when it comes to its slot, slot by slot.
+/// FLUSHALL, FLUSHDB and SCRIPT FLUSH: deletes every entry that is there when it comes to its slot, slot by slot.
 final class FlushJob: RedisJob {
     /// Where the tags of deletions begin.
     private static let deletions = 1 << 20
     /// As many may be under way.
     private static let pageMax = 1_000
 
+    /// Those that are still to be walked over.
+    private var scopes: [WalkScope]
     private var walk: RingWalk?
     private var underWay = 0
     private var isWalkOver = false
     private var fault: RedisFault?
     private weak var conversation: RedisConversation?
 
+    init(_ scopes: [WalkScope]) { self.scopes = scopes }
+
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        let walk = RingWalk(conversation, from: RingWalk.Position(slot: 0), pageMax: Self.pageMax, withExpired: true)
+        let walk = RingWalk(
+            conversation, over: scopes.removeFirst(), from: RingWalk.Position(slot: 0), pageMax: Self.pageMax, withExpired: true)
         walk.onKeys = { [unowned self] slot, keys, _ in delete(keys, of: slot) }
         walk.onEnd = { [unowned self] in
             fault = fault ?? $0
+            if fault == nil, !scopes.isEmpty, let conversation = self.conversation { return begin(conversation) }
             isWalkOver = true
             finishIfDone()
         }

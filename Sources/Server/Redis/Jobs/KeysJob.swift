@@ -16,8 +16,9 @@ final class KeysJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        let walk = RingWalk(conversation, from: RingWalk.Position(slot: 0), pageMax: 1_000)
-        walk.onKeys = { [unowned self] _, keys, _ in take(keys) }
+        let database = conversation.session.database
+        let walk = RingWalk(conversation, over: WalkScope(database), from: RingWalk.Position(slot: 0), pageMax: 1_000)
+        walk.onKeys = { [unowned self] _, keys, _ in take(keys.map(database.key)) }
         walk.onEnd = { [unowned self] in end($0) }
         self.walk = walk
         walk.begin()

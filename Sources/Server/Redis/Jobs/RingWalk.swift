@@ -23,6 +23,7 @@ final class RingWalk {
 
     static let windowMax = 128
     private unowned let asker: any SlotAsker
+    private let scope: WalkScope
     private let pageMax: UInt32
     private let tags: Int
     private let withExpired: Bool
@@ -41,16 +42,17 @@ final class RingWalk {
     ///   - window: slots that are asked at the same time at first.
     ///   - withExpired: also keys that have expired and are not removed yet.
     init(
-        _ asker: any SlotAsker, from position: Position, pageMax: Int, tags: Int = 0,
+        _ asker: any SlotAsker, over scope: WalkScope = .databaseZero, from position: Position, pageMax: Int, tags: Int = 0,
         window: Int = 8, withExpired: Bool = false
     ) {
         self.window = window
         self.withExpired = withExpired
         self.asker = asker
         self.tags = tags
-        self.position = position
+        self.scope = scope
+        self.position = scope.slots.contains(position.slot) ? position : Position(slot: scope.slots.lowerBound)
         self.pageMax = UInt32(clamping: pageMax)
-        asked = position.slot
+        asked = self.position.slot
     }
 
     func begin() {
@@ -80,7 +82,7 @@ final class RingWalk {
         if let after {
             position.after = after
         } else {
-            position = Position(slot: position.slot + 1)
+            position = Position(slot: position.slot + 1 < scope.slots.upperBound ? position.slot + 1 : Slot.count)
         }
         if case .stop = onKeys(slot, keys, position) {
             isOver = true
@@ -95,9 +97,10 @@ final class RingWalk {
     }
 
     private func askAhead() {
-        while !isOver, asked < Slot.count, asked < position.slot + window {
+        while !isOver, asked < scope.slots.upperBound, asked < position.slot + window {
             asked += 1
-            if let slot = Slot(asked - 1), asker.walksOver(slot) || asked - 1 == position.slot && position.after != nil {
+            if let slot = Slot(asked - 1), scope.includes(slot, for: asker) || asked - 1 == position.slot && position.after != nil
+            {
                 ask(asked - 1, after: asked - 1 == position.slot ? position.after : nil)
             } else {
                 pages[asked - 1] = .some(.answer(.keys([], after: nil, total: 0)))
@@ -109,7 +112,7 @@ final class RingWalk {
         guard let slot = Slot(number) else { return }
         pages[number] = .some(nil)
         asker.ask(
-            .query(.keys(after: after, countMax: pageMax, withExpired: withExpired)), slot: slot, tag: tags + number)
+            .query(scope.page(after: after, countMax: pageMax, withExpired: withExpired)), slot: slot, tag: tags + number)
     }
 
     private func end(_ fault: RedisFault?) {

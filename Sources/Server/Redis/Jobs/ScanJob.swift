@@ -60,10 +60,12 @@ final class ScanJob: RedisJob {
 
     private func start(after key: [UInt8]?) {
         guard let conversation else { return }
+        let database = conversation.session.database
         let walk = RingWalk(
-            conversation, from: RingWalk.Position(slot: request.cursor.slot, after: key), pageMax: request.count,
+            conversation, over: WalkScope(database), from: RingWalk.Position(slot: request.cursor.slot, after: key),
+            pageMax: request.count,
             window: conversation.clients.redis.slots(with: request.count))
-        walk.onKeys = { [unowned self] in take($1, $2, of: $0) }
+        walk.onKeys = { [unowned self] in take($1.map(database.key), $2, of: $0) }
         walk.onEnd = { [unowned self] in end($0) }
         self.walk = walk
         walk.begin()

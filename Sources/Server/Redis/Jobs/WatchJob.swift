@@ -4,26 +4,32 @@ import TorcRedis
 /// WATCH: finds out what is under the keys.
 final class WatchJob: RedisJob {
     private let keys: [[UInt8]]
+    private let database: Database
     /// In the order of the keys.
     private var found: [RedisSession.Watched?] = []
     private var missing = 0
     private var fault: RedisFault?
     private weak var conversation: RedisConversation?
 
-    init(_ keys: [[UInt8]]) { self.keys = keys }
+    init(_ keys: [[UInt8]], in database: Database) {
+        self.keys = keys
+        self.database = database
+    }
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
         missing = keys.count
         found = Array(repeating: nil, count: keys.count)
-        for (tag, key) in keys.enumerated() { conversation.ask(.get, key: key, slot: Slot(key: key), tag: tag) }
+        for (tag, key) in keys.enumerated() {
+            conversation.ask(.get, key: database.name(of: key), slot: database.slot(of: key), tag: tag)
+        }
     }
 
     func take(_ outcome: Outcome, of tag: Int) {
         missing -= 1
         switch outcome {
-        case .found(let entry): found[tag] = RedisSession.Watched(key: keys[tag], version: entry.version)
-        case .notFound: found[tag] = RedisSession.Watched(key: keys[tag], version: nil)
+        case .found(let entry): found[tag] = RedisSession.Watched(key: keys[tag], in: database, version: entry.version)
+        case .notFound: found[tag] = RedisSession.Watched(key: keys[tag], in: database, version: nil)
         default: fault = RedisFault(outcome)
         }
         guard missing == 0, let conversation else { return }

@@ -9,17 +9,14 @@ extension RedisNode {
         let peak = max(UInt64(Process.usage(of: .process).residentBytesMax), used)
         let data = min(ring?.counts.bytes ?? 0, used)
         func share(_ part: UInt64, _ whole: UInt64) -> String { decimal(100 * Double(part) / Double(max(whole, 1))) + "%" }
-        func amount(_ name: String, _ bytes: UInt64) -> [(String, String)] {
-            [(name, "\(bytes)"), (name + "_human", readable(bytes))]
-        }
+
         return amount("used_memory", used) + amount("used_memory_rss", used) + amount("used_memory_peak", peak) + [
             ("used_memory_peak_perc", share(used, peak)), ("used_memory_overhead", "\(used - data)"),
             ("used_memory_startup", "0"), ("used_memory_dataset", "\(data)"), ("used_memory_dataset_perc", share(data, used)),
             ("allocator_allocated", "\(used)"), ("allocator_active", "\(used)"), ("allocator_resident", "\(used)"),
-        ] + amount("total_system_memory", Process.machineBytes) + amount("used_memory_lua", 0)
-            + amount("used_memory_vm_total", 0) + amount("used_memory_scripts", 0)
+        ] + amount("total_system_memory", Process.machineBytes) + scriptFields
             + none([
-                "used_memory_vm_eval", "used_memory_scripts_eval", "number_of_cached_scripts", "number_of_functions",
+                "number_of_functions",
                 "number_of_libraries", "used_memory_vm_functions", "used_memory_functions",
             ]) + amount("maxmemory", 0) + [
                 ("maxmemory_policy", "noeviction"), ("allocator_frag_ratio", "1.00"), ("allocator_frag_bytes", "0"),
@@ -32,6 +29,20 @@ extension RedisNode {
                 "mem_total_replication_buffers", "mem_clients_slaves", "mem_cluster_links", "mem_aof_buffer",
                 "active_defrag_running", "lazyfree_pending_objects", "lazyfreed_objects",
             ])
+    }
+
+    private func amount(_ name: String, _ bytes: UInt64) -> [(String, String)] {
+        [(name, "\(bytes)"), (name + "_human", readable(bytes))]
+    }
+
+    private var scriptFields: [(String, String)] {
+        let (lua, texts) = (UInt64(runner.memoryBytes), UInt64(scripts.bytes))
+        let counts = [
+            ("used_memory_vm_eval", "\(lua)"), ("used_memory_scripts_eval", "\(texts)"),
+            ("number_of_cached_scripts", "\(scripts.count)"),
+        ]
+        return amount("used_memory_lua", lua) + amount("used_memory_vm_total", lua) + amount("used_memory_scripts", texts)
+            + counts
     }
 
     /// What Torc has not.
@@ -117,7 +128,9 @@ extension RedisNode {
 
     /// Of the slots that this node leads: all nodes together have every key once.
     func keyspaceFields() -> [(String, String)] {
-        guard let counts = ring?.keysLed, counts.keys > 0 else { return [] }
-        return [("db0", "keys=\(counts.keys),expires=\(counts.expiring),avg_ttl=0")]
+        guard let ring else { return [] }
+        return ([(database: .zero, counts: ring.keysLed)] + databases()).filter { $0.counts.keys > 0 }.map {
+            ("db\($0.database.number)", "keys=\($0.counts.keys),expires=\($0.counts.expiring),avg_ttl=0")
+        }
     }
 }

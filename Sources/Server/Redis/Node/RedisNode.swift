@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcProcedures
 import TorcProtocol
 import TorcRedis
 import TorcUV
@@ -38,7 +39,17 @@ final class RedisNode {
     private(set) var expiredKeysBefore: UInt64 = 0
     let begin = ContinuousClock.now
 
-    init(_ node: NodeID) { self.node = node }
+    let runner = CommandRunner()
+    let scripts: ScriptCache
+    /// Why the ring has no databases but 0 yet; nil: it has.
+    var obstacle: () -> String? = { nil }
+    /// Those from 1 on that this node leads.
+    var databases: () -> [(database: Database, counts: KeyCounts)] = { [] }
+
+    init(_ node: NodeID) {
+        self.node = node
+        scripts = ScriptCache(for: runner)
+    }
 
     private func updateTakesPlain() { takesPlain = !redirects && pause == nil }
 
@@ -70,12 +81,11 @@ final class RedisNode {
         case .scan: return .job(ScanJob(try ScanRequest(command)))
         case .keys: return .job(KeysJob(command[1]))
         case .randomKey: return .job(RandomKeyJob())
-        case .flush:
-            let isPlain =
-                command.count == 1
-                || command.count == 2 && (command.slice(1).means("async") || command.slice(1).means("sync"))
-            guard isPlain else { throw .syntax }
-            return .job(FlushJob())
+        case .flush, .flushAll:
+            guard NodeCommand.isFlush(command) else { throw .syntax }
+            let isOfAll = kind == .flushAll && obstacle() == nil
+            return .job(FlushJob(isOfAll ? [.databaseZero, .otherDatabases] : [WalkScope(conversation.session.database)]))
+        case .script: return .job(try takeScript(command))
         case .client: return try takeClient(command, of: conversation, &writer)
         case .cluster: return try takeCluster(command, &writer)
         case .config: try takeConfig(command, &writer)

@@ -1,0 +1,42 @@
+import TorcProtocol
+
+/// The events of a write in the log.
+struct PendingEvents {
+    let replica: Replica
+    let version: Version
+    let events: [NameEvent]
+}
+
+/// What writes did to keys, for who wants to hear it (`onKeyEvent`).
+///
+/// Invariant: an event is told by the primary that computed its write, at most once, in the slot's order, and only when the write is
+/// committed.
+extension Replicator {
+    var notesEvents: Bool { onKeyEvent != nil }
+
+    func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
+        guard let events, !events.isEmpty else { return }
+        pendingEvents.append(PendingEvents(replica: replica, version: version, events: events))
+    }
+
+    func noteExpiry(of name: [UInt8], _ version: Version, in replica: Replica) {
+        if notesEvents { note([NameEvent(kind: .expired, name: name)], version, in: replica) }
+    }
+
+    func tellEvents() {
+        let all = pendingEvents
+        pendingEvents = []
+        for item in all {
+            let replica = item.replica
+            let isOver = replica.epoch > item.version.epoch
+            guard item.version <= (isOver ? replica.bases[item.version.epoch + 1] ?? .zero : replica.log.commit) else {
+                if !isOver { pendingEvents.append(item) }
+                continue
+            }
+            for event in item.events {
+                guard let database = Database(of: event.name, in: replica.slot) else { continue }
+                onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
+            }
+        }
+    }
+}

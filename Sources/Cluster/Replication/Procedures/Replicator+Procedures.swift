@@ -1,0 +1,68 @@
+import TorcProtocol
+
+/// Procedures at the primary (docs/design/procedures.md).
+///
+/// Invariant: the effects of a procedure and its whole reply are one entry of the log. A short reply is remembered with the request id. A
+/// long one is one more effect, an entry of `Space.replies`, until its coordinator deletes it or it expires. So whoever has the effects
+/// can give the reply.
+extension Replicator {
+    /// Longer than a request id is sent again.
+    private static let replyLifetime = RequestTable.age * 3
+    /// For so long a write may wait for its majority before procedures wait for it.
+    private static let stuckAfter = Duration.milliseconds(100)
+
+    /// - Parameter request: under which it may come again; nil: it will not.
+    func compute(_ procedure: Procedure, as request: RequestID?, _ version: Version, _ replica: Replica) -> Computation {
+        guard let runner = procedures.runner, !procedure.isInquiry else {
+            return Computation(change: .nothing, answer: .refused(.interrupted))
+        }
+        let view = ProcedureView(of: replica, at: self, version: version)
+        if let answer = view.unmet(procedure.expectations) { return Computation(change: .nothing, answer: answer) }
+        let reply = runner.run(procedure, on: view)
+        if let request, reply.count > Limits.rememberedReplyBytesMax, !has(.forgetLongReplies) {
+            let keeping = Write(.set(reply), for: .milliseconds(Self.replyLifetime.wholeMilliseconds))
+            view.batch.effects.append(keeping.computed(on: nil, at: wallTime).change, of: request.nameOfReply(in: replica.slot))
+        }
+        let change = view.batch.effects.change
+        guard reply.count <= Limits.valueBytesMax, change.size <= Limits.procedureEntryBytesMax else {
+            return Computation(change: .nothing, answer: .refused(.procedureTooLarge))
+        }
+        if procedure.isWrite { note(view.batch.events, version, in: replica) }
+        return Computation(change: change, answer: .written(.reply(reply)))
+    }
+
+    /// What one that only reads comes to, behind all writes in the log.
+    func read(_ procedure: Procedure, of replica: Replica) -> Outcome {
+        let answer = compute(procedure, as: nil, replica.log.position, replica).answer
+        guard failure == nil else { return .unavailable(failureReason) }
+        if case .written(.reply(let reply?)) = answer { return .answer(.reply(reply)) }
+        return Outcome(answer, version: replica.log.position, timestamp: wallTime)
+    }
+
+    // MARK: Holding
+
+    /// Where no majority answers, clients that try again and again would have their work done, into replies that nobody hears.
+    func mustHold(_ operation: Operation, _ leadership: Leadership) -> Bool {
+        guard case .procedure(let procedure) = operation else { return false }
+        if procedure.isWrite, let since = leadership.waiting.oldestSince, now.since(since) > Self.stuckAfter { return true }
+        return procedures.isTurnLong()
+    }
+
+    /// Every tick. What has to go on waiting keeps its age, so that nothing runs long after its coordinator has given it up.
+    func takeUpProcedures() {
+        guard !procedures.holding.isEmpty else { return }
+        let slots = procedures.holding
+        procedures.holding = SlotSet()
+        for slot in slots {
+            guard let leadership = replica(slot).leadership else { continue }
+            var held = leadership.held.filter { now.since($0.since) < settings.requestTimeout }[...]
+            leadership.removeHeld { _ in true }
+            while let item = held.first, !mustHold(item.request.operation, leadership) {
+                held.removeFirst()
+                take(item.request, from: item.origin)
+            }
+            for item in held { leadership.hold(item) }
+            if !held.isEmpty { procedures.holding.insert(slot) }
+        }
+    }
+}

@@ -1,0 +1,86 @@
+import TorcProtocol
+
+/// How many keys there are. What has expired does not count, removed or not; only where thousands expire at the same time some do, until
+/// they are removed.
+extension Replicator {
+    /// Entries that are looked at to count what has expired.
+    private static let countedMax = 20_000
+    /// The same, where their names have to be looked at.
+    private static let sortedMax = 2_000
+
+    func countExpiries(in slot: Slot) -> Int { store.expiryCount(in: slot, through: Timestamp(milliseconds: .max)) }
+
+    /// Of database 0, and of the one that lives in the slot.
+    private func expiredKeys(of replica: Replica) -> (zero: UInt64, database: UInt64) {
+        let slot = replica.slot
+        guard census.expiries.mayHaveExpired(slot, at: wallTime) else { return (0, 0) }
+        let count = store.expiryCount(in: slot, through: wallTime)
+        guard count > 0, !replica.tally.spaces.isEmpty else { return (UInt64(count), 0) }
+        let expired = (try? store.expiries(in: slot, from: replica.soonestExpiry, countMax: min(count, Self.sortedMax))) ?? []
+        let spaces = expired.map { Space(of: $0.key, in: slot) }
+        return (UInt64(spaces.count { $0 == nil }), UInt64(spaces.count { $0 == .database }))
+    }
+
+    func keysOfZero(in replica: Replica) -> UInt64 { replica.tally.keysOfZero.less(expiredKeys(of: replica).zero) }
+
+    func keyCounts(of replica: Replica) -> (zero: KeyCounts, database: KeyCounts) {
+        let all = census.expiries[replica.slot] ?? countExpiries(in: replica.slot)
+        census.expiries[replica.slot] = all
+        let expired = all > 0 ? expiredKeys(of: replica) : (zero: 0, database: 0)
+        let spaces = replica.tally.spaces
+        let expiring = UInt64(all).less(UInt64(spaces.expiring) + UInt64(spaces.replies))
+        return (
+            KeyCounts(keys: replica.tally.keysOfZero.less(expired.zero), expiring: expiring.less(expired.zero)),
+            KeyCounts(keys: UInt64(spaces.keys).less(expired.database), expiring: UInt64(spaces.expiring).less(expired.database))
+        )
+    }
+
+    /// Those that this node leads and that have entries.
+    private var filledDatabases: [(database: Database, replica: Replica)] {
+        Database.others.compactMap { database in
+            guard let replica = database.slot.flatMap({ replicasBySlot[$0.index] }), replica.tally.spaces.keys > 0,
+                replica.leadership != nil
+            else { return nil }
+            return (database, replica)
+        }
+    }
+
+    var entriesOfZeroLed: UInt64 {
+        filledDatabases.reduce(census.counts.keysLed) { $0.less(UInt64($1.replica.tally.spaces.keys)) }
+    }
+
+    /// Of the databases from 1 on that this node leads.
+    package func databasesLed() -> [(database: Database, counts: KeyCounts)] {
+        filledDatabases.map { ($0.database, keyCounts(of: $0.replica).database) }
+    }
+
+    /// Of database 0, in the slots that this node leads.
+    package func keysLed() -> KeyCounts {
+        var sum = KeyCounts(keys: entriesOfZeroLed)
+        var left = Self.countedMax
+        for slot in configurations.led.slots(of: me) {
+            let known = census.expiries[slot]
+            if known == 0 { continue }
+            let isStale = known == nil || census.expiries.mayHaveExpired(slot, at: wallTime)
+            guard left > 0 && isStale || known != nil && Database(in: slot) != nil else {
+                sum.expiring += UInt64(known ?? 0)
+                continue
+            }
+            let replica = replica(slot)
+            left -= Int(clamping: replica.tally.keysOfZero)
+            let counts = keyCounts(of: replica).zero
+            sum.keys = sum.keys.less(replica.tally.keysOfZero - counts.keys)
+            sum.expiring += counts.expiring
+        }
+        return sum
+    }
+}
+
+extension Tally {
+    var keysOfZero: UInt64 { keys.less(UInt64(spaces.keys)) }
+}
+
+extension UInt64 {
+    /// Not below 0.
+    fileprivate func less(_ other: UInt64) -> UInt64 { self - Swift.min(self, other) }
+}

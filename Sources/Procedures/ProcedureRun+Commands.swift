@@ -1,0 +1,87 @@
+import TorcProtocol
+import TorcRedis
+
+/// Commands on a view. They are read and answered by the code that does so for clients: SET in a script is the same SET.
+extension ProcedureRun {
+    func carryOut(_ command: RESPCommand, _ info: CommandInfo, _ writer: inout RESPWriter) throws(RedisFault) {
+        switch info.kind {
+        case .call(let make):
+            var call = try make(command)
+            try call.place(in: database)
+            try carryOut(call, &writer)
+        case .node(let kind) where kind.isOfDatabase: try carryOut(kind, command, &writer)
+        case .session(.ping) where command.count > 2: throw .arity("ping")
+        case .session(.ping) where command.count == 1: writer.simple("PONG")
+        case .session(.ping), .session(.echo): writer.bulk(command.slice(1))
+        case .session(.time): Reply.constant(.time).write([], at: now, to: &writer)
+        case .session(.select):
+            guard try command.database(1) == database else { throw .otherDatabase }
+            writer.ok()
+        default: throw .notForScripts
+        }
+    }
+
+    private func carryOut(_ call: Call, _ writer: inout RESPWriter) throws(RedisFault) {
+        guard !call.steps.isEmpty else { return call.reply.write([], at: now, to: &writer) }
+        guard let slot = call.slot else { throw .crossSlot }
+        guard let view else { return neededSlot = slot }
+        guard slot == view.slot else { throw .crossSlot }
+        for case .write(let item) in call.steps {
+            if let reason = view.shortage(for: item.write) { throw RedisFault(.full(reason)) }
+        }
+        guard call.steps.count == 1 else { return call.reply.write(try results(of: call, on: view)[...], at: now, to: &writer) }
+        switch call.steps[0] {
+        case .read(let name): call.reply.write(only: .entry(view.entry(name)), at: now, to: &writer)
+        case .write(let item): call.reply.write(only: .answer(view.run(item)), at: now, to: &writer)
+        }
+    }
+
+    private func results(of call: Call, on view: any SlotView) throws(RedisFault) -> [StepResult] {
+        guard !call.isWrite else { return StepResult.of(view.run(call.steps.map(\.keyedWrite)), to: call.steps[...]) }
+        var bytes = 0
+        return try call.steps.map { step throws(RedisFault) in
+            let entry = view.entry(step.key)
+            bytes += entry?.value.count ?? 0
+            guard bytes <= Limits.batchBytesMax else { throw RedisFault(.batchTooLarge) }
+            return .entry(entry)
+        }
+    }
+
+    // MARK: All keys of a database
+
+    private func carryOut(_ kind: NodeCommand, _ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
+        guard let view, database != .zero else {
+            throw RedisFault(
+                "CROSSSLOT The keys of database 0 are in all slots, and a script sees one: use one of the databases 1 to 255")
+        }
+        switch kind {
+        case .databaseSize: writer.integer(view.keyCount())
+        case .randomKey: writer.bulk(view.randomName().map(database.key))
+        case .keys:
+            let pattern = command[1]
+            writer.bulks(try names(near: pattern, on: view).map(database.key).filter { Glob.matches(pattern, $0) })
+        case .scan:
+            // All in one page: nothing changes between two of them anyway.
+            let request = try ScanRequest(command)
+            let keys = try names(near: request.pattern ?? [], on: view).map(database.key).filter(request.matches)
+            writer.array(2)
+            writer.bulk("0")
+            writer.bulks(keys)
+        default:
+            guard NodeCommand.isFlush(command) else { throw .syntax }
+            let items = try names(near: [], on: view).map { KeyedWrite(key: $0, write: Write(.delete, for: .forever)) }
+            guard case .batch = view.run(items) else { throw RedisFault(.batchTooLarge) }
+            writer.ok()
+        }
+    }
+
+    /// Those that begin as the pattern does.
+    private func names(near pattern: [UInt8], on view: any SlotView) throws(RedisFault) -> [[UInt8]] {
+        let prefix = Array(pattern.prefix(Limits.keyBytesMax).prefix { !"*?[\\".utf8.contains($0) })
+        guard let names = view.names(withPrefix: database.name(of: prefix)) else {
+            throw RedisFault(
+                "ERR a command in a script or transaction looks at \(Limits.procedureNamesMax) keys at most: send it by itself")
+        }
+        return names
+    }
+}

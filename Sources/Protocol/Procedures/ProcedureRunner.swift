@@ -1,0 +1,6 @@
+/// Knows what commands mean. Replication is handed one, as it is handed a store.
+package protocol ProcedureRunner: AnyObject {
+    /// - Parameter view: valid within the call.
+    /// - Returns: the bytes of a `ProcedureReply`.
+    func run(_ procedure: Procedure, on view: any SlotView) -> [UInt8]
+}

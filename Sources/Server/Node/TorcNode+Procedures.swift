@@ -1,0 +1,20 @@
+import TorcCluster
+import TorcProcedures
+
+extension TorcNode {
+    /// With one more script a turn is still well below the second for which peers wait.
+    private static let turnMax = Duration.milliseconds(100)
+
+    func wireProcedures() {
+        let (replicator, redis) = (ringNode.replicator, clients.redis)
+        replicator.procedures.runner = redis.runner
+        replicator.procedures.isTurnLong = { [unowned self] in now + Self.turnMax < TurnClock.read(loop) }
+        redis.obstacle = { [unowned replicator] in replicator.procedures.obstacle }
+        redis.databases = { [unowned replicator] in replicator.databasesLed() }
+        redis.runner.log = { [log] line, level in
+            // One line, whatever a script says.
+            let text = "a script says: " + String(line.map { $0.isNewline ? " " : $0 })
+            if level < 2 { log.debug(text) } else if level == 2 { log.info(text) } else { log.warning(text) }
+        }
+    }
+}

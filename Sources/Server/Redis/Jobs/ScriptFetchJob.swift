@@ -1,0 +1,40 @@
+import TorcProtocol
+import TorcRedis
+
+/// Brings scripts that the ring keeps to this node.
+final class ScriptFetchJob: RedisJob {
+    private let shas: Set<[UInt8]>
+    private let goOn: (RedisConversation) -> Void
+    private var missing = 0
+    private var fault: RedisFault?
+    private weak var conversation: RedisConversation?
+
+    init(_ shas: [[UInt8]], before goOn: @escaping (RedisConversation) -> Void) {
+        self.shas = Set(shas.filter { $0.count == Script.shaBytes })
+        self.goOn = goOn
+    }
+
+    func begin(_ conversation: RedisConversation) {
+        self.conversation = conversation
+        missing = shas.count
+        if missing == 0 { end() }
+        for sha in shas {
+            conversation.askLeader(.get, key: Space.scripts.name(of: sha, in: Space.scriptSlot), slot: Space.scriptSlot)
+        }
+    }
+
+    func take(_ outcome: Outcome, of tag: Int) {
+        switch outcome {
+        case .found(let entry): _ = try? conversation?.clients.redis.scripts.add(entry.value[...])
+        case .notFound: break
+        default: fault = RedisFault(outcome)
+        }
+        missing -= 1
+        if missing == 0 { end() }
+    }
+
+    private func end() {
+        guard let conversation else { return }
+        if let fault { conversation.finish { $0.refuse(fault) } } else { conversation.end { goOn(conversation) } }
+    }
+}

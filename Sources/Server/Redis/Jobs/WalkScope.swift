@@ -1,0 +1,31 @@
+import TorcProtocol
+
+/// Which names a `RingWalk` is about.
+enum WalkScope {
+    case databaseZero
+    case otherDatabases
+    case space(Space, Slot)
+
+    init(_ database: Database) { self = database.slot.map { .space(.database, $0) } ?? .databaseZero }
+
+    /// The numbers of the slots that are walked over.
+    var slots: Range<Int> {
+        if case .space(_, let slot) = self { slot.index..<(slot.index + 1) } else { 0..<Slot.count }
+    }
+
+    func includes(_ slot: Slot, for asker: any SlotAsker) -> Bool {
+        switch self {
+        case .databaseZero: asker.walksOver(slot)
+        case .otherDatabases: Database(in: slot) != nil && asker.walksOver(slot)
+        case .space: true
+        }
+    }
+
+    func page(after: [UInt8]?, countMax: UInt32, withExpired: Bool) -> SlotQuery {
+        switch self {
+        case .databaseZero: .keys(after: after, countMax: countMax, withExpired: withExpired)
+        case .otherDatabases: .names(.database, after: after, countMax: countMax, withExpired: withExpired)
+        case .space(let space, _): .names(space, after: after, countMax: countMax, withExpired: withExpired)
+        }
+    }
+}

@@ -1,0 +1,31 @@
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+
+/// SCRIPT.
+extension RedisNode {
+    func takeScript(_ command: RESPCommand) throws(RedisFault) -> any RedisJob {
+        switch command.slice(1).text.lowercased() {
+        case "load": return ScriptLoadJob(try scripts.add(command.slice(2)).script)
+        case "exists":
+            guard command.count - 2 <= Limits.batchWritesMax else {
+                throw RedisFault("ERR ask for \(Limits.batchWritesMax) scripts at most")
+            }
+            let shas = (2..<command.count).map { ScriptCache.normal(command.slice($0)) }
+            return ScriptFetchJob(shas.filter { scripts.find(sha: $0[...]) == nil }) { [scripts] conversation in
+                conversation.say { writer in
+                    writer.array(shas.count)
+                    for sha in shas { writer.integer(scripts.find(sha: sha[...]) == nil ? 0 : 1) }
+                }
+            }
+        case "flush":
+            guard NodeCommand.isFlush(command, from: 2) else {
+                throw RedisFault("ERR SCRIPT FLUSH only support SYNC|ASYNC option")
+            }
+            scripts.removeAll()
+            return FlushJob([.space(.scripts, Space.scriptSlot)])
+        // While a script runs nothing is read.
+        default: throw RedisFault("NOTBUSY No scripts in execution right now.")
+        }
+    }
+}

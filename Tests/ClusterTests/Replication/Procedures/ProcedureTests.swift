@@ -1,0 +1,166 @@
+import TorcProcedures
+import TorcProtocol
+import XCTest
+
+@testable import TorcCluster
+
+/// Procedures in database 1, on three whole nodes in virtual time.
+final class ProcedureTests: XCTestCase {
+    private typealias Operation = TorcProtocol.Operation
+
+    private let database = Database(number: 1)
+    private var slot: Slot { database.slot(of: []) }
+    private var nodes = TestNodes()
+    private var token: UInt64 = 1_000
+    /// The primary first.
+    private var hosts: [TestHost] = []
+
+    override func setUp() {
+        nodes = TestNodes()
+        let first = nodes.found(slots: [slot])
+        for number in 2...3 { _ = nodes.join(TestNodes.settings(number), through: first) }
+        nodes.run(for: .seconds(8))
+        for host in nodes.hosts { host.node?.replicator.procedures.runner = CommandRunner() }
+        hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
+    }
+
+    private func replica(_ host: TestHost) -> Replica? { host.node?.replicator.replica(slot) }
+
+    private func script(_ text: String, lossesMax: UInt8 = 2) -> Operation {
+        var procedure = Procedure([RESPCommand(["eval", text, "0"].map { Array($0.utf8) })], in: database, .two, isWrite: true)
+        procedure.lossesMax = lossesMax
+        return .procedure(procedure)
+    }
+
+    /// All in one turn.
+    private func submit(_ operations: Operation..., key: [UInt8] = [], at host: TestHost, as request: ClientRequest? = nil) {
+        nodes.turn(host) { node in
+            for operation in operations {
+                token += 1
+                node.coordinator.submit(operation, key: key, slot: slot, consistency: .quorum, token: token, request: request)
+            }
+        }
+    }
+
+    /// Of the latest.
+    private func outcome() -> Outcome? {
+        nodes.run(until: { hosts.contains { $0.answers[token] != nil } }, within: .seconds(4))
+        return hosts.compactMap { $0.answers[token] }.first
+    }
+
+    private func reply() -> String {
+        guard case .written(_, _, .reply(let bytes?))? = outcome() else { return "\(String(describing: outcome()))" }
+        var reply = ProcedureReply(bytes)
+        return String(decoding: reply.next { _ in } ?? [], as: UTF8.self).split(whereSeparator: \.isNewline).joined(
+            separator: " ")
+    }
+
+    private func run(_ text: String, as request: ClientRequest? = nil) -> String {
+        submit(script(text), at: hosts[1], as: request)
+        return reply()
+    }
+
+    func test_script_thatFailsHalfway_leavesNothing() {
+        XCTAssertTrue(run("for i = 1, 20 do redis.call('set', i, 'v') end error('no')").hasPrefix("-ERR"))
+        XCTAssertEqual(run("return redis.call('dbsize')"), ":0")
+    }
+
+    func test_script_seesCommittedPendingAndOwnKeys() {
+        XCTAssertEqual(run("return redis.call('mset', 'a', 1, 'a1', 1, 'a2', 1, 'b', 1)"), "+OK")
+        submit(
+            script("redis.call('del', 'a1') redis.call('set', 'a3', 1)"),
+            script("redis.call('set', 'a4', 1) return {table.concat(redis.call('keys', 'a*'), ','), redis.call('dbsize')}"),
+            at: hosts[0])
+        XCTAssertEqual(reply(), "*2 $10 a,a2,a3,a4 :5")
+    }
+
+    func test_script_behindOneOfThousandsOfKeys_findsEach() {
+        submit(
+            script(
+                "for i = 0, 4 do local t = {} for j = 1, 1000 do t[2*j-1], t[2*j] = i * 1000 + j, j end redis.call('mset', unpack(t)) end"
+            ),
+            script("return redis.call('mget', 1, 999, 2500, 5000, 5001)"), at: hosts[0])
+        XCTAssertEqual(reply(), "*5 $1 1 $3 999 $3 500 $4 1000 $-1")
+    }
+
+    func test_longReply_afterATakeover_isGivenAgainWhole_andExpires() {
+        let text = "return string.rep('x', 5000) .. redis.call('incr', 'n')"
+        let id = RequestID(origin: RequestID.originOfClient(7), number: 1)
+        let first = run(text, as: ClientRequest(id: id, isRetry: false))
+        XCTAssertTrue(first.hasSuffix("x1"))
+        nodes.kill(hosts[0])
+        XCTAssertEqual(run(text, as: ClientRequest(id: id, isRetry: true)), first)
+        XCTAssertEqual(replica(hosts[1])?.keys, 1)
+        XCTAssertTrue(nodes.run(until: { replica(hosts[1])?.tally.spaces.replyBytes == 0 }, within: .seconds(40)))
+    }
+
+    func test_longReply_thatItsCoordinatorHas_isDeleted() {
+        _ = run("return string.rep('x', 5000)")
+        XCTAssertEqual(replica(hosts[0])?.tally.spaces.replies, 1)
+        nodes.run(for: .seconds(1))
+        XCTAssertEqual(hosts.map { replica($0)?.tally.spaces.replies }, [0, 0, 0])
+    }
+
+    func test_longReplies_beyondTheBound_makeTheSlotBusy() {
+        let replies = (1...UInt64(6)).map { number in
+            let request = ClientRequest(id: RequestID(origin: RequestID.originOfClient(7), number: number), isRetry: false)
+            submit(script("return string.rep(string.rep('x', 1024), 15 * 1024)"), at: hosts[0], as: request)
+            return if case .busy? = outcome() { "busy" } else { "kept" }
+        }
+        XCTAssertEqual(replies, ["kept", "kept", "kept", "kept", "kept", "busy"])
+    }
+
+    func test_script_whosePrimaryVanishes_isRunByTheNextOnlyIfItMay() {
+        submit(
+            script("return redis.call('incrby', 'n', 10)", lossesMax: 1), script("return redis.call('incr', 'n')"), at: hosts[1])
+        nodes.kill(hosts[0])
+        XCTAssertEqual(reply(), ":1")
+        XCTAssertEqual(hosts[1].answers[token - 1], .refused(.interrupted))
+    }
+
+    func test_script_behindAWriteWithoutMajority_isNotEntered() {
+        for host in hosts[1...] { nodes.kill(host) }
+        submit(script("return redis.call('incr', 'n')"), at: hosts[0])
+        nodes.run(for: .milliseconds(200))
+        submit(script("return redis.call('incr', 'n')"), at: hosts[0])
+        nodes.run(for: .seconds(3))
+        XCTAssertEqual(replica(hosts[0])?.log.pendingCount, 1)
+    }
+
+    func test_script_inALongTurn_waitsForAnother() {
+        hosts[0].node?.replicator.procedures.isTurnLong = { true }
+        submit(script("return redis.call('incr', 'n')"), at: hosts[1])
+        nodes.run(for: .milliseconds(300))
+        XCTAssertNil(hosts[1].answers[token])
+        hosts[0].node?.replicator.procedures.isTurnLong = { false }
+        XCTAssertEqual(reply(), ":1")
+    }
+
+    func test_script_inARingWithAnOlderNode_isRefused() {
+        hosts[1].node?.replicator.procedures.olderNode = { NodeID("old") }
+        XCTAssertTrue(run("return 1").contains("old may have an earlier one"))
+    }
+
+    func test_events_areToldAfterTheCommit_andNotOfWhatWasTakenBack() {
+        var events: [String] = []
+        hosts[0].node?.replicator.onKeyEvent = { events.append("\($0.kind.rawValue) \(String(decoding: $0.key, as: UTF8.self))") }
+        submit(
+            script("redis.call('set', 'z', 1) error()"),
+            script("redis.call('set', 'a', 1, 'ex', 99) redis.call('rename', 'a', 'b')"), at: hosts[0])
+        XCTAssertEqual(events, [])
+        _ = outcome()
+        XCTAssertEqual(events, ["new a", "set a", "expire a", "new b", "rename_from a", "rename_to b"])
+    }
+
+    func test_keysOfTwoDatabases_inOneSlot_areListedAndCountedApart() {
+        let keys = ["a{db1}", "~{db1}"].map { Array($0.utf8) }
+        for key in keys { submit(.set(value: [1], ttlMilliseconds: nil), key: key, at: hosts[1]) }
+        _ = run("redis.call('set', '', 1) redis.call('set', 'a{db1}', 2, 'ex', 99) redis.call('set', 'c', 3)")
+        submit(.query(.keys(after: nil, countMax: 10)), at: hosts[1])
+        XCTAssertEqual(outcome(), .answer(.keys(keys, after: nil, total: 2)))
+        submit(.query(.names(.database, after: nil, countMax: 10)), at: hosts[1])
+        XCTAssertEqual(outcome(), .answer(.keys([[], keys[0], [0x63]].map(database.name), after: nil, total: 3)))
+        XCTAssertEqual(hosts[0].node?.replicator.keysLed(), KeyCounts(keys: 2))
+        XCTAssertEqual(hosts[0].node?.replicator.databasesLed().map(\.counts), [KeyCounts(keys: 3, expiring: 1)])
+    }
+}

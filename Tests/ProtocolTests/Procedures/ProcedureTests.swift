@@ -1,0 +1,35 @@
+import TorcProtocol
+import XCTest
+
+final class ProcedureTests: XCTestCase {
+    private let command = RESPCommand([[1], [], [2, 3]])
+
+    func test_procedure_onTheWire_comesBackWholeOrNotAtAll() throws {
+        var procedure = Procedure([command, command], in: Database(number: 7), .three, isWrite: true)
+        procedure.scripts = [nil, Script(sha: Array(repeating: 0x30, count: 40), text: [4], isReadOnly: true)]
+        procedure.expectations = [KeyedWrite(key: [5], write: Write(.read, if: .absent, for: .kept))]
+        var writer = ByteWriter()
+        writer.write(procedure)
+        var reader = ByteReader(writer.bytes)
+        XCTAssertEqual(try Procedure(from: &reader), procedure)
+        for count in writer.bytes.indices {
+            var cut = ByteReader(Array(writer.bytes[..<count]))
+            XCTAssertThrowsError(try Procedure(from: &cut))
+        }
+    }
+
+    func test_reply_givesPublicationsBeforeTheReplyOfTheirCommand() {
+        var reply = ProcedureReply()
+        [UInt8]([7]).withUnsafeBytes { reply.append(reply: $0) }
+        reply.append(publication: command)
+        [UInt8]([8, 9]).withUnsafeBytes { reply.append(reply: $0) }
+        var cut = ProcedureReply(Array(reply.bytes.prefix(5)))
+        var published: [RESPCommand] = []
+        XCTAssertEqual(reply.next { published.append($0) }, [7])
+        XCTAssertEqual(published, [])
+        XCTAssertEqual(reply.next { published.append($0) }, [8, 9])
+        XCTAssertEqual(published, [command])
+        XCTAssertNil(reply.next { _ in })
+        XCTAssertNil(cut.next { _ in })
+    }
+}
