@@ -14,6 +14,16 @@ extension Command {
         return command(for: .replicas(count, whenPossible: flags.contains("-when-possible")), flags)
     }
 
+    static func ringSetting(_ words: [[UInt8]]) throws(UsageError) -> Command {
+        guard !words.isEmpty else { return .ring }
+        let change: SettingsChange?
+        do throws(BadCommand) { change = try SettingsChange.read(["RING"] + words.map(text)) } catch {
+            throw UsageError(error.reason)
+        }
+        guard let change else { throw UsageError("usage: RING [key=value]") }
+        return .settings(change)
+    }
+
     static func move(_ words: [[UInt8]]) throws(UsageError) -> Command {
         let usage = UsageError("usage: MOVE slot|key id, or MOVE slot|key -copies id,id,…; also with -dry-run")
         var rest = words.dropFirst().map(text)

@@ -11,6 +11,7 @@ enum Command: Equatable {
     case plan(RingChange)
     case replicas
     case pins
+    case ring
     /// Has all nodes go by something else.
     case settings(SettingsChange)
     case history
@@ -30,7 +31,7 @@ enum Command: Equatable {
     /// Names that can be typed, for completion.
     static let names = [
         "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
-        "PLAN", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
+        "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
         "RESTORE", "HELP", "EXIT", "QUIT",
     ]
 
@@ -65,6 +66,8 @@ enum Command: Equatable {
         QUERY n                      how the ring was after change n of it; -1: after the latest
 
         Changes of the ring; -dry-run says what would move, and changes nothing:
+        RING                         the settings that all nodes share
+        RING key=value               changes one: replicas, notify-keyspace-events
         REPLICAS                     how many copies each key has
         REPLICAS n                   has each key kept on n nodes from now on, in all the ring
         REPLICAS n -when-possible    … also where there are fewer yet
@@ -133,6 +136,7 @@ extension Command {
         case "GET": self = try Command.get(rest)
         case "STATUS": self = try StatusQuestion.read(rest).map(Command.status) ?? .help(about: "STATUS")
         case "PLAN": self = try PlanQuestion.read(rest).map(Command.plan) ?? .help(about: "PLAN")
+        case "RING": self = try Command.ringSetting(rest)
         case "REPLICAS": self = try Command.replicas(rest)
         case "MOVE": self = try Command.move(rest)
         case "UNPIN": self = try Command.unpin(rest)

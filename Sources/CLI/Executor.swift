@@ -31,6 +31,7 @@ struct Executor {
         case .get(let key, let showsVersion): return ask(.get, key, showsVersion: showsVersion)
         case .plan(let change): return tell(change.command) { PlanTable.lines(of: $0) }
         case .replicas: return tell("REPLICAS") { RingLines.replicas(of: $0) }
+        case .ring: return tell("PINS") { RingLines.all(of: $0) }
         case .pins: return tell("PINS") { RingLines.pins(of: $0) }
         case .settings(let change): return tell(change.command) { RingLines.lines(of: change, $0) }
         case .history: return tell("HISTORY") { RingLines.history(of: $0) }

@@ -7,6 +7,11 @@ enum RingLines {
 
     // MARK: Settings
 
+    /// As RING takes them.
+    static func all(of settings: TorcSettings) -> [String] {
+        ["replicas=\(settings.replicas)", "\(KeyEventClasses.settingName)=\(settings.keyspaceEvents)"]
+    }
+
     static func replicas(of settings: TorcSettings) -> [String] {
         let source = settings.change.map { "change \($0) of the ring's settings" } ?? "each node's -replicas says so"
         return ["each key has \(copies(settings.replicas)): \(source)"]
@@ -20,6 +25,7 @@ enum RingLines {
     static func lines(of change: SettingsChange, _ settings: TorcSettings) -> [String] {
         switch change {
         case .replicas: return ["each key is to have \(copies(settings.replicas)); \(progress)"]
+        case .keyEvents: return all(of: settings)
         case .pin(let pin):
             guard let placed = settings.pins.first(where: { $0.slot.number == pin.slot.index }) else {
                 return ["slot \(pin.slot) is to be where the rules say; \(progress)"]

@@ -15,6 +15,13 @@ extension TorcClient {
         try await tell(SettingsChange.replicas(count, whenPossible: whenPossible).command)
     }
 
+    /// Has events of keys published to Redis clients from now on.
+    /// - Parameter letters: those of Redis's `notify-keyspace-events`; empty: none.
+    @discardableResult
+    public func setKeyspaceEvents(_ letters: String) async throws(TorcError) -> TorcSettings {
+        try await tell("RING \(KeyEventClasses.settingName)=\(letters)")
+    }
+
     /// Places a slot by hand, whoever comes or goes.
     /// - Parameter members: first who is to lead it; the ring adds what is missing.
     @discardableResult

@@ -14,6 +14,8 @@ public struct TorcSettings: Equatable, Sendable {
     /// How many nodes are to keep each key.
     public let replicas: Int
     public let pins: [Pin]
+    /// Which events of keys are published, in the letters of Redis's `notify-keyspace-events`; empty: none.
+    public let keyspaceEvents: String
     /// All of it, as the node sent it: one JSON object.
     public let json: String
 }
@@ -27,6 +29,7 @@ extension TorcSettings: RingAnswer {
         }
         self.init(
             change: tree["change"]?.count, replicas: Int(clamping: replicas), pins: pins.elements.compactMap { Pin($0) },
+            keyspaceEvents: tree["notify_keyspace_events"]?.text ?? "",
             json: String(decoding: json, as: UTF8.self))
     }
 }

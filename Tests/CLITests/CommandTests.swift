@@ -54,6 +54,8 @@ final class CommandTests: XCTestCase {
             ("MOVE {a} -dry-run -copies n1,n2", .plan(.settings(.pin(.init(slot: Slot(key: [97]), nodes: [node, other]))))),
             ("unpin k", .settings(.pin(.init(slot: Slot(key: k), nodes: [])))),
             ("unpin k -dry-run", .plan(.settings(.pin(.init(slot: Slot(key: k), nodes: []))))),
+            ("ring", .ring), ("ring replicas=4", .settings(.replicas(4))),
+            ("ring notify-keyspace-events=", .settings(.keyEvents([]))),
             ("pins", .pins), ("history", .history), ("query -1", .query(-1)), ("watch", .watch), ("replicas", .replicas),
             ("REPLICAS 5 -when-possible", .settings(.replicas(5, whenPossible: true))),
             ("replicas 5 -dry-run", .plan(.settings(.replicas(5)))),

@@ -12,7 +12,8 @@ import processes
 import settings
 
 MODULES = ['test_tester', 'test_differential', 'test_introspection', 'test_connections', 'test_transactions',
-           'test_tools', 'test_http', 'test_metrics', 'test_plan', 'test_board', 'test_hostile', 'test_routing']
+           'test_tools', 'test_http', 'test_metrics', 'test_plan', 'test_board', 'test_hostile', 'test_routing',
+           'test_pubsub']
 
 
 class Verdicts(unittest.TestResult):

@@ -16,7 +16,9 @@ from wire import SILENT, Errand, Link, encode, exchange, tree
 SUPPORTED = sorted({name.decode() for table in (
     commands.STRINGS, commands.NUMBERS, commands.BITS, commands.TIMES, commands.KEYS,
     commands.CONNECTION) for name in table}
-    | {'QUIT', 'INFO', 'DEBUG', 'CLUSTER', 'READONLY', 'READWRITE', 'ASKING', 'MULTI'})
+    | {'QUIT', 'INFO', 'DEBUG', 'CLUSTER', 'READONLY', 'READWRITE', 'ASKING', 'MULTI'}
+    | {'SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'UNSUBSCRIBE', 'PUNSUBSCRIBE', 'SUNSUBSCRIBE', 'PUBLISH', 'SPUBLISH',
+       'PUBSUB', 'SLOWLOG', 'MONITOR'})
 
 
 def asked(address, *args, protocol=2):

@@ -18,7 +18,7 @@ extension RingNode {
         switch (words.first?.uppercased(), words.dropFirst().map { $0.lowercased() }) {
         case ("FORGET", let rest) where rest.count == 1 || rest.dropFirst() == ["-even-if-alive"]:
             onAdministered(token, forget(named: words[1], evenIfAlive: rest.count == 2))
-        case ("REPLICAS", []), ("PINS", []): onAdministered(token, tellSettings())
+        case ("REPLICAS", []), ("PINS", []), ("RING", []): onAdministered(token, tellSettings())
         case ("HISTORY", []): tellHistory { [unowned self] in onAdministered(token, $0) }
         case ("QUERY", let rest) where rest.count == 1 && Int(rest[0]) != nil:
             tellPast(after: Int(rest[0]) ?? -1) { [unowned self] in onAdministered(token, $0) }
@@ -26,8 +26,8 @@ extension RingNode {
             order(rest.count == 1 ? .leave : .stay, of: words[1]) { [unowned self] in onAdministered(token, $0) }
         default:
             let known =
-                "REPLICAS [n [-when-possible]], PIN slot id …, UNPIN slot, PINS, HISTORY, QUERY n, FORGET id, LEAVE id [-cancel] "
-                + "or REPAIR [-accept-loss|-accept-incomplete|-take id]"
+                "REPLICAS [n [-when-possible]], PIN slot id …, UNPIN slot, PINS, HISTORY, QUERY n, FORGET id, LEAVE id [-cancel], "
+                + "RING [key=value] or REPAIR [-accept-loss|-accept-incomplete|-take id]"
             onAdministered(token, .refused("unknown command; it is \(known)"))
         }
     }

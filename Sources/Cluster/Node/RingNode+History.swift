@@ -188,6 +188,7 @@ extension RingHistory.State {
         case .node(let new): record(of: new.node).map { new == $0 || !new.supersedes($0) } ?? false
         case .replicas: settings != nil
         case .pin(let pin): settings?.pins.contains(pin) == true
+        case .keyEvents(let classes): settings?.keyEvents == classes
         }
     }
 }

@@ -104,6 +104,7 @@ extension RingNode {
         }
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
+        if features(of: record.node).contains(.channels) { channels.onLinkOpened(with: record.node) }
     }
 
     /// Whether there is an open link to `node` on which nothing that counts is said or taken yet.
@@ -121,6 +122,7 @@ extension RingNode {
         surveys.forget(node)
         replicator.onSessionClosed(with: node, now: now)
         coordinator.onSessionClosed(with: node)
+        channels.onLinkClosed(with: node)
         membership?.onDisconnect(node, now: now)
     }
 
@@ -215,6 +217,9 @@ extension RingNode {
         case .responses(let run):
             replicator.onSignOfLife(from: node, now: now)
             coordinator.onResponses(run, from: node)
+        case .channels(let word):
+            replicator.onSignOfLife(from: node, now: now)
+            channels.onMessage(word, from: node)
         default: replicator.onMessage(message, from: node, now: now)
         }
     }

@@ -46,13 +46,16 @@ extension RingNode {
 
     // MARK: Changing them
 
-    func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void) {
+    package func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void) {
         do throws(RefusedChange) { try check(wish) } catch { return take(.refused(error.reason)) }
         changeHistory({ [unowned self] history throws(RefusedChange) in try write(wish, into: &history) }) { [unowned self] end in
             switch end {
             case .written(let history), .unchanged(let history):
                 if let settings = history.state.settings { adopt(settings) }
-                take(tellSettings())
+                guard case .keyEvents = wish else { return take(tellSettings()) }
+                // The next write may be at any node, and is to have its event.
+                spreadSettings()
+                channels.whenHeard { [unowned self] in take(tellSettings()) }
             case .failed(let reason): take(.refused(reason))
             case .unknown(let reason): take(.unknown(reason))
             }
@@ -76,6 +79,9 @@ extension RingNode {
             throw RefusedChange(
                 reason: "\(lack); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
         case .pin(let pin): try check(pin)
+        case .keyEvents:
+            guard let node = linkedNodes.first(where: { !features(of: $0).contains(.keyEvents) }) else { return }
+            throw RefusedChange(reason: "\(node) is of an earlier release: upgrade it first; nothing was changed")
         }
     }
 
@@ -86,6 +92,13 @@ extension RingNode {
             guard history.state.settings?.replicas != wanted else { return }
             history.add(.replicas(wanted), "each key is to have \(wanted) copies, by an operator at \(me)", at: ringTime)
         case .pin(let pin): try write(pin, into: &history)
+        case .keyEvents(let classes):
+            guard history.state.settings?.keyEvents ?? [] != classes else { return }
+            if history.state.settings == nil {
+                history.add(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")", at: ringTime)
+            }
+            let words = "\(KeyEventClasses.settingName) is \(classes.isEmpty ? "off" : classes.text), by an operator at \(me)"
+            history.add(.keyEvents(classes), words, at: ringTime)
         }
     }
 

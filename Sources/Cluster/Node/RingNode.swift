@@ -24,6 +24,7 @@ package final class RingNode {
     package let replicator: Replicator
     /// Takes requests of clients; `Replies` has the answers.
     package let coordinator: Coordinator
+    package let channels: ChannelRouter
     let store: any Store
     unowned let host: any NodeHost
 
@@ -37,7 +38,9 @@ package final class RingNode {
     /// What the node knows of its ring.
     package internal(set) var ring = Ring()
     /// What the ring was last heard to go by; nil: nobody has changed anything, and each node goes by its flags.
-    package internal(set) var sharedSettings: RingSettings?
+    package internal(set) var sharedSettings: RingSettings? { didSet { onSettings() } }
+    /// Hears that they may be others now.
+    package var onSettings: () -> Void = {}
     /// What the data folder says of a ring that has no settings of its own yet.
     var rememberedReplicas: Int?
     var nextHistoryCheck = Instant.zero
@@ -104,6 +107,7 @@ package final class RingNode {
             member: settings.member, store: store, outbox: outbox, settings: settings.replication,
             seed: seeds.next(), now: now)
         coordinator = Coordinator(replicator: replicator, outbox: outbox, replies: replies, origin: origin)
+        channels = ChannelRouter(outbox: outbox)
         replicator.procedures.olderNode = { [unowned self] in whoKnowsNoHistory }
         replicator.features = { [unowned self] in features(of: $0) }
         replicator.notice = { [unowned host] in host.note($0) }
@@ -140,6 +144,7 @@ package final class RingNode {
         replicator.onTick(now: now, wallTime: replicator.wallTime)
         watchClocks()
         coordinator.onTick()
+        channels.onTick()
         membership?.onTick(now: now)
         tellOfDisk()
         evictTheLongDead()

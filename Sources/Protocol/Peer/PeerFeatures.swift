@@ -49,10 +49,14 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
 
     /// `Operation.procedure`, `SlotQuery.names`, and entries of a `Space`.
     package static let procedures = PeerFeatures(rawValue: 1 << 13)
+    /// `PeerMessage.channels`.
+    package static let channels = PeerFeatures(rawValue: 1 << 14)
+    /// `RingSettings.keyEvents`, and its changes in the ring's history.
+    package static let keyEvents = PeerFeatures(rawValue: 1 << 15)
 
     /// All that this program understands.
     package static let own: PeerFeatures = [
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
-        .settings, .slotPieces, .readers, .procedures,
+        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents,
     ]
 }

@@ -105,6 +105,9 @@ package enum PeerMessage: Equatable, Sendable {
     case repairReport(number: UInt64, RepairReport)
     /// An operator says how these go on.
     case repair([RepairOrder])
+
+    /// Publish and subscribe; only to who has `PeerFeatures.channels`.
+    case channels(ChannelMessage)
 }
 
 extension PeerMessage: WireFormat {
@@ -126,6 +129,7 @@ extension PeerMessage: WireFormat {
         case repairQuery = 60, repairReport = 61, repair = 62
         case clockQuestion = 70, clock = 71
         case question = 80, answer = 81
+        case channels = 90
     }
 
     package func write(to writer: inout ByteWriter) {
@@ -196,6 +200,7 @@ extension PeerMessage: WireFormat {
             Self.write(.repairReport, number, to: &writer)
             writer.write(report)
         case .repair(let orders): Self.write(.repair, orders, to: &writer)
+        case .channels(let body): Self.write(.channels, body, to: &writer)
         }
     }
 
@@ -282,6 +287,7 @@ extension PeerMessage: WireFormat {
             let number = try reader.readUInt64()
             self = .repairReport(number: number, try reader.read())
         case .repair: self = .repair(try reader.readArray(elementBytesMin: RepairOrder.wireBytesMin))
+        case .channels: self = .channels(try reader.read())
         }
     }
 }

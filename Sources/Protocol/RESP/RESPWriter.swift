@@ -89,6 +89,19 @@ package struct RESPWriter: Sendable {
     /// Its elements follow.
     package mutating func array(_ count: Int) { header("*", Int64(count)) }
 
+    /// What is no reply; its elements follow.
+    package mutating func push(_ count: Int) { header(version == .three ? ">" : "*", Int64(count)) }
+
+    /// What was published, for a subscriber. Nothing of it is shared.
+    /// - Parameter pattern: that it subscribed to; nil: the channel itself.
+    package mutating func message(_ payload: UnsafeRawBufferPointer, on channel: Topic, matching pattern: [UInt8]?) {
+        push(pattern == nil ? 3 : 4)
+        literal(pattern != nil ? "$8\r\npmessage\r\n" : channel.kind == .shard ? "$8\r\nsmessage\r\n" : "$7\r\nmessage\r\n")
+        pattern?.withUnsafeBytes { bulk($0) }
+        channel.name.withUnsafeBytes { bulk($0) }
+        bulk(payload)
+    }
+
     /// `count` pairs follow.
     package mutating func map(_ count: Int) {
         if version == .three { header("%", Int64(count)) } else { header("*", Int64(count * 2)) }

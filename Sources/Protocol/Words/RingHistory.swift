@@ -17,6 +17,8 @@ package struct RingHistory: Equatable, Sendable {
         case replicas(Int)
         /// Where a slot is to be; no nodes: the rules of placement say it again.
         case pin(RingSettings.Pin)
+        /// Which events of keys are published from then on.
+        case keyEvents(KeyEventClasses)
     }
 
     package struct Item: Equatable, Sendable {
@@ -43,12 +45,17 @@ package struct RingHistory: Equatable, Sendable {
         fileprivate mutating func take(_ item: Item) {
             switch item.change {
             case .replicas(let number):
-                settings = RingSettings(number: item.number, replicas: number, pins: settings?.pins ?? [])
+                settings = RingSettings(
+                    number: item.number, replicas: number, pins: settings?.pins ?? [], keyEvents: settings?.keyEvents ?? [])
             case .pin(let pin):
                 guard let old = settings else { return }
                 var pins = old.pins.filter { $0.slot != pin.slot }
                 if !pin.nodes.isEmpty { pins.insert(pin, at: pins.firstIndex { $0.slot > pin.slot } ?? pins.count) }
-                settings = RingSettings(number: item.number, replicas: old.replicas, pins: pins)
+                settings = RingSettings(number: item.number, replicas: old.replicas, pins: pins, keyEvents: old.keyEvents)
+            case .keyEvents(let classes):
+                settings = settings.map {
+                    RingSettings(number: item.number, replicas: $0.replicas, pins: $0.pins, keyEvents: classes)
+                }
             case .node(let record):
                 let place = records.firstIndex { $0.node >= record.node } ?? records.count
                 if place < records.count, records[place].node == record.node { records.remove(at: place) }
@@ -143,6 +150,9 @@ extension RingHistory.Item: WireFormat {
         case .pin(let pin):
             writer.write(UInt8(3))
             writer.write(pin)
+        case .keyEvents(let classes):
+            writer.write(UInt8(4))
+            writer.write(classes.rawValue)
         }
         writer.write(words)
     }
@@ -156,6 +166,7 @@ extension RingHistory.Item: WireFormat {
             guard (1...RingSettings.replicasMax).contains(number) else { throw .invalid("copies") }
             change = .replicas(number)
         case 3: change = .pin(try reader.read())
+        case 4: change = .keyEvents(KeyEventClasses(rawValue: try reader.readUInt16()))
         default: throw .invalid("change")
         }
         words = try reader.readString(max: Self.wordsBytesMax)

@@ -25,11 +25,13 @@ package struct RingSettings: Equatable, Sendable {
     package let replicas: Int
     /// By slot, each once.
     package let pins: [Pin]
+    package let keyEvents: KeyEventClasses
 
-    package init(number: UInt64, replicas: Int, pins: [Pin] = []) {
+    package init(number: UInt64, replicas: Int, pins: [Pin] = [], keyEvents: KeyEventClasses = []) {
         self.number = number
         self.replicas = replicas
         self.pins = pins
+        self.keyEvents = keyEvents
     }
 
     /// - Throws: where it is none.
@@ -38,6 +40,7 @@ package struct RingSettings: Equatable, Sendable {
         number = try reader.readUInt64()
         replicas = Int(try reader.readUInt8())
         pins = try reader.readArray(elementBytesMin: Pin.wireBytesMin)
+        keyEvents = reader.isAtEnd ? [] : KeyEventClasses(rawValue: try reader.readUInt16())
         // Later releases may write more behind it.
         guard number > 0, (1...Self.replicasMax).contains(replicas), zip(pins, pins.dropFirst()).allSatisfy({ $0.slot < $1.slot })
         else { throw .invalid("settings of the ring") }
@@ -48,6 +51,7 @@ package struct RingSettings: Equatable, Sendable {
         writer.write(number)
         writer.write(UInt8(clamping: replicas))
         writer.write(pins)
+        if !keyEvents.isEmpty { writer.write(keyEvents.rawValue) }
         return writer.bytes
     }
 }

@@ -4,6 +4,7 @@ package enum SettingsChange: Equatable, Sendable {
     case replicas(Int, whenPossible: Bool = false)
     /// No nodes: the slot is to be where the rules of placement say.
     case pin(RingSettings.Pin)
+    case keyEvents(KeyEventClasses)
 }
 
 extension SettingsChange {
@@ -11,6 +12,7 @@ extension SettingsChange {
     package var command: String {
         switch self {
         case .replicas(let count, let whenPossible): "REPLICAS \(count)" + (whenPossible ? " -when-possible" : "")
+        case .keyEvents(let classes): "RING \(KeyEventClasses.settingName)=\(classes.text)"
         case .pin(let pin) where pin.nodes.isEmpty: "UNPIN \(pin.slot)"
         case .pin(let pin): "PIN \(pin.slot) \(pin.nodes.map(\.text).joined(separator: " "))"
         }
@@ -28,7 +30,22 @@ extension SettingsChange {
             }
             return .replicas(count, whenPossible: rest.count == 2)
         case "PIN" where rest.count > 1, "UNPIN" where rest.count == 1: return .pin(try pin(rest[0], Array(rest.dropFirst())))
+        case "RING" where rest.count == 1: return try assignment(rest[0])
         default: return nil
+        }
+    }
+
+    private static func assignment(_ word: String) throws(BadCommand) -> SettingsChange? {
+        let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        switch (parts[0].lowercased(), parts.count) {
+        case ("replicas", 2): return try read(["REPLICAS", parts[1]])
+        case (KeyEventClasses.settingName, 2):
+            guard let classes = KeyEventClasses(letters: parts[1].utf8) else {
+                throw BadCommand("events of keys are named by letters of Ag$lshzxeKEtmdn, not \(parts[1]); nothing was changed")
+            }
+            return .keyEvents(classes)
+        default:
+            throw BadCommand("it is replicas=N or \(KeyEventClasses.settingName)=LETTERS, not \(word); nothing was changed")
         }
     }
 

@@ -63,7 +63,7 @@ enum CommandCommand {
         guard let page = CommandTable.find(inner.slice(0))?.page(of: inner) else {
             throw RedisFault("ERR Invalid command specified")
         }
-        guard !page.keys.isEmpty else { throw RedisFault("ERR The command has no key arguments") }
+        guard !page.keys.isEmpty, page.group != .pubsub else { throw RedisFault("ERR The command has no key arguments") }
         guard page.accepts(count: inner.count) else {
             throw RedisFault("ERR Invalid number of arguments specified for command")
         }

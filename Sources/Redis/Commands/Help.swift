@@ -21,6 +21,11 @@ package enum Help {
             "LIST [FILTERBY PATTERN|ACLCAT|MODULE <value>]",
         ],
         "CONFIG": ["GET <pattern> ...", "RESETSTAT", "REWRITE", "SET <name> <value> ..."],
+        "PUBSUB": [
+            "CHANNELS [<pattern>]", "NUMPAT", "NUMSUB [<channel> ...]", "SHARDCHANNELS [<pattern>]",
+            "SHARDNUMSUB [<channel> ...]",
+        ],
+        "SLOWLOG": ["GET [<count>]", "LEN", "RESET"],
         "LATENCY": ["HISTORY <event>", "LATEST", "RESET [<event> ...]"],
         "SCRIPT": ["EXISTS <sha1> ...", "FLUSH [ASYNC|SYNC]", "KILL", "LOAD <script>"],
         "DEBUG": ["SLEEP <seconds>"],

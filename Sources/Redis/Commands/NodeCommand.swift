@@ -1,14 +1,15 @@
 import TorcProtocol
 
 /// Commands that concern the node, or all keys of the ring.
-package enum NodeCommand: Sendable {
+package enum NodeCommand: Equatable, Sendable {
+    case subscribe(Topic.Kind), unsubscribe(Topic.Kind), publish(Topic.Kind), pubSub, slowLog, monitor
     case client, cluster, config, info, role, latency, debug
     case databaseSize, scan, keys, randomKey, flush, flushAll
     case script
 
     package var hasOthersBeneath: Bool {
         switch self {
-        case .client, .cluster, .config, .latency, .debug, .script: true
+        case .client, .cluster, .config, .latency, .debug, .script, .pubSub, .slowLog: true
         default: false
         }
     }
@@ -29,11 +30,17 @@ package enum NodeCommand: Sendable {
         case .cluster: !command.slice(1).means("countkeysinslot") && !command.slice(1).means("getkeysinslot")
         // The reply to EXEC could not leave out a part of itself.
         case .client: !command.slice(1).means("reply")
-        case .config, .info, .role, .latency, .debug: true
+        case .subscribe, .unsubscribe, .monitor: false
+        case .config, .info, .role, .latency, .debug, .publish, .pubSub, .slowLog: true
         }
     }
 
     static let table: [String: CommandInfo.Kind] = [
+        "subscribe": .node(.subscribe(.channel)), "psubscribe": .node(.subscribe(.pattern)),
+        "ssubscribe": .node(.subscribe(.shard)), "unsubscribe": .node(.unsubscribe(.channel)),
+        "punsubscribe": .node(.unsubscribe(.pattern)), "sunsubscribe": .node(.unsubscribe(.shard)),
+        "publish": .node(.publish(.channel)), "spublish": .node(.publish(.shard)), "pubsub": .node(.pubSub),
+        "slowlog": .node(.slowLog), "monitor": .node(.monitor),
         "client": .node(.client), "cluster": .node(.cluster), "config": .node(.config), "info": .node(.info),
         "role": .node(.role), "latency": .node(.latency), "debug": .node(.debug), "dbsize": .node(.databaseSize),
         "scan": .node(.scan), "keys": .node(.keys), "randomkey": .node(.randomKey), "flushall": .node(.flushAll),

@@ -45,12 +45,6 @@ enum Unsupported {
         ("bitop bitfield bitfield_ro", "of bits Torc has SETBIT, GETBIT, BITCOUNT and BITPOS"),
         ("lcs sort sort_ro", "Torc does not compare or sort values"),
         ("function fcall fcall_ro", "Torc has no functions; EVAL and SCRIPT LOAD are there"),
-        (
-            "subscribe unsubscribe psubscribe punsubscribe publish pubsub ssubscribe sunsubscribe spublish",
-            "Torc has no publish and subscribe"
-        ),
-        ("monitor", "Torc shows nobody the commands of others"),
-        ("slowlog", "Torc keeps no list of slow commands"),
         ("acl", "Torc has no users, passwords or access lists"),
         ("module", "Torc loads no modules"),
 
@@ -69,7 +63,7 @@ enum Unsupported {
         ("script", "debug", "Torc has no debugger for scripts"),
         ("client", "unblock", "Torc has no commands that wait for data"),
         ("memory", "doctor malloc-stats purge stats", "INFO memory says what there is"),
-        ("latency", "doctor graph histogram", "Torc measures no latency; torc bench does"),
+        ("latency", "doctor graph histogram", "LATENCY LATEST and HISTORY are there, and histograms at /metrics"),
         (
             "cluster",
             """

@@ -62,22 +62,38 @@ extension CommandPage {
                 "role", 1, "2.8.12", flags: "noscript loading stale fast", categories: "admin dangerous",
                 "Every node leads its share."),
             .init(
-                "latency", -2, "2.8.13", "Nothing is monitored.",
+                "latency", -2, "2.8.13", "When something took long at this node.",
                 beneath: [
                     .init("help", 2, "2.8.13", flags: "loading stale", "Lists what is beneath it."),
                     .init(
                         "history", 3, "2.8.13", flags: "admin noscript loading stale",
                         tips: "nondeterministic_output request_policy:all_nodes response_policy:special", takes: "event",
-                        "Nothing: none is monitored."),
+                        "When an event took long, and how long."),
                     .init(
                         "latest", 2, "2.8.13", flags: "admin noscript loading stale",
                         tips: "nondeterministic_output request_policy:all_nodes response_policy:special",
-                        "Nothing: none is monitored."),
+                        "The latest and the worst of each event."),
                     .init(
                         "reset", -2, "2.8.13", flags: "admin noscript loading stale",
                         tips: "request_policy:all_nodes response_policy:all_succeeded", takes: "[event...]",
-                        "0: none is monitored."),
+                        "Forgets events."),
                 ]),
+            .init(
+                "slowlog", -2, "2.2.12", "The commands that took long at this node.",
+                beneath: [
+                    .init(
+                        "get", -2, "2.2.12", flags: "admin loading stale",
+                        tips: "request_policy:all_nodes nondeterministic_output", cost: "O(N)", takes: "[count:integer]",
+                        "The latest of them."),
+                    .init("help", 2, "6.2.0", flags: "loading stale", "Lists what is beneath it."),
+                    .init(
+                        "len", 2, "2.2.12", flags: "admin loading stale",
+                        tips: "request_policy:all_nodes response_policy:agg_sum nondeterministic_output", "How many are kept."),
+                    .init(
+                        "reset", 2, "2.2.12", flags: "admin loading stale",
+                        tips: "request_policy:all_nodes response_policy:all_succeeded", cost: "O(N)", "Forgets them."),
+                ]),
+            .init("monitor", 1, "1.0.0", flags: "admin noscript loading stale", "Shows what Redis clients ask of this node."),
             .init("debug", -2, "1.0.0", flags: "admin noscript loading stale", "For tests."),
             .init(
                 "dbsize", 1, "1.0.0", flags: "readonly fast", categories: "keyspace",

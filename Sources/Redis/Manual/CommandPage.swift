@@ -1,7 +1,9 @@
 /// What COMMAND tells of a command: facts that client libraries and tools go by, and a sentence for people. What the command
 /// does is its `CommandInfo.Kind`.
 package struct CommandPage: Sendable {
-    package enum Group: String, Sendable { case string, bitmap, generic, connection, server, cluster, transactions, scripting }
+    package enum Group: String, Sendable {
+        case string, bitmap, generic, connection, server, cluster, transactions, scripting, pubsub
+    }
 
     /// In lower case; beneath another command with its name: `client|id`.
     package private(set) var name: String
@@ -46,7 +48,7 @@ package struct CommandPage: Sendable {
         self.beneath = beneath
     }
 
-    static let all = strings + bitmaps + keys + server + cluster + connections + transactions + scripts
+    static let all = strings + bitmaps + keys + server + cluster + connections + transactions + scripts + channels
 
     package func accepts(count: Int) -> Bool { arity >= 0 ? count == arity : count >= -arity }
 
@@ -68,14 +70,15 @@ package struct CommandPage: Sendable {
         var names = Set((ownCategories ?? group.category).split(separator: " ").map(String.init))
         if flags.contains("write") { names.insert("write") }
         if flags.contains("readonly"), group != .scripting { names.insert("read") }
+        if flags.contains("pubsub") { names.insert("pubsub") }
         if flags.contains("admin") { names.formUnion(["admin", "dangerous"]) }
         names.insert(flags.contains("fast") ? "fast" : "slow")
         return Self.categoryOrder.filter(names.contains).map { "@" + $0 }
     }
 
     private static let categoryOrder = [
-        "keyspace", "read", "write", "string", "bitmap", "admin", "fast", "slow", "dangerous", "connection", "transaction",
-        "scripting",
+        "keyspace", "read", "write", "string", "bitmap", "pubsub", "admin", "fast", "slow", "dangerous", "connection",
+        "transaction", "scripting",
     ]
 }
 
@@ -86,7 +89,7 @@ extension CommandPage.Group {
         case .string, .bitmap, .connection, .scripting: rawValue
         case .generic: "keyspace"
         case .transactions: "transaction"
-        case .server, .cluster: ""
+        case .server, .cluster, .pubsub: ""
         }
     }
 }

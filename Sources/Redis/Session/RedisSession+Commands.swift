@@ -45,6 +45,7 @@ extension RedisSession {
 
     private func ping(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
         switch command.count {
+        case 1...2 where isOnlySubscriber: writer.bulks([Array("pong".utf8), command.count == 2 ? command[1] : []])
         case 1: writer.simple("PONG")
         case 2: writer.bulk(command.slice(1))
         default: throw .arity("ping")

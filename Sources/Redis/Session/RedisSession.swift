@@ -61,6 +61,7 @@ package struct RedisSession {
     package internal(set) var queue: TransactionQueue? { didSet { updateTakesPlain() } }
     /// What CLIENT REPLY has asked for.
     package internal(set) var muting = Muting.none { didSet { updateTakesPlain() } }
+    package var listening: Listening = [] { didSet { updateTakesPlain() } }
     package internal(set) var watched: [Watched] = []
 
     package init(id: Int64) { self.id = id }
@@ -82,7 +83,7 @@ package struct RedisSession {
     /// `take`.
     package private(set) var takesPlain = true
 
-    private mutating func updateTakesPlain() { takesPlain = queue == nil && muting == .none }
+    private mutating func updateTakesPlain() { takesPlain = queue == nil && muting == .none && listening.isEmpty }
 
     /// At which level they are.
     package func levelOfPlain(isWrite: Bool) -> Consistency { isReadOnly && !isWrite ? .one : consistency }
@@ -94,6 +95,9 @@ package struct RedisSession {
     package mutating func notePlain(_ command: PlainCommand) {
         lastCommand = CommandTable.place(of: command)
     }
+
+    /// The command of that place has been carried out without `take`.
+    package mutating func note(_ place: Int) { lastCommand = place }
 
     /// WATCH has been answered.
     package mutating func watch(_ keys: [Watched]) {
@@ -121,6 +125,7 @@ package struct RedisSession {
             lastCommand = info.place
             guard info.accepts(count: command.count) else { throw refusal(of: info) }
             if info.isContainer { lastCommand = try info.checkedPlace(of: command) }
+            if !listening.isEmpty { try checkWhileListening(info) }
             hasRejected = false
             if queue != nil, !info.isForQueue { return try enqueue(command, info, &writer) }
             switch info.kind {

@@ -5,7 +5,7 @@ package struct KillFilter: Equatable, Sendable {
     private var id: Int64?
     private var address: String?
     private var localAddress: String?
-    private var isNobody = false
+    private var type: String?
     private var skipsSelf = true
 
     /// The old form.
@@ -33,7 +33,7 @@ package struct KillFilter: Equatable, Sendable {
                 guard ["normal", "master", "replica", "slave", "pubsub"].contains(type) else {
                     throw RedisFault("ERR Unknown client type '\(value.text)'")
                 }
-                isNobody = isNobody || type != "normal"
+                self.type = type
             } else if name.means("user") {
                 guard value.elementsEqual("default".utf8) else { throw RedisFault("ERR No such user '\(value.text)'") }
             } else if name.means("skipme") {
@@ -45,8 +45,8 @@ package struct KillFilter: Equatable, Sendable {
         }
     }
 
-    package func matches(id: Int64, address: String, localAddress: String, isSelf: Bool) -> Bool {
-        !isNobody && !(skipsSelf && isSelf) && (self.id.map { $0 == id } ?? true)
+    package func matches(id: Int64, address: String, localAddress: String, isSelf: Bool, type: String = "normal") -> Bool {
+        (self.type ?? type) == type && !(skipsSelf && isSelf) && (self.id.map { $0 == id } ?? true)
             && (self.address.map { $0 == address } ?? true) && (self.localAddress.map { $0 == localAddress } ?? true)
     }
 }

@@ -36,12 +36,12 @@ extension Pause.Scope {
             info.page(of: command)?.accepts(count: command.count) == true
         else { return false }
         if case .session(.exec) = info.kind { return self == .all || session.hasQueuedWrite }
-        return self == .all || info.isWrite || info.runsWritingScript
+        return self == .all || info.isWrite || info.publishes || info.runsWritingScript
     }
 }
 
 extension RedisSession {
-    fileprivate var hasQueuedWrite: Bool { queue?.procedure.mayWrite ?? false }
+    fileprivate var hasQueuedWrite: Bool { queue.map { $0.procedure.mayWrite || $0.calls.contains(where: \.publishes) } ?? false }
 }
 
 extension CommandInfo {

@@ -254,6 +254,19 @@ final class ClientConnection {
         countUnread()
     }
 
+    /// Whether it is still told what it has not asked for.
+    var isListening: Bool { stream.isOpen && phase != .ending }
+
+    /// All that the system has not taken for it yet.
+    var waitingBytes: Int { unreadBytes + heldBytes + conversation.answerBytes }
+
+    /// - Precondition: no answer waits that is to come before.
+    func write(unasked bytes: [UInt8]) {
+        guard isListening else { return }
+        stream.write(bytes)
+        countUnread()
+    }
+
     private func countUnread() {
         let bytes = stream.writeQueueMemory
         guard bytes != unreadBytes else { return }

@@ -11,6 +11,8 @@ struct ClientLimits {
     var inputBytesMax = Limits.clientsInputBytesMax
     /// What answers that clients have not taken may have of memory, all together (`AnswerRoom`).
     var outputBytesMax = Limits.clientsOutputBytesMax
+    /// What may wait for one subscriber or monitor; then it is closed, since publishers do not wait for it.
+    var subscriberBytesMax = 32 * 1024 * 1024
     /// How long, in milliseconds, a client may take none of many answers while there is little room for those of others.
     var answerPatience: UInt64 = 5_000
     /// Bytes of answers of one connection that wait for others, or for the disk; then no more of its requests are taken up

@@ -36,6 +36,14 @@ extension Clients {
                 + "\(limits.outputBytesMax) bytes unread, one of them half of that (-output-buffer)")
     }
 
+    /// Ends a connection at once that does not keep up with what it listens to.
+    func dropSubscriber(_ connection: ClientConnection) {
+        let client = connection.remoteAddress.map { "\($0)" } ?? "a client"
+        complain(.answers, "closed the connection of \(client): \(connection.waitingBytes) bytes of messages wait for it")
+        connection.drop()
+        forgetSlowReader(connection)
+    }
+
     /// Ends a connection at once that goes on in HTTP.
     func dropHTTP(_ connection: ClientConnection) {
         let client = connection.remoteAddress.map { "\($0)" } ?? "a client"

@@ -25,6 +25,8 @@ final class Clients {
     private(set) var load: ClientLoad!
     /// Whether its sampler is to hear of the end of this turn.
     var isSampling = false
+    /// Whether messages wait for the end of this turn, or commands are being timed.
+    var hasRedisWork = false
     private(set) var places = ClientPlaces()
     var count: Int { places.count }
     /// How many there may be now: `limits` says how many at the most.
@@ -103,6 +105,10 @@ final class Clients {
     /// Writes the answers of this turn: one write for each connection.
     /// - Parameter ticket: what must be durable before they leave (`release`); nil: nothing.
     func flush(behind ticket: Ticket? = nil) {
+        if hasRedisWork {
+            redis.channels.deliveries.endTurn(isSettled: ticket == nil && held.isEmpty)
+            hasRedisWork = redis.settleTimes()
+        }
         if !touched.isEmpty { write(behind: ticket) }
         line.endTurn()
         if !line.isEmpty { nextTurn?.start(after: .zero) }
@@ -142,12 +148,14 @@ final class Clients {
         desk = nil
         willHandOver = {}
         redis.ring = nil
+        redis.channels.router = nil
         nextTurn?.close()
         nextTurn = nil
         watch?.close()
         watch = nil
         http.close()
         for connection in connections { connection.close() }
+        redis.channels.deliveries.endTurn(isSettled: false)
         _ = line.take()
         held = HeldTurns()
     }

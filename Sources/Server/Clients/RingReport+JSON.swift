@@ -10,6 +10,7 @@ extension RingReport {
             text.add("change", settings.number == 0 ? nil : Int(clamping: settings.number))
             text.add("replicas", settings.replicas)
             text.addObjects("pins", settings.pins) { $0.write(to: &$1) }
+            text.add("notify_keyspace_events", settings.keyEvents.text)
         case .history(let changes): text.addObjects("changes", changes) { $0.write(to: &$1) }
         case .past(let past): past.write(to: &text)
         }
@@ -35,7 +36,7 @@ extension RingPast {
 }
 
 extension RingHistory.Item {
-    /// Of the last three fields one is there.
+    /// Of the fields behind its cause one has a value.
     fileprivate func write(to object: inout JSONObject) {
         object.add("number", Int(clamping: number))
         object.add("time_ms", Int(clamping: time.milliseconds))
@@ -45,10 +46,12 @@ extension RingHistory.Item {
         case .node(let record): node = record
         case .replicas(let count): replicas = count
         case .pin(let place): pin = place
+        case .keyEvents: break
         }
         object.addObject("node", node) { $0.write(to: &$1) }
         object.add("replicas", replicas)
         object.addObject("pin", pin) { $0.write(to: &$1) }
+        if case .keyEvents(let classes) = change { object.add("notify_keyspace_events", classes.text) }
     }
 }
 

@@ -55,11 +55,17 @@ extension TorcNode: RingView {
 
     func isComplete(_ slot: Slot) -> Bool { ringNode.replicator.mayShow(slot) }
 
+    func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void) {
+        _ = now
+        ringNode.change(wish, take)
+    }
+
     var parameters: [(name: String, value: String)] {
         [
             ("port", "\(boundAddress.port)"), ("bind", sockets.ips), ("dir", identity.folder?.path ?? ""),
             ("appendonly", store.isPersistent ? "yes" : "no"), ("appendfsync", options.fsync.rawValue),
             ("replicas", "\(ringNode.replicas)"), ("memory", "\(options.memoryBytes)"),
+            (KeyEventClasses.settingName, ringNode.sharedSettings?.keyEvents.text ?? ""),
         ]
     }
 }

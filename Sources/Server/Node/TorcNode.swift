@@ -97,6 +97,7 @@ final class TorcNode {
         clients.onWarning = { [log] in log.warning($0) }
         clients.redis.ring = self
         clients.redis.clients = clients
+        wireChannels()
         clients.redis.redirects = options.redisCluster
         clients.redis.allowsDebug = options.debugCommand
         clients.http.rules = BrowserRules(origin: options.httpCORS, hosts: options.httpHosts)
@@ -180,7 +181,10 @@ final class TorcNode {
 
     /// Everything waits for a turn that is long: worth a line.
     private func noteSlowTurn() {
-        let span = TurnClock.read(loop).since(clock.time)
+        let end = TurnClock.read(loop)
+        guard end.microseconds >= clock.time.microseconds + 1_000 else { return }
+        let span = end.since(clock.time)
+        clients.redis.diagnosis.note("turn", microseconds: Int64(span.wholeMicroseconds), at: loop.walltime)
         guard span >= TorcNode.turnTimeMax else { return }
         slowTurns += 1
         log.warning("one turn of the loop took \(span.wholeMicroseconds / 1_000) ms")

@@ -9,6 +9,8 @@ extension RedisConversation {
             return .taken
         }
         defer { if session.readsCopies != (seen != nil) { followSession() } }
+        let since = willTake(command)
+        defer { didTake(command, since: since) }
         session.isOfCluster = clients.redis.redirects
         var writer = RESPWriter(session.version)
         let step = session.take(command, at: clients.redis.ring?.time ?? now, &writer)
@@ -24,7 +26,12 @@ extension RedisConversation {
         case .call(let call): carryOut(call)
         case .transaction(let calls, let watched) where calls.asksForHolders:
             schedule(WaitJob(before: { [unowned self] in carryOut(calls.answeringWait(with: $0), watched) }))
+        case .transaction(let calls, let watched) where calls.contains(where: \.publishes) && !mayPublish:
+            awaitPublishing { [unowned self] in carryOut(calls, watched) }
+        case .node(.publish(let kind)) where !mayPublish: awaitPublishing { [unowned self] in _ = take(.publish(kind), command) }
         case .transaction(let calls, let watched): carryOut(calls, watched)
+        case .procedure(let call) where call.transaction?.contains(where: \.publishes) == true && !mayPublish:
+            awaitPublishing { [unowned self] in carryOut(call) }
         case .procedure(let call): carryOut(call)
         case .transfer(let transfer): schedule(TransferJob(transfer))
         case .watch(let keys): schedule(WatchJob(keys, in: session.database))
@@ -40,7 +47,9 @@ extension RedisConversation {
         var writer = RESPWriter(session.version)
         do throws(RedisFault) {
             switch try clients.redis.take(kind, command, of: self, &writer) {
-            case .answered: say(writer.output)
+            case .answered:
+                catchUp()
+                say(writer.output)
             case .closing:
                 say(writer.output)
                 ends = true

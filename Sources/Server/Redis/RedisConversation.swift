@@ -43,6 +43,9 @@ final class RedisConversation: Conversation {
     /// Whether it was shown anything under a key.
     var hasRead = false
     let begin: Timestamp
+    /// Nil: it has not listened to anything.
+    var subscriber: Subscriber?
+    let timed = TimedCommands()
 
     init(clients: Clients, place: Int, firstSequence: UInt64) {
         self.clients = clients
@@ -90,6 +93,8 @@ final class RedisConversation: Conversation {
     func hurry() { job?.hurry() }
 
     func close() {
+        endListening()
+        timed.items = Deque()
         job?.cancel()
         job = nil
         nextJob = nil
@@ -106,6 +111,7 @@ final class RedisConversation: Conversation {
             return .taken
         }
         if takePlain(openMax: openMax) { return reader.pendingBytes == 0 ? .takenAll : .taken }
+        if takePublications(from: reader) { return reader.pendingBytes == 0 ? .takenAll : .taken }
         if session.database == .zero { foresight.look(into: reader, by: clients) }
         do throws(RESPFault) {
             guard let command = try reader.next() else { return .needsBytes }

@@ -6,7 +6,18 @@ final class RingSettingsTests: XCTestCase {
     func test_bytes_areReadAsTheyWereWritten_andWhatLaterReleasesAdd_isPassedOver() throws {
         let settings = RingSettings(number: 7, replicas: 5)
         XCTAssertEqual(try RingSettings(settings.bytes), settings)
-        XCTAssertEqual(try RingSettings(settings.bytes + [1, 2, 3]), settings)
+        XCTAssertEqual(settings.bytes, [7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0])
+        let full = RingSettings(number: 7, replicas: 5, keyEvents: .keyspace)
+        XCTAssertEqual(try RingSettings(full.bytes + [1, 2, 3]), full)
+    }
+
+    func test_keyEvents_otherSettingsChange_stay() throws {
+        var history = RingHistory()
+        let pin = RingSettings.Pin(slot: RingHistory.slot, nodes: [])
+        for change: RingHistory.Change in [.replicas(3), .keyEvents(.keyspace), .replicas(5), .pin(pin)] {
+            history.add(change, "", at: Timestamp(milliseconds: 1))
+        }
+        XCTAssertEqual(try RingHistory(history.bytes).state.settings, RingSettings(number: 4, replicas: 5, keyEvents: .keyspace))
     }
 
     func test_whatIsNoSettings_isRefused() {

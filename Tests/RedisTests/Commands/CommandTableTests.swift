@@ -121,8 +121,8 @@ final class CommandTableTests: XCTestCase {
         try client.check([
             ("NOSUCH a", "-ERR unknown command 'NOSUCH', with args beginning with: 'a' "),
             (
-                "SUBSCRIBE a",
-                "-ERR unknown command 'SUBSCRIBE', with args beginning with: 'a' (Torc has no publish and subscribe\(manual)"
+                "XLEN a",
+                "-ERR unknown command 'XLEN', with args beginning with: 'a' (Torc has no streams\(manual)"
             ),
             ("JSON.SET a", "-ERR unknown command 'JSON.SET', with args beginning with: 'a' (Torc loads no modules\(manual)"),
             ("SELECT 1", "-ERR DB index is out of range (Torc has one database, 0\(manual)"),

@@ -161,7 +161,7 @@ extension Replicator {
         case .keepAlive, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question, .answer,
             .repairQuery,
             .repairReport,
-            .clockQuestion, .clock, .disk, .addressReport, .response, .responses:
+            .clockQuestion, .clock, .disk, .addressReport, .response, .responses, .channels:
             break
         }
     }

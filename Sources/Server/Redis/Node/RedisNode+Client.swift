@@ -71,7 +71,7 @@ extension RedisNode {
             guard ["normal", "master", "replica", "slave", "pubsub"].contains(type) else {
                 throw RedisFault("ERR Unknown client type '\(command.slice(3).text)'")
             }
-            if type != "normal" { chosen = [] }
+            chosen = chosen.filter { $0.type == type }
         } else if command.count > 3, command.slice(2).means("id") {
             var ids: [Int64] = []
             for index in 3..<command.count {
@@ -95,11 +95,16 @@ extension RedisNode {
             let connection = clients?.connection(at: victim.place)
             return filter.matches(
                 id: victim.session.id, address: connection?.remoteAddress?.description ?? "",
-                localAddress: connection?.localAddress?.description ?? "", isSelf: victim === conversation)
+                localAddress: connection?.localAddress?.description ?? "", isSelf: victim === conversation, type: victim.type)
         }
         if isOldForm, victims.isEmpty { throw RedisFault("ERR No such client") }
         for victim in victims where victim !== conversation { clients?.connection(at: victim.place)?.close() }
         if isOldForm { writer.ok() } else { writer.integer(victims.count) }
         return victims.contains { $0 === conversation } ? .closing : .answered
     }
+}
+
+extension RedisConversation {
+    /// As CLIENT LIST and KILL name it.
+    var type: String { session.listening.contains(.subscriber) ? "pubsub" : "normal" }
 }

@@ -15,18 +15,22 @@ extension RedisNode {
         let connection = clients?.connection(at: conversation.place)
         let now = conversation.now.milliseconds
         let turn = conversation.clients.loop.turnTime
+        func count(_ kind: Topic.Kind) -> String { "\(conversation.subscriber?.count(of: kind) ?? 0)" }
         return [
             ("id", "\(session.id)"), ("addr", connection?.remoteAddress?.description ?? ""),
             ("laddr", connection?.localAddress?.description ?? ""), ("fd", "\(conversation.place)"),
             ("name", String(decoding: session.name, as: UTF8.self)),
             ("age", "\((now - min(now, conversation.begin.milliseconds)) / 1_000)"),
             ("idle", "\((turn - min(turn, connection?.lastRead ?? turn)) / 1_000)"), ("flags", flags(of: conversation)),
-            ("db", "0"), ("sub", "0"), ("psub", "0"), ("ssub", "0"), ("multi", "\(session.queuedCommands)"),
+            ("db", "\(session.database.number)"), ("sub", count(.channel)), ("psub", count(.pattern)), ("ssub", count(.shard)),
+            ("multi", "\(session.queuedCommands)"),
         ]
     }
 
     private func flags(of conversation: RedisConversation) -> String {
-        var flags = conversation.isWaiting ? "b" : ""
+        var flags = conversation.session.listening.contains(.monitor) ? "O" : ""
+        if conversation.session.listening.contains(.subscriber) { flags += "P" }
+        if conversation.isWaiting { flags += "b" }
         if conversation.session.queuedCommands >= 0 { flags += "x" }
         if conversation.session.isReadOnly { flags += "r" }
         return flags.isEmpty ? "N" : flags

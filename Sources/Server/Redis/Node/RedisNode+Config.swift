@@ -1,24 +1,26 @@
+import TorcCluster
 import TorcProtocol
 import TorcRedis
 
 /// CONFIG: settings under Redis's names where it has them, and Torc's own.
 extension RedisNode {
-    private static let changeable = "cluster-redirect"
-
     private var parameters: [(name: String, value: String)] {
         var parameters = ring?.parameters ?? []
-        parameters.append((Self.changeable, redirects ? "yes" : "no"))
+        parameters.append(("cluster-redirect", redirects ? "yes" : "no"))
         parameters.append(("cluster-enabled", redirects ? "yes" : "no"))
         parameters.append(("maxclients", "\(clients?.clientsMax ?? 0)"))
         parameters.append(("proto-max-bulk-len", "\(Limits.valueBytesMax)"))
         parameters += [
-            ("databases", "1"), ("maxmemory", "0"), ("maxmemory-policy", "noeviction"), ("save", ""),
+            ("slowlog-log-slower-than", "\(diagnosis.slowLog.threshold)"), ("slowlog-max-len", "\(diagnosis.slowLog.length)"),
+            ("latency-monitor-threshold", "\(diagnosis.latencyThreshold)"),
+            ("client-output-buffer-limit", "normal 0 0 0 slave 0 0 0 pubsub \(clients?.limits.subscriberBytesMax ?? 0) 0 0"),
+            ("databases", "\(Database.count)"), ("maxmemory", "0"), ("maxmemory-policy", "noeviction"), ("save", ""),
             ("timeout", "0"), ("tcp-keepalive", "60"), ("enable-debug-command", allowsDebug ? "yes" : "no"),
         ]
         return parameters.sorted { $0.name < $1.name }
     }
 
-    func takeConfig(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
+    func takeConfig(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> Taken {
         let name = command.slice(1).text.lowercased()
         switch (name, command.count) {
         case ("get", 3...):
@@ -30,7 +32,7 @@ extension RedisNode {
                 writer.bulk(name)
                 writer.bulk(value)
             }
-        case ("set", 4...) where command.count % 2 == 0: try set(command, &writer)
+        case ("set", 4...): return try set(command, &writer)
         case ("resetstat", 2):
             resetCounters()
             writer.ok()
@@ -38,6 +40,7 @@ extension RedisNode {
         case ("get", _), ("set", _), ("resetstat", _), ("rewrite", _): throw .arity("config|\(name)")
         default: throw .unknownSubcommand(command.slice(1), of: "CONFIG")
         }
+        return .answered
     }
 
     /// As it was asked for, where that was no pattern; nil: it was not.
@@ -51,28 +54,74 @@ extension RedisNode {
         return nil
     }
 
-    /// All of it or nothing.
-    private func set(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
-        var redirects = redirects
+    /// All of it or nothing: what is this node's own is changed once the ring has taken what it shares.
+    private func set(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> Taken {
+        guard command.count % 2 == 0 else { throw .syntax }
+        var names: Set<String> = []
+        var changes: [() -> Void] = []
+        var shared: SettingsChange?
         for index in stride(from: 2, to: command.count, by: 2) {
-            let name = command.slice(index).text.lowercased()
-            guard name == Self.changeable else {
-                guard let present = parameters.first(where: { $0.name == name }) else {
-                    throw RedisFault("ERR Unknown option or number of arguments for CONFIG SET - '\(name)'")
+            let (name, value) = (command.slice(index).text.lowercased(), command.slice(index + 1))
+            guard let present = parameters.first(where: { $0.name == name })?.value else {
+                throw RedisFault("ERR Unknown option or number of arguments for CONFIG SET - '", command.slice(index), "'")
+            }
+            guard names.insert(name).inserted else { throw .setting(name, "duplicate parameter") }
+            // Many clients set what they rely on.
+            if present.utf8.elementsEqual(value) { continue }
+            if name == KeyEventClasses.settingName {
+                guard let classes = KeyEventClasses(letters: value) else {
+                    throw .setting(name, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.")
                 }
-                // Many clients set what they rely on.
-                if present.value.utf8.elementsEqual(command.slice(index + 1)) { continue }
-                throw RedisFault(
-                    "ERR CONFIG SET failed (possibly related to argument '\(name)') - can't set immutable config")
+                if classes.text != present { shared = .keyEvents(classes) }
+            } else {
+                changes.append(try change(of: name, to: value))
             }
-            let value = command.slice(index + 1)
-            guard value.means("yes") || value.means("no") else {
-                throw RedisFault(
-                    "ERR CONFIG SET failed (possibly related to argument '\(name)') - argument must be 'yes' or 'no'")
-            }
-            redirects = value.means("yes")
         }
-        self.redirects = redirects
+        if let shared { return .job(job(for: shared, before: changes)) }
+        carryOut(changes, &writer)
+        return .answered
+    }
+
+    private func carryOut(_ changes: [() -> Void], _ writer: inout RESPWriter) {
+        for change in changes { change() }
+        updateTakesPlain()
         writer.ok()
+    }
+
+    private func job(for shared: SettingsChange, before changes: [() -> Void]) -> ClosureJob {
+        ClosureJob { [self] conversation in
+            ring?.change(shared) { [self] answer in
+                var writer = RESPWriter(conversation.session.version)
+                switch answer {
+                case .done, .told: carryOut(changes, &writer)
+                case .refused(let reason), .unknown(let reason): writer.refuse(.setting(KeyEventClasses.settingName, reason))
+                }
+                conversation.end { conversation.say(writer.output) }
+            }
+        }
+    }
+
+    /// Of a setting of this node alone, until it ends.
+    private func change(of name: String, to value: ArraySlice<UInt8>) throws(RedisFault) -> () -> Void {
+        func number(from least: Int64, _ set: @escaping (Diagnosis, Int64) -> Void) throws(RedisFault) -> () -> Void {
+            guard let number = value.integer else { throw .setting(name, "argument couldn't be parsed into an integer") }
+            guard number >= least else { throw .setting(name, "argument must be between \(least) and \(Int64.max) inclusive") }
+            return { set(self.diagnosis, number) }
+        }
+        switch name {
+        case "cluster-redirect":
+            guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
+            return { self.redirects = value.means("yes") }
+        case "slowlog-log-slower-than": return try number(from: -1) { $0.slowLog.threshold = $1 }
+        case "slowlog-max-len": return try number(from: 0) { $0.slowLog.length = $1 }
+        case "latency-monitor-threshold": return try number(from: 0) { $0.latencyThreshold = $1 }
+        default: throw .setting(name, "can't set immutable config")
+        }
+    }
+}
+
+extension RedisFault {
+    fileprivate static func setting(_ name: String, _ reason: String) -> RedisFault {
+        RedisFault("ERR CONFIG SET failed (possibly related to argument '\(name)') - \(reason)")
     }
 }

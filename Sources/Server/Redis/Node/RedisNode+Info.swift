@@ -16,7 +16,7 @@ extension RedisNode {
         [
             InfoSection(name: "Server", fields: serverFields), InfoSection(name: "Clients", fields: clientFields),
             InfoSection(name: "Memory", fields: memoryFields), InfoSection(name: "Persistence", fields: persistenceFields),
-            InfoSection(name: "Stats", fields: statisticFields),
+            InfoSection(name: "Stats") { self.statisticFields() + self.channelFields() },
             InfoSection(name: "Replication", fields: replicationFields), InfoSection(name: "CPU", fields: processorFields),
             InfoSection(name: "Modules", otherName: "module_list") { [] },
             InfoSection(name: "Commandstats", isDefault: false, fields: commandFields),
@@ -52,7 +52,7 @@ extension RedisNode {
             ("client_recent_max_input_buffer", "\(conversations.map(\.pendingBytes).max() ?? 0)"),
             ("client_recent_max_output_buffer", "\(conversations.map(\.answerBytes).max() ?? 0)"),
             ("blocked_clients", "\(conversations.count(where: \.isWaiting))"), ("tracking_clients", "0"),
-            ("clients_in_timeout_table", "0"),
+            ("clients_in_timeout_table", "0"), ("pubsub_clients", "\(conversations.count { $0.type == "pubsub" })"),
         ]
     }
 

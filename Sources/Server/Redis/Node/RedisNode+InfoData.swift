@@ -75,7 +75,7 @@ extension RedisNode {
             "io_threaded_reads_processed", "io_threaded_writes_processed", "reply_buffer_shrinks", "reply_buffer_expands",
             "sync_full", "sync_partial_ok", "sync_partial_err", "expired_stale_perc", "expired_time_cap_reached_count",
             "expire_cycle_cpu_milliseconds", "evicted_keys", "evicted_clients", "total_eviction_exceeded_time",
-            "current_eviction_exceeded_time", "pubsub_channels", "pubsub_patterns", "pubsubshard_channels", "latest_fork_usec",
+            "current_eviction_exceeded_time", "latest_fork_usec",
             "total_forks", "migrate_cached_sockets", "slave_expires_tracked_keys", "active_defrag_hits",
             "active_defrag_misses", "active_defrag_key_hits", "active_defrag_key_misses", "total_active_defrag_time",
             "current_active_defrag_time", "tracking_total_keys", "tracking_total_items", "tracking_total_prefixes",

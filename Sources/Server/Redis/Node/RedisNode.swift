@@ -33,6 +33,8 @@ final class RedisNode {
     var places = PlaceMemory()
     var counters = CommandCounters()
     var rate = CommandRate()
+    let channels = Channels()
+    let diagnosis = Diagnosis()
     private var ids: Int64 = 0
     /// Connections, and what had expired, when CONFIG RESETSTAT had the counters begin anew.
     private var idsBefore: Int64 = 0
@@ -51,7 +53,7 @@ final class RedisNode {
         scripts = ScriptCache(for: runner)
     }
 
-    private func updateTakesPlain() { takesPlain = !redirects && pause == nil }
+    func updateTakesPlain() { takesPlain = !redirects && pause == nil && !diagnosis.looksAtAll }
 
     func nextClientID() -> Int64 {
         ids += 1
@@ -88,13 +90,19 @@ final class RedisNode {
         case .script: return .job(try takeScript(command))
         case .client: return try takeClient(command, of: conversation, &writer)
         case .cluster: return try takeCluster(command, &writer)
-        case .config: try takeConfig(command, &writer)
+        case .config: return try takeConfig(command, &writer)
         case .info: writer.text(information(command))
         case .role:
             writer.array(3)
             writer.bulk("master")
             writer.integer(0)
             writer.array(0)
+        case .subscribe(let kind): try conversation.subscribe(kind, command)
+        case .unsubscribe(let kind): conversation.unsubscribe(kind, command)
+        case .publish(let kind): try publish(kind, command, &writer)
+        case .pubSub: try takePubSub(command, &writer)
+        case .monitor: takeMonitor(of: conversation, &writer)
+        case .slowLog: try takeSlowLog(command, &writer)
         case .latency: try takeLatency(command, &writer)
         case .debug: try takeDebug(command, &writer)
         }
@@ -121,19 +129,6 @@ final class RedisNode {
             let record = ring.record(of: primary.node)
         else { return }
         throw RedisFault("MOVED \(slot) \(record.address.host):\(record.address.port)")
-    }
-
-    private func takeLatency(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
-        let name = command.slice(1)
-        if name.means("latest") || name.means("history") {
-            let count = name.means("latest") ? 2 : 3
-            guard command.count == count else { throw .arity("latency|\(name.text.lowercased())") }
-            writer.array(0)
-        } else if name.means("reset") {
-            writer.integer(0)
-        } else {
-            throw .unknownSubcommand(command.slice(1), of: "LATENCY")
-        }
     }
 
     private func takeDebug(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {

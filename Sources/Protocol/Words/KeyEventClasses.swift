@@ -1,0 +1,54 @@
+/// Which events of keys are published, and on which channels: Redis's `notify-keyspace-events`. Letters for what Torc has not
+/// are kept, and come to nothing.
+package struct KeyEventClasses: OptionSet, Sendable {
+    package static let settingName = "notify-keyspace-events"
+    /// Each stands for the bit of its place, on disk and on the wire: do not change them.
+    private static let letters = Array("g$lshzxetdnKEm".utf8)
+
+    private static let generic = Self(rawValue: 1 << 0)
+    private static let string = Self(rawValue: 1 << 1)
+    private static let expired = Self(rawValue: 1 << 6)
+    private static let new = Self(rawValue: 1 << 10)
+    /// `A`: from `g` to `d`.
+    private static let usual = Self(rawValue: 1 << 10 - 1)
+    /// On the channel of the key.
+    package static let keyspace = Self(rawValue: 1 << 11)
+    /// On the channel of the event.
+    package static let keyevent = Self(rawValue: 1 << 12)
+
+    package let rawValue: UInt16
+
+    package init(rawValue: UInt16) { self.rawValue = rawValue }
+
+    /// Nil: one of them means nothing.
+    package init?(letters: some Sequence<UInt8>) {
+        self = []
+        for letter in letters {
+            if letter == UInt8(ascii: "A") {
+                formUnion(.usual)
+            } else {
+                guard let place = Self.letters.firstIndex(of: letter) else { return nil }
+                formUnion(Self(rawValue: 1 << place))
+            }
+        }
+    }
+
+    /// In Redis's order. Redis 7.0 hides `n` beside `A`; then who reads the setting and writes it back would lose it.
+    package var text: String {
+        let rest = contains(.usual) ? subtracting(.usual) : self
+        let letters = Self.letters.indices.filter { rest.rawValue >> $0 & 1 == 1 }.map { Self.letters[$0] }
+        return (contains(.usual) ? "A" : "") + String(decoding: letters, as: UTF8.self)
+    }
+
+    /// Whether anything is published.
+    package var isOn: Bool { !isDisjoint(with: [.keyspace, .keyevent]) && !isDisjoint(with: [.usual, .new]) }
+
+    package func includes(_ kind: KeyEvent.Kind) -> Bool {
+        switch kind {
+        case .set, .setrange, .setbit, .incrby, .incrbyfloat, .append: contains(.string)
+        case .del, .expire, .persist, .copyTo, .renameFrom, .renameTo: contains(.generic)
+        case .expired: contains(.expired)
+        case .new: contains(.new)
+        }
+    }
+}

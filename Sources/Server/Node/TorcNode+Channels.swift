@@ -1,0 +1,18 @@
+import TorcCluster
+import TorcProcedures
+import TorcProtocol
+
+extension TorcNode {
+    func wireChannels() {
+        let redis = clients.redis
+        redis.channels.router = ringNode.channels
+        redis.runner.subscriberCount = { [unowned redis] in redis.subscriberCount(of: $0, isSharded: $1) }
+        ringNode.onSettings = { [unowned self] in followKeyEvents() }
+    }
+
+    /// While none are published writes note none.
+    private func followKeyEvents() {
+        guard let classes = ringNode.sharedSettings?.keyEvents, classes.isOn else { return ringNode.replicator.onKeyEvent = nil }
+        ringNode.replicator.onKeyEvent = { [unowned redis = clients.redis] in redis.publish($0, as: classes) }
+    }
+}

@@ -1,0 +1,64 @@
+import TorcCluster
+import TorcProtocol
+
+/// Who listens to what at this node.
+///
+/// Invariants: a subscriber is a member of exactly the audiences of its `topics`; no audience here is empty; the router knows how
+/// many members each has.
+final class Channels {
+    /// Of all subscriptions at this node (`Topic.size`), so never more than the router may tell.
+    static let bytesMax = ChannelRouter.interestBytesMax
+
+    let deliveries = Deliveries()
+    private(set) var audiences = TopicTable<Audience>()
+    private(set) var bytes = 0
+    /// Nil until the node is there, and once it stops.
+    var router: ChannelRouter? {
+        didSet {
+            oldValue?.onPublication = { _, _ in }
+            router?.onPublication = { [unowned self] in deliver($1, on: $0) }
+        }
+    }
+
+    var hasRoom: Bool { router?.hasRoom ?? true }
+
+    func subscribe(_ subscriber: Subscriber, to topic: Topic) {
+        guard subscriber.topics[topic] == nil else { return }
+        let audience = audiences[topic] ?? Audience(pattern: topic.kind == .pattern ? topic.name : nil)
+        deliveries.close(audience)
+        audience.add(subscriber)
+        audiences[topic] = audience
+        subscriber.topics[topic] = audience
+        bytes += topic.size
+        router?.onInterest(in: topic, subscribers: audience.members.count)
+    }
+
+    func unsubscribe(_ subscriber: Subscriber, from topic: Topic) {
+        guard let audience = subscriber.topics[topic] else { return }
+        deliveries.close(audience)
+        audience.remove(subscriber)
+        if audience.members.isEmpty { audiences[topic] = nil }
+        subscriber.topics[topic] = nil
+        bytes -= topic.size
+        router?.onInterest(in: topic, subscribers: audience.members.count)
+    }
+
+    /// - Returns: for how many subscribers it is, in the whole ring.
+    @discardableResult
+    func publish(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
+        deliver(payload, on: channel) + (router?.publish(payload, on: channel) ?? 0)
+    }
+
+    /// To the subscribers of this node only.
+    /// - Returns: how many they are.
+    @discardableResult
+    func deliver(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
+        var count = 0
+        audiences.forEach(hearing: channel) { audience in
+            deliveries.open(audience)
+            audience.gather(payload, on: channel)
+            count += audience.members.count
+        }
+        return count
+    }
+}

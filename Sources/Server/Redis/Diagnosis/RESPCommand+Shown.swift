@@ -1,0 +1,43 @@
+import TorcProtocol
+import TorcRedis
+
+/// A command as other clients are shown it: without passwords.
+extension RESPCommand {
+    private static let wordsKeptMax = 32
+    static let bytesKeptMax = 128
+    private static let escapes: [UInt8: String] = [7: "\\a", 8: "\\b", 9: "\\t", 10: "\\n", 13: "\\r", 34: "\\\"", 92: "\\\\"]
+    private static let spellings: [[UInt8]] = (UInt8.min...UInt8.max).map { byte in
+        if let escape = escapes[byte] { return Array(escape.utf8) }
+        return (0x20...0x7E).contains(byte) ? [byte] : Array(((byte < 16 ? "\\x0" : "\\x") + String(byte, radix: 16)).utf8)
+    }
+
+    /// For SLOWLOG.
+    var shortened: [[UInt8]] {
+        let kept = count > Self.wordsKeptMax ? Self.wordsKeptMax - 1 : count
+        let words = (0..<kept).map { shown($0, upTo: Self.bytesKeptMax) }
+        return kept == count ? words : words + [Array("... (\(count - kept) more arguments)".utf8)]
+    }
+
+    /// For MONITOR: each word behind a blank. Large values are cut, since all other clients wait meanwhile.
+    var quoted: String {
+        var text: [UInt8] = []
+        for index in 0..<count {
+            text += " \"".utf8
+            for byte in shown(index, upTo: Limits.largeValueBytes) { text += Self.spellings[Int(byte)] }
+            text += "\"".utf8
+        }
+        return String(decoding: text, as: UTF8.self)
+    }
+
+    private func shown(_ index: Int, upTo bytesMax: Int) -> [UInt8] {
+        guard !isSecret(index) else { return Array("(redacted)".utf8) }
+        let word = slice(index)
+        guard word.count > bytesMax else { return Array(word) }
+        return Array(word.prefix(bytesMax)) + Array("... (\(word.count - bytesMax) more bytes)".utf8)
+    }
+
+    private func isSecret(_ index: Int) -> Bool {
+        if slice(0).means("auth") { return index > 0 }
+        return slice(0).means("hello") && index >= 2 && (slice(index - 1).means("auth") || slice(index - 2).means("auth"))
+    }
+}

@@ -1,0 +1,68 @@
+import TorcProtocol
+import TorcRedis
+
+/// Around every command that is not plain. Its time runs from when it is taken up until its reply is made and those before it are:
+/// in a ring the wait for other nodes is what makes a command slow.
+extension RedisConversation {
+    private var diagnosis: Diagnosis { clients.redis.diagnosis }
+    private var address: String { clients.connection(at: place)?.remoteAddress?.description ?? "" }
+    private var hasJob: Bool { job != nil || nextJob != nil }
+
+    /// - Returns: the time, for `didTake`; nil: nothing is timed.
+    func willTake(_ command: RESPCommand) -> UInt64? {
+        let now = diagnosis.isTiming ? clients.loop.now : nil
+        if let now { settleTimes(at: now) }
+        guard subscriber != nil else { return now }
+        catchUp()
+        if command.count == 1, command.slice(0).means("reset") {
+            endListening()
+            awaitOtherNodes()
+        }
+        return now
+    }
+
+    func didTake(_ command: RESPCommand, since: UInt64?) {
+        guard !session.hasRejected else { return }
+        if !diagnosis.monitors.members.isEmpty { show(command) }
+        // What is only queued is not done yet, and WAIT is meant to take long.
+        guard let since, session.queuedCommands <= 0, !(hasJob && command.slice(0).means("wait")) else { return }
+        guard hasJob || !answers.isEmpty else { return note(command, nanoseconds: clients.loop.now - since) }
+        timed.items.append(.init(command: command, since: since, end: answers.tail, hasJob: hasJob))
+        guard !timed.isListed else { return }
+        timed.isListed = true
+        diagnosis.timed.append(self)
+        clients.hasRedisWork = true
+    }
+
+    /// Notes those that have their replies.
+    func settleTimes(at now: UInt64) {
+        let timed = timed
+        guard !timed.items.isEmpty else { return }
+        if timed.items[timed.items.count - 1].hasJob, !hasJob, var last = timed.items.popLast() {
+            (last.end, last.hasJob) = (answers.tail, false)
+            timed.items.append(last)
+        }
+        let answered = answers.tail - UInt64(answers.count)
+        while !timed.items.isEmpty, timed.items[0].end <= answered, !timed.items[0].hasJob, let item = timed.items.popFirst() {
+            note(item.command, nanoseconds: now - item.since)
+        }
+    }
+
+    private func note(_ command: RESPCommand, nanoseconds: UInt64) {
+        let (diagnosis, microseconds) = (diagnosis, Int64(nanoseconds / 1_000))
+        diagnosis.note("command", microseconds: microseconds, at: clients.loop.walltime)
+        guard diagnosis.slowLog.threshold >= 0, microseconds >= diagnosis.slowLog.threshold else { return }
+        diagnosis.slowLog.add(
+            .init(
+                seconds: Int64(clients.loop.walltime / 1_000), microseconds: microseconds, words: command.shortened,
+                address: address, name: Array(session.name.prefix(RESPCommand.bytesKeptMax))))
+    }
+
+    private func show(_ command: RESPCommand) {
+        guard !CommandTable.pages[session.lastCommand].flags.contains("admin") else { return }
+        let time = clients.loop.walltime
+        let fraction = String(1_000 + time % 1_000).dropFirst()
+        clients.redis.channels.deliveries.open(diagnosis.monitors)
+        diagnosis.monitors.gather(line: "\(time / 1_000).\(fraction)000 [\(session.database.number) \(address)]\(command.quoted)")
+    }
+}
