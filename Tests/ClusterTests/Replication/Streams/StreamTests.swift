@@ -196,8 +196,9 @@ final class StreamTests: XCTestCase {
         check(2, "two of three")
         settle(versions[0], epoch: replica.epoch, by: primary)
         check(2, "what is known")
-        // No further than this member has come.
+        // Beyond what this member has: that is fetched first.
         settle(try XCTUnwrap(versions[2].next(in: replica.epoch)), epoch: replica.epoch, by: primary)
-        check(3, "more than there is")
+        check(2, "more than there is")
+        XCTAssertTrue(replica.hasGap)
     }
 }
