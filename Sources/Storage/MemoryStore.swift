@@ -67,6 +67,8 @@ package final class MemoryStore: Store {
 
     package func remove(key: [UInt8], in slot: Slot) { table.remove(key: key, in: slot) }
     package func putAll(_ run: EntryRun, in slot: Slot) { table.putAll(run, in: slot) }
+    package func freeRemoved() { table.freeDropped() }
+
     package func removeAll(in slot: Slot) { table.removeAll(in: slot) }
 
     /// The table finds what expires by itself.

@@ -48,6 +48,8 @@ extension DiskStore {
         if let value { batch.put(.meta, key: key, value: value) } else { batch.delete(.meta, key: key) }
     }
 
+    package func freeRemoved() { table.freeDropped() }
+
     package func removeAll(in slot: Slot) {
         table.removeAll(in: slot, batch: sequence)
         batch.clear(slot)

@@ -82,7 +82,7 @@ extension DiskStore {
     /// Where part of the slot is on disk only, from a key that is in memory some further.
     package func randomKey(in slot: Slot, count: Int, _ draw: (Int) -> Int) throws(StoreError) -> [UInt8]? {
         try checkOpen()
-        if table.isWhole(slot) { return table.randomKey(in: slot, draw) }
+        if table.isWhole(slot), let key = table.randomKey(in: slot, draw) { return key }
         let isSmall = count <= Self.stepsMax
         let start = isSmall ? nil : table.randomKey(in: slot, draw)
         return try key(at: draw(min(max(count, 1), Self.stepsMax)), in: slot, after: start)

@@ -26,6 +26,12 @@ extension RocksDatabase {
         return true
     }
 
+    /// Removes table files that have nothing outside of the range, unread. Other records of it stay, and older ones may show again.
+    func removeFiles(_ family: RocksFamily, from start: [UInt8], through end: [UInt8]) throws(RocksError) {
+        let (start, end) = (start.map { CChar(truncatingIfNeeded: $0) }, end.map { CChar(truncatingIfNeeded: $0) })
+        try RocksError.check { rocksdb_delete_file_in_range_cf(database, handle(family), start, start.count, end, end.count, $0) }
+    }
+
     /// Ends what `tidy` is at, and lets it begin nothing more.
     func stopTidying() { rocksdb_disable_manual_compaction(database) }
 

@@ -64,6 +64,18 @@ struct Buckets {
         base.flatMap { Self.entry($0[index]) }
     }
 
+    /// The bucket of that step of a walk over all: eight at a time, by strides of the golden ratio. Who empties them in their
+    /// order, while entries come everywhere, leaves those ahead twice as full as the mean: one run that every look-up there passes.
+    func scattered(_ step: Int) -> Int {
+        let stride = (capacity / 8 * 40_503) >> 16 | 1
+        return ((step & ~7) &* stride | step & 7) & (capacity - 1)
+    }
+
+    /// Of buckets that are not empty.
+    var longestRun: Int {
+        UnsafeBufferPointer(start: base, count: capacity).split(separator: 0).map(\.count).max() ?? 0
+    }
+
     /// Where the entry under `key` is.
     /// - Parameter start: buckets before are not looked at.
     @inline(__always)

@@ -6,7 +6,7 @@ import TorcProtocol
 ///
 /// Invariants: an entry is in exactly one bucket, of `current` or, not before `moved`, of `old`; `orders` is there
 /// while the slot is large, and has every entry then; where the slot is `whole`, what is not in it is nowhere, and no
-/// removal is in it. `SlotTable` owns the entries that are in it: `Table` never
+/// removal is in it unless it `keepsRemovals`. `SlotTable` owns the entries that are in it: `Table` never
 /// copies one that it goes on using.
 struct SlotTable {
     /// A table of at most so many buckets is made over at once: it takes some ten microseconds.
@@ -40,6 +40,8 @@ struct SlotTable {
     /// No entry has left it, or could be in the database and not here.
     var isWhole: Bool { !isPartial }
     private var isPartial = false
+    /// Entries are to leave, and wait for `removedBy`: where something is removed all the time that must stand still.
+    private var keepsRemovals = false
     /// The last batch that took something out of it while it was whole: before the database has that, what the database has of
     /// the slot is not to be asked for.
     private var removedBy: UInt64 = 0
@@ -69,6 +71,9 @@ struct SlotTable {
 
     /// The database has entries that are not here.
     mutating func setPartial() { isPartial = true }
+
+    /// The most buckets that a look-up passes.
+    var longestRun: Int { current.longestRun }
 
     var capacity: Int { current.capacity }
 
@@ -210,7 +215,7 @@ struct SlotTable {
 
     /// - Parameter changed: the batch that does it.
     mutating func remove(_ key: UnsafeRawBufferPointer, changed: UInt64) {
-        guard isWhole else {
+        guard isWhole, !keepsRemovals else {
             put(Removal(), key: key, changed: changed)
             return
         }
@@ -296,18 +301,23 @@ struct SlotTable {
     /// Takes out what is in the database and was not looked at since the last time (CLOCK), and removals that the database knows.
     /// What expires stays, to be found by its expiry.
     /// - Parameters:
-    ///   - start: the bucket with which it begins.
+    ///   - start: the step (`Buckets.scattered`) with which it begins.
     ///   - stored: the last batch that is there.
-    /// - Returns: the bucket with which to go on; nil: the slot is done.
+    /// - Returns: the step with which to go on; nil: the slot is done.
     mutating func evict(from start: Int, countMax: Int, stored: UInt64) -> Int? {
-        guard removedBy <= stored else { return nil }
+        guard removedBy <= stored || orders != nil else { return nil }
         for _ in 0..<countMax / Self.bucketsPerStep where old.capacity > 0 { moveSome() }
         let end = min(start + countMax, current.capacity)
-        for index in min(start, end)..<end {
+        for step in min(start, end)..<end {
+            let index = current.scattered(step)
             guard let entry = current[index], entry.isStored(stored), entry.expiry == nil else { continue }
             if entry.isRecent {
                 entry.isRecent = false
                 continue
+            }
+            guard removedBy <= stored else {
+                keepsRemovals = true
+                return nil
             }
             if !entry.isRemoval { isPartial = true }
             discard(entry)

@@ -10,6 +10,7 @@ import TorcProtocol
 final class Table {
     /// Entries of dropped slots that are freed with one change.
     private static let freedPerStep = 64
+    private static let stepsPerTick = 64
     /// Buckets of one slot that one search for what may leave looks at.
     private static let evictionPart = 512
     /// To look at an empty slot costs as much as so many buckets.
@@ -167,6 +168,14 @@ final class Table {
         place(slot.index).initialize(to: SlotTable(removedBy: batch))
         if old.count > 0 || old.bytes > 0 { dropped.append(old) }
         freeSome()
+    }
+
+    /// Whether memory of dropped slots is still to come back.
+    var hasDropped: Bool { !dropped.isEmpty }
+
+    /// For every tick: a node that has given its one large slot away may see no change any more.
+    func freeDropped() {
+        for _ in 0..<Self.stepsPerTick where hasDropped { freeSome() }
     }
 
     private func freeSome() {

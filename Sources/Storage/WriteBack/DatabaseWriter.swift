@@ -74,14 +74,17 @@ struct DatabaseWriter {
         return true
     }
 
-    /// Deletes what RocksDB has of the slot, record by record. Returns whether something was written: in part, for which the
-    /// position does not count.
+    /// Deletes what RocksDB has of the slot: whole files of a large one, the rest record by record. Returns whether something was
+    /// written: in part, for which the position does not count.
     private mutating func clear(_ slot: Slot) throws(StorageFailure) -> Bool {
         var isWritten = batch.touches(slot)
         if isWritten { try write() }
         let (start, end) = StorageKey.range(of: slot)
         for family in [RocksFamily.data, .log] {
             var from = start
+            // Files are gone at once, without a flush. In a replay they may hold later batches, which the position on disk
+            // would go on to vouch for.
+            var mayRemoveFiles = taken >= replayTo
             while true {
                 let keys: [[UInt8]]
                 do throws(RocksError) {
@@ -96,6 +99,9 @@ struct DatabaseWriter {
                 }
                 guard keys.count == Self.keysReadMax, let last = keys.last else { break }
                 from = last + [0]
+                guard mayRemoveFiles else { continue }
+                mayRemoveFiles = false
+                do throws(RocksError) { try database.removeFiles(family, from: from, through: end) } catch { throw .rocks(error) }
             }
         }
         return isWritten

@@ -30,6 +30,7 @@
     each(rocksdb_compactoptions_set_exclusive_manual_compaction) \
     each(rocksdb_create_default_env) \
     each(rocksdb_create_iterator_cf) \
+    each(rocksdb_delete_file_in_range_cf) \
     each(rocksdb_disable_manual_compaction) \
     each(rocksdb_env_destroy) \
     each(rocksdb_env_lower_high_priority_thread_pool_cpu_priority) \

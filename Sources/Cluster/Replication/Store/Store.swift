@@ -139,6 +139,9 @@ package protocol Store: AnyObject {
     /// Takes every entry and every log entry of the slot away; meta values stay.
     func removeAll(in slot: Slot)
 
+    /// Gives back some of the memory that `removeAll` has left. Called in every tick.
+    func freeRemoved()
+
     /// Sets the value under `key`, or removes it when nil.
     func setMeta(_ key: MetaKey, to value: [UInt8]?)
 
@@ -171,6 +174,8 @@ extension Store {
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
         before: (EntryView) -> Void, after: (EntryView) -> Void
     ) -> Bool { false }
+
+    package func freeRemoved() {}
 
     package func latestVersion(in slot: Slot) -> Version? { nil }
 
