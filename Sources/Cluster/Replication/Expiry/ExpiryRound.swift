@@ -7,6 +7,8 @@ struct ExpiryRound {
 
     private var waiting: [Slot] = []
     private var round = SlotRound()
+    /// Those that are looked at in every tick.
+    var urgent = SlotSet()
     /// Entries that were removed since the start of the node.
     private(set) var removed: UInt64 = 0
 

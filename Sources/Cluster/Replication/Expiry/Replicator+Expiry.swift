@@ -7,30 +7,44 @@ import TorcProtocol
 /// removed, and no order depends on a clock: members apply the delete, they do not decide it.
 ///
 /// It costs nothing while nothing expires: the store has an index by expiry, and of each slot its soonest is
-/// known. Every slot is looked at once in a second (`ExpiryRound`), so an expired entry is gone about a second later. A flood
-/// takes longer: in one tick up to `slotsMax` slots are read, and up to `entriesMax` entries removed.
+/// known. Every slot is looked at once in a second (`ExpiryRound`), so an expired entry is gone about a second later; those of
+/// databases and large ones in every tick. A flood takes longer: in one tick up to `slotsMax` slots are read, and up to `entriesMax`
+/// entries removed, be they of one slot or of many.
 extension Replicator {
     private static let tick = Duration.milliseconds(50)
     /// Slots from which something is removed in one tick.
     private static let slotsMax = 512
     private static let entriesMax = 2_048
-    /// Entries of one slot that are removed in one tick.
-    private static let entriesPerSlotMax = 64
+    /// Entries of one slot that may be removed in one tick, however many slots wait.
+    private static let shareMin = 64
 
     /// Every tick.
     func removeExpired() {
-        for slot in expiries.next(tick: Self.tick) where configurations.slots.contains(slot) { noticeExpired(in: replica(slot)) }
+        for slot in expiries.next(tick: Self.tick) where configurations.slots.contains(slot) {
+            noteUrgency(of: replica(slot))
+            noticeExpired(in: replica(slot))
+        }
+        for slot in expiries.urgent where census.expiries.mayHaveExpired(slot, at: wallTime) { noticeExpired(in: replica(slot)) }
         guard !expiries.isEmpty else { return }
         var taken = 0
         var left = Self.entriesMax
         let turn = expiries.first(Self.slotsMax).map(replica)
         for replica in turn where left > 0 {
-            taken += 1
             replica.isExpiring = false
-            left -= removeExpired(of: replica)
+            left -= removeExpired(of: replica, share: left / (turn.count - taken))
+            taken += 1
         }
         expiries.removeFirst(taken)
         for replica in turn.prefix(taken) { noticeExpired(in: replica) }
+    }
+
+    /// Not every slot: a small one is read whole to find what expires.
+    private func noteUrgency(of replica: Replica) {
+        if replica.leadership != nil, replica.tally.spaces.keys > 0 || replica.keys >= Self.entriesMax {
+            expiries.urgent.insert(replica.slot)
+        } else {
+            expiries.urgent.remove(replica.slot)
+        }
     }
 
     private func noticeExpired(in replica: Replica) {
@@ -46,11 +60,14 @@ extension Replicator {
     }
 
     /// - Returns: how many entries were looked at.
-    private func removeExpired(of replica: Replica) -> Int {
+    private func removeExpired(of replica: Replica, share: Int) -> Int {
         guard maySurelyWrite(replica) else { return 0 }
         do {
-            let found = try store.expiries(
-                in: replica.slot, from: replica.soonestExpiry, countMax: Self.entriesPerSlotMax)
+            var found = try store.expiries(in: replica.slot, from: replica.soonestExpiry, countMax: Self.shareMin)
+            if share > Self.shareMin, found.count == Self.shareMin, let last = found.last, last.at <= wallTime {
+                let count = min(share, store.expiryCount(in: replica.slot, through: wallTime))
+                found = try store.expiries(in: replica.slot, from: replica.soonestExpiry, countMax: max(count, Self.shareMin))
+            }
             for expiry in found.prefix(while: { $0.at <= wallTime }) { remove(expiry, from: replica) }
             replica.soonestExpiry = found.first?.at ?? .max
             return found.count
@@ -88,7 +105,9 @@ extension Replicator {
         if let old { store.setExpiry(Expiry(at: old, key: key), in: replica.slot, isThere: false) }
         guard let new else { return }
         store.setExpiry(Expiry(at: new, key: key), in: replica.slot, isThere: true)
-        if new < replica.soonestExpiry { replica.soonestExpiry = new }
+        guard new < replica.soonestExpiry else { return }
+        replica.soonestExpiry = new
+        noteUrgency(of: replica)
     }
 }
 
