@@ -28,7 +28,7 @@ struct Planner {
 
     /// The slot's primary.
     let me: Member
-    /// Whether it is about to stop.
+    /// Whether it is about to stop, or cannot serve the slot.
     let isStopping: Bool
     /// The slot's targets, first the one that should lead.
     let wanted: [Member]

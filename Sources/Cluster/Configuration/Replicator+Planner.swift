@@ -20,7 +20,10 @@ extension Replicator {
         for slot in sweepRound.next(Slot.count / ticks + 1) where configurations.slots.contains(slot) {
             let replica = replica(slot)
             if replica.leadership != nil { attend(replica) }
-            if replica.pinnedUntil != .zero, now >= replica.pinnedUntil { replica.pinnedUntil = .zero }
+            if replica.pinnedUntil != .zero, now >= replica.pinnedUntil {
+                replica.pinnedUntil = .zero
+                replica.logPins = []
+            }
             if replica.keptUntil != .zero, now >= replica.keptUntil { replica.keptUntil = .zero }
         }
     }
@@ -50,7 +53,8 @@ extension Replicator {
     private func stepPull(_ replica: Replica) {
         if let pull = replica.pull {
             agenda.watch(replica.slot)
-            if now.since(pull.lastHeard) > settings.pullTimeout { failPull(of: replica) }
+            let patience = replica.holding == .partial ? patience(withCopyOf: replica) : .zero
+            if now.since(pull.lastHeard) > settings.pullTimeout + patience { failPull(of: replica) }
         } else if wantsPull(replica) {
             startPull(of: replica)
         }
@@ -97,6 +101,7 @@ extension Replicator {
             openIfPossible(replica)
         case .open:
             guard !replica.isSealed, replica.isComplete else { return }
+            hurryVouch(of: replica, leadership)
             stepVouch(replica)
             inviteLearners(for: replica, leadership)
             plan(replica, leadership)
@@ -147,7 +152,7 @@ extension Replicator {
     }
 
     private func planner(for replica: Replica) -> Planner {
-        Planner(me: me, isStopping: isStopping, wanted: targets[replica.slot])
+        Planner(me: me, isStopping: isStopping || givesWay(in: replica), wanted: targets[replica.slot])
     }
 
     private func standing(of member: Member, in replica: Replica, _ leadership: Leadership) -> Planner.Standing {
@@ -159,7 +164,7 @@ extension Replicator {
         if flow.acknowledged == replica.log.position { standing.insert(.hasEverything) }
         if flow.acknowledged >= replica.log.commit || replica.log.count(after: flow.acknowledged) < Self.lagMax {
             standing.insert(.isReady)
-            if peers[member.node]?.isStopping != true { standing.insert(.mayLead) }
+            if peers[member.node]?.isStopping != true, !awaitsDigest(of: member, in: replica) { standing.insert(.mayLead) }
         }
         return standing
     }

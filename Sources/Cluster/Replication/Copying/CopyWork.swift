@@ -1,12 +1,13 @@
 import TorcProtocol
 
-/// What is under way to get a slot's copy, or to give it up.
+/// What is under way to get a slot's copy, to supply one, or to give it up.
 final class CopyWork: SparseState {
     var pull: Pull?
     var pullAttempts = 0
     var dropDelay: DropDelay?
+    var logPins: [LogPin] = []
 
-    var isEmpty: Bool { pull == nil && pullAttempts == 0 && dropDelay == nil }
+    var isEmpty: Bool { pull == nil && pullAttempts == 0 && dropDelay == nil && logPins.isEmpty }
 }
 
 extension Replica {
@@ -22,6 +23,12 @@ extension Replica {
     var pullAttempts: Int {
         get { copyWork?.pullAttempts ?? 0 }
         set { CopyWork.change(&copyWork, isNeeded: newValue != 0) { $0.pullAttempts = newValue } }
+    }
+
+    /// One for each node that copies the slot from here.
+    var logPins: [LogPin] {
+        get { copyWork?.logPins ?? [] }
+        set { CopyWork.change(&copyWork, isNeeded: !newValue.isEmpty) { $0.logPins = newValue } }
     }
 
     /// Why the copy here is not to be given up yet, as the primary said last in the present epoch.

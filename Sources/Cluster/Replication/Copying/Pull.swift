@@ -1,7 +1,7 @@
 import TorcProtocol
 
 /// A node getting itself what it lacks of a slot from `source`: the log beyond its position, or, where that
-/// does not reach back far enough, a copy in key order and then the log written meanwhile.
+/// does not reach back far enough, a copy in key order, and between its pieces and after them the log written meanwhile.
 ///
 ///     log ──▶ done
 ///      │ copyNeeded
@@ -10,7 +10,7 @@ import TorcProtocol
 struct Pull {
     enum Phase: Equatable {
         case log
-        /// Has every key up to `after`; the copy began when everything up to `start` was applied.
+        /// Has every key up to `after`; of the log it needs only what lies beyond `start`, which moves on as it follows.
         case copying(after: [UInt8]?, start: Version?)
         /// The table is copied; the log from `start` on is still to come.
         case replaying(start: Version)

@@ -4,12 +4,11 @@ import TorcProtocol
 ///
 /// It goes through what it has in key order, a chunk at a time: tells the source the digest of the chunk; where
 /// that is not the source's, the names of the entries; and gets the entries that it lacks, and which of its own to
-/// remove. Where it has nothing, that is a plain copy. Once it is through, the log that was written since the
-/// beginning follows, as after a plain copy.
+/// remove. Where it has nothing, that is a plain copy. The log that is written meanwhile follows, as with a plain copy.
 ///
 /// Invariants:
-/// - up to the cursor (`Pull.Phase.copying`) the table is what the source had there when everything up to
-///   `applied` of that piece was in its table, and the tally is that of these entries;
+/// - up to the cursor (`Pull.Phase.copying`) the log beyond its `start` makes of the table what the source has there, and the
+///   tally is that of these entries;
 /// - the copy is whole only when its digest is what the source kept at the same position (`isProven`).
 ///
 /// A comparison that is cut short, by a restart or by the loss of its source, leaves a table that is nearer to the
@@ -125,6 +124,7 @@ extension Replicator {
         guard covered.through == range.through, Self.digest(of: entries) == digest else {
             return supply(.differs(through: covered.through), of: replica, number: number, to: member)
         }
+        renewPin(of: replica, for: member.node)
         supply(difference([], lacking: [], covered, of: replica), of: replica, number: number, to: member)
     }
 
@@ -143,13 +143,13 @@ extension Replicator {
         }
         let lacking = names.indices.filter { !ours.contains(names[$0]) }.map(UInt32.init)
         countSent(missing)
+        renewPin(of: replica, for: member.node)
         supply(difference(missing, lacking: lacking, covered, of: replica), of: replica, number: number, to: member)
     }
 
     private func difference(
         _ entries: [(key: [UInt8], entry: Entry)], lacking: [UInt32], _ covered: KeyRange, of replica: Replica
     ) -> Supply.Content {
-        replica.pinnedUntil = now + Self.pin
         let applied = replica.log.commit
         return .difference(
             Difference(

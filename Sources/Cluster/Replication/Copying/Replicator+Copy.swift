@@ -12,23 +12,23 @@ extension Replicator {
         }
         guard let cursor = cursor(of: replica, at: applied, pull) else { return }
         fill(replica, with: run)
-        advance(replica, from: cursor, through: through, tail: tail, pull)
+        advance(replica, from: cursor, through: through, applied: applied, tail: tail, pull)
     }
 
     func take(_ piece: Difference, into replica: Replica, _ pull: Pull) {
         guard let cursor = cursor(of: replica, at: piece.applied, pull) else { return }
         apply(piece, after: cursor.after, to: replica, pull)
-        advance(replica, from: cursor, through: piece.through, tail: piece.tail, pull)
+        advance(replica, from: cursor, through: piece.through, applied: piece.applied, tail: piece.tail, pull)
     }
 
     private typealias Cursor = (after: [UInt8]?, start: Version)
 
-    /// How far the copy has come, and at which commit position of the source it began: from there on it will need the log.
+    /// How far the copy has come, and from which commit position of the source on it will need the log.
     /// The first piece begins it.
     /// - Parameter applied: the source's commit position when it made the piece.
     private func cursor(of replica: Replica, at applied: Version, _ pull: Pull) -> Cursor? {
         guard case .copying(let after, let started) = pull.phase else { return nil }
-        guard applied.epoch <= replica.epoch else {
+        guard applied.epoch <= replica.epoch, applied >= started ?? applied else {
             failPull(of: replica)
             return nil
         }
@@ -37,7 +37,7 @@ extension Replicator {
     }
 
     private func advance(
-        _ replica: Replica, from cursor: Cursor, through: [UInt8]?, tail: CopyTail?, _ pull: Pull
+        _ replica: Replica, from cursor: Cursor, through: [UInt8]?, applied: Version, tail: CopyTail?, _ pull: Pull
     ) {
         markProgress(of: replica)
         if let tail {
@@ -47,10 +47,39 @@ extension Replicator {
             fetch(.log(heldEpoch: replica.epoch, position: cursor.start), of: replica, from: pull.source)
         } else if let through {
             replica.pull?.phase = .copying(after: through, start: cursor.start)
-            fetchPiece(of: replica, after: through, from: pull.source)
+            if applied.rawValue - cursor.start.rawValue > unfollowedWritesMax, !replica.isHeld {
+                fetch(.log(heldEpoch: replica.epoch, position: cursor.start), of: replica, from: pull.source)
+            } else {
+                fetchPiece(of: replica, after: through, from: pull.source)
+            }
         } else {
             failPull(of: replica)
         }
+    }
+
+    /// About a piece's worth: fewer do not pay for a question of their own.
+    private var unfollowedWritesMax: Int { settings.chunkBytesMax / 1_024 }
+
+    /// Log between two pieces. What is committed of it changes the keys that have come; the others come with later pieces, which
+    /// are of `commit` or beyond, and the request ids with the last. So nothing of it is kept, here or at the source.
+    func follow(_ entries: [LogEntry], after previous: Version, commit: Version, whileCopying replica: Replica, _ pull: Pull) {
+        guard case .copying(let after?, let start?) = pull.phase, previous == start, !replica.isHeld else {
+            return failPull(of: replica)
+        }
+        var reached = start
+        for entry in entries where entry.version <= commit {
+            entry.forEachChange { key, new in
+                guard !after.lexicographicallyPrecedes(key) else { return }
+                if let new { put(new, key: key, in: replica) } else { remove(key: key, in: replica) }
+            }
+            reached = entry.version
+        }
+        replica.log = SlotLog(at: reached)
+        replica.generation &+= 1
+        replica.pull?.phase = .copying(after: after, start: reached)
+        markProgress(of: replica)
+        guard reached > start, reached < commit else { return fetchPiece(of: replica, after: after, from: pull.source) }
+        fetch(.log(heldEpoch: replica.epoch, position: reached), of: replica, from: pull.source)
     }
 
     /// Puts entries behind all that the table has.

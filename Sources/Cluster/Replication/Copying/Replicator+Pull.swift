@@ -135,9 +135,9 @@ extension Replicator {
         _ entries: [LogEntry], after previous: Version, commit: Version, digest: UInt64?,
         into replica: Replica, _ pull: Pull
     ) {
-        if case .copying = pull.phase { return }
         let isLast = digest != nil
         guard follows(entries, previous, in: replica.epoch) else { return failPull(of: replica) }
+        if case .copying = pull.phase { return follow(entries, after: previous, commit: commit, whileCopying: replica, pull) }
         if replica.isHeld {
             return fillGap(of: replica, with: entries, after: previous, commit: commit, isLast: isLast)
         }

@@ -2,11 +2,11 @@ import TorcProtocol
 
 /// Sync, at the node that supplies another.
 extension Replicator {
-    /// Long enough for a receiver to come back for the log that was written while it copied.
-    static let pin = Duration.seconds(5)
-
     func onFetch(_ fetch: Fetch, from member: Member) {
-        if case .log = fetch.want { serve(fetch, from: member) } else { enqueue(fetch, from: member) }
+        if fetch.want.isLog { return serve(fetch, from: member) }
+        // It had asked for the log between two pieces: it has no use for the stream yet.
+        if let flow = replica(fetch.slot).leadership?.flow(to: member), !flow.isDeclared { flow.sent = nil }
+        enqueue(fetch, from: member)
     }
 
     func serve(_ fetch: Fetch, from member: Member) {
@@ -53,12 +53,12 @@ extension Replicator {
             return supply(.refused, of: replica, number: number, to: member)
         }
         guard replica.log.reaches(start) else { return supply(.copyNeeded, of: replica, number: number, to: member) }
-        let rest = replica.log.entries(after: start)
-        let piece = Self.piece(of: rest, bytesMax: settings.appendBytesMax)
-        let isLast = piece.count == rest.count
+        movePin(of: replica, for: member.node, to: start)
+        let piece = replica.log.entries(after: start, bytesMax: settings.appendBytesMax)
+        let isLast = piece.count == replica.log.count(after: start)
         supply(
             .log(
-                previous: start, entries: Array(piece), commit: replica.log.commit,
+                previous: start, entries: piece, commit: replica.log.commit,
                 digest: isLast ? replica.tally.digest : nil),
             of: replica, number: number, to: member)
         guard isLast, let leadership = replica.leadership, let flow = leadership.flow(to: member)
@@ -67,16 +67,6 @@ extension Replicator {
         flow.sent = replica.log.position
         flow.commitSent = replica.log.commit
         flow.stableSent = .zero
-    }
-
-    /// As many of `entries` as fit, at least one where there is one.
-    private static func piece(of entries: ArraySlice<LogEntry>, bytesMax: Int) -> ArraySlice<LogEntry> {
-        var bytes = 0
-        for index in entries.indices {
-            bytes += entries[index].size
-            if bytes > bytesMax, index > entries.startIndex { return entries[..<index] }
-        }
-        return entries
     }
 
     private func supplyChunk(of replica: Replica, after: [UInt8]?, number: UInt64, to member: Member) {

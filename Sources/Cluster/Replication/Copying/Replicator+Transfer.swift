@@ -45,15 +45,6 @@ extension Replicator {
         }
     }
 
-    /// Who copies the slot will need its log from now on. For a reader it is kept no further than `-backlog` allows.
-    func pinLog(of replica: Replica, for member: Member) {
-        if targets.readers.contains(member) {
-            replica.keptUntil = max(replica.keptUntil, now + Self.pin)
-        } else {
-            replica.pinnedUntil = max(replica.pinnedUntil, now + Self.pin)
-        }
-    }
-
     /// As far as this node knows: of its own slots it knows who is complete.
     private func completeCopies(of replica: Replica) -> Int {
         guard let leadership = replica.leadership else { return livingCopies(of: replica) }

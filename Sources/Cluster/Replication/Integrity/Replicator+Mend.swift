@@ -15,6 +15,7 @@ extension Replicator {
         guard !replica.isUnsound else { return }
         notice(.contradiction("slot \(replica.slot) \(what); it answers nothing until it is mended from another member"))
         mark(replica, isUnsound: true, isDisputed: replica.isDisputed, source: nil)
+        replica.leadership?.becameUnsound = true
         // They compared the copy as it was before.
         replica.votes = nil
         // Waiting reads may have seen what was never written: they are read anew (`answerReads`).

@@ -175,7 +175,8 @@ extension Replicator {
     /// Forgets committed log entries up to `version`, unless a copy will need them.
     /// - Parameter isFull: the backlog has no room for them: then only a copy within the ring counts.
     func trim(_ replica: Replica, through version: Version, isFull: Bool = false) {
-        guard version > replica.log.start, isFull ? now >= replica.pinnedUntil : !replica.keepsLog(at: now) else { return }
+        guard version > replica.log.start else { return }
+        let version = replica.keepsLog(at: now) ? unpinned(of: replica, through: version, isFull: isFull) : version
         let slot = replica.slot
         replica.log.trim(through: version) { old in
             store.removeLogEntry(old, of: slot)

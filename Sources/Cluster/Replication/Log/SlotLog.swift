@@ -51,6 +51,17 @@ package struct SlotLog: ~Copyable {
     /// The entries beyond `version`.
     package func entries(after version: Version) -> ArraySlice<LogEntry> { slice(index(after: version)..<entries.count) }
 
+    /// As many of them as fit, at least one where there is one.
+    package func entries(after version: Version, bytesMax: Int) -> [LogEntry] {
+        var (piece, bytes) = ([LogEntry](), 0)
+        for index in index(after: version)..<entries.count {
+            bytes += entries[index].size
+            if bytes > bytesMax, !piece.isEmpty { break }
+            piece.append(entries[index])
+        }
+        return piece
+    }
+
     package subscript(index: Int) -> LogEntry { entries[index] }
 
     private func slice(_ range: Range<Int>) -> ArraySlice<LogEntry> { range.map { entries[$0] }[...] }

@@ -27,6 +27,8 @@ package final class Leadership {
     var opened: Vouch?
     /// Whether a copy that was to be given up was found to differ from this one.
     var hasDoubted = false
+    /// Whether the copy here was found wrong while it led.
+    var becameUnsound = false
     /// Whether the ballot that belongs to the primary of the epoch has been used.
     var hasProposed = false
 

@@ -1,0 +1,8 @@
+import TorcProtocol
+
+/// That a node which copies a slot from here will ask for its log beyond a version.
+struct LogPin {
+    let node: NodeID
+    let after: Version
+    let until: Instant
+}

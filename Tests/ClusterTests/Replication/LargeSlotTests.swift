@@ -1,0 +1,101 @@
+import TorcProtocol
+import XCTest
+
+@testable import TorcCluster
+
+/// One slot of many pieces.
+final class LargeSlotTests: XCTestCase {
+    private let nodes = TestNodes()
+    private let slot = Slot(key: TestNodes.keys[0])
+
+    private func key(_ number: Int) -> [UInt8] { Array("{key0}\(1_000 + number)".utf8) }
+
+    private func replica(at host: TestHost) throws -> Replica { try XCTUnwrap(host.node?.replicator.replica(slot)) }
+
+    private func inSmallPieces(_ settings: inout NodeSettings) {
+        settings.replication.chunkBytesMax = 1
+        settings.replication.backlogBytesMax = 0
+    }
+
+    private func fill(_ count: Int, at host: TestHost, ttl: UInt64? = nil) {
+        for number in 0..<count { _ = nodes.submit(host, .set(value: [1], ttlMilliseconds: ttl), key(number)) }
+        nodes.run(for: .milliseconds(200))
+    }
+
+    private func join(_ source: TestHost) -> TestHost {
+        var settings = TestNodes.settings(2)
+        inSmallPieces(&settings)
+        return nodes.join(settings, through: source)
+    }
+
+    func test_copy_whileKeysOnBothSidesOfItChange_keepsLittleLogAndAddsUp() throws {
+        let source = nodes.makeRing(1, inSmallPieces)[0]
+        fill(200, at: source)
+        let joiner = join(source)
+        let (original, copy) = (try replica(at: source), try replica(at: joiner))
+        var (writes, longest) = (0, 0)
+        while !copy.isComplete, writes < 3_000 {
+            writes += 1
+            let value = Array("\(writes)".utf8)
+            _ = nodes.submit(source, writes % 7 == 0 ? .delete : .set(value: value, ttlMilliseconds: nil), key(writes * 37 % 200))
+            nodes.run(for: .milliseconds(10))
+            longest = max(longest, original.log.count, copy.log.count)
+            XCTAssertEqual(copy.pullAttempts, 0)
+        }
+        XCTAssertTrue(copy.isComplete)
+        XCTAssertGreaterThan(writes, 150)
+        XCTAssertLessThan(longest, 20)
+        XCTAssertEqual(joiner.node?.replicator.syncCounters.entriesKept, 0, "it never began anew")
+        nodes.run(for: .seconds(1))
+        XCTAssertEqual(joiner.node?.replicator.counted(copy), original.tally)
+    }
+
+    func test_logPins_ofTwoNodes_keepWhatTheSlowerOneNeeds() throws {
+        let host = nodes.makeRing(1, inSmallPieces)[0]
+        let (replicator, replica) = (try XCTUnwrap(host.node?.replicator), try replica(at: host))
+        let (slow, fast) = (TestNodes.settings(2).member.node, TestNodes.settings(3).member.node)
+        for node in [slow, fast] { replicator.renewPin(of: replica, for: node) }
+        fill(10, at: host)
+        replicator.movePin(of: replica, for: fast, to: replica.log.commit)
+        fill(1, at: host)
+        XCTAssertEqual(replica.log.count, 11)
+        replicator.releasePin(of: replica, for: slow, at: replica.log.commit)
+        fill(1, at: host)
+        XCTAssertEqual(replica.log.count, 2)
+        nodes.run(for: Replicator.pin)
+        fill(1, at: host)
+        XCTAssertEqual(replica.log.count, 0)
+    }
+
+    func test_expiry_ofThousandsInOneSlot_takesAFewTicks() throws {
+        let host = nodes.makeRing(1)[0]
+        let replica = try replica(at: host)
+        // Twice, at other moments of the round over all slots.
+        for _ in 0..<2 {
+            fill(2_500, at: host, ttl: 1_300)
+            nodes.run(for: .milliseconds(1_050))
+            XCTAssertEqual(replica.keys, 2_500)
+            nodes.run(for: .milliseconds(250))
+            XCTAssertEqual(replica.keys, 0)
+        }
+    }
+
+    func test_unsoundPrimary_handsOverUntilItIsMended() throws {
+        let ring = nodes.makeRing(3, inSmallPieces)
+        XCTAssertTrue(nodes.run(until: { self.nodes.areAtRest(ring) }))
+        fill(300, at: ring[0])
+        let primary = try XCTUnwrap(ring.first { (try? self.replica(at: $0))?.leadership != nil })
+        let replica = try replica(at: primary)
+        let epoch = replica.epoch
+        primary.store.remove(key: key(299), in: slot)
+        nodes.turn(primary) { $0.replicator.becomeUnsound(replica, "has rotted") }
+        guard case .written = nodes.ask(primary, .set(value: [2], ttlMilliseconds: nil), key(0)) else {
+            return XCTFail("not written")
+        }
+        XCTAssertTrue(replica.isUnsound)
+        XCTAssertTrue(nodes.run(until: { !replica.isUnsound }))
+        XCTAssertEqual(replica.epoch, epoch + 1)
+        XCTAssertTrue(nodes.run(until: { replica.leadership != nil }, within: .seconds(2)))
+        XCTAssertEqual(primary.store.entry(in: slot, key: key(299))?.value, [1])
+    }
+}
