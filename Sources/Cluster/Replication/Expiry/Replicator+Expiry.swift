@@ -90,6 +90,7 @@ extension Replicator {
         let removal = LogEntry(
             version: version, request: RequestID(own: version), timestamp: wallTime, key: expiry.key,
             change: .delete)
+        noteExpiry(of: expiry.key, version, in: replica)
         append(CollectionOfOne(removal), to: replica)
         expiries.noteRemoval()
         untold.insert(replica.slot)
