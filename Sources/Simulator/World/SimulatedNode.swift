@@ -171,6 +171,8 @@ package final class SimulatedNode {
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
         process.replicator.procedures.runner = CommandRunner()
+        // A real ring knows that by its history, which most worlds have not.
+        process.replicator.procedures.olderNode = { nil }
         return process
     }
 

@@ -10,6 +10,17 @@ package struct Procedures {
     package var olderNode: () -> NodeID? = { nil }
     /// Slots that hold some.
     var holding = SlotSet()
+    /// Of slots in which writes have waited long.
+    private var commits: [Slot: (version: Version, seenAt: Instant)] = [:]
+
+    /// When the slot was last seen to have committed something.
+    mutating func lastCommit(of replica: Replica, waitingSince: Instant, now: Instant) -> Instant {
+        let known = commits[replica.slot]
+        if let known, known.version == replica.log.commit { return known.seenAt }
+        let seenAt = known == nil ? waitingSince : now
+        commits[replica.slot] = (replica.log.commit, seenAt)
+        return seenAt
+    }
 
     /// Why there are none yet, and no databases; nil: there are.
     package var obstacle: String? {

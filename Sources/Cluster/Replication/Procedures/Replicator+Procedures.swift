@@ -42,10 +42,15 @@ extension Replicator {
     // MARK: Holding
 
     /// Where no majority answers, clients that try again and again would have their work done, into replies that nobody hears.
-    func mustHold(_ operation: Operation, _ leadership: Leadership) -> Bool {
+    func mustHold(_ operation: Operation, _ replica: Replica) -> Bool {
         guard case .procedure(let procedure) = operation else { return false }
-        if procedure.isWrite, let since = leadership.waiting.oldestSince, now.since(since) > Self.stuckAfter { return true }
-        return procedures.isTurnLong()
+        return procedure.isWrite && isStuck(replica) || procedures.isTurnLong()
+    }
+
+    /// Far members and slow disks have every write wait, but then commits go on.
+    private func isStuck(_ replica: Replica) -> Bool {
+        guard let since = replica.leadership?.waiting.oldestSince, now.since(since) > Self.stuckAfter else { return false }
+        return now.since(procedures.lastCommit(of: replica, waitingSince: since, now: now)) > Self.stuckAfter
     }
 
     /// Every tick. What has to go on waiting keeps its age, so that nothing runs long after its coordinator has given it up.
@@ -57,7 +62,7 @@ extension Replicator {
             guard let leadership = replica(slot).leadership else { continue }
             var held = leadership.held.filter { now.since($0.since) < settings.requestTimeout }[...]
             leadership.removeHeld { _ in true }
-            while let item = held.first, !mustHold(item.request.operation, leadership) {
+            while let item = held.first, !mustHold(item.request.operation, replica(slot)) {
                 held.removeFirst()
                 take(item.request, from: item.origin)
             }

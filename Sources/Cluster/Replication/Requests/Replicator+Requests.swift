@@ -35,7 +35,7 @@ extension Replicator {
         {
             return hold(request, from: origin, leadership)
         }
-        if mustHold(request.operation, leadership) {
+        if mustHold(request.operation, replica) {
             procedures.holding.insert(request.slot)
             hold(request, from: origin, leadership)
         } else if request.operation.isWrite {

@@ -20,7 +20,10 @@ final class ProcedureTests: XCTestCase {
         let first = nodes.found(slots: [slot])
         for number in 2...3 { _ = nodes.join(TestNodes.settings(number), through: first) }
         nodes.run(for: .seconds(8))
-        for host in nodes.hosts { host.node?.replicator.procedures.runner = CommandRunner() }
+        for host in nodes.hosts {
+            host.node?.replicator.procedures.runner = CommandRunner()
+            host.node?.replicator.procedures.olderNode = { nil }
+        }
         hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
     }
 
