@@ -8,6 +8,8 @@ struct Executor {
     let servers: [NodeAddress]
     let timeout: Duration
     let consistency: Consistency
+    /// Nil: the user named none.
+    let database: Database?
     let printsJSON: Bool
     var printer: Printer
 
@@ -40,7 +42,8 @@ struct Executor {
         case .leave(let node, false): return LeaveCommand(client: client, printsJSON: printsJSON, printer: printer).run(node)
         case .watch: return WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
         case .backup(let question): return transfer { place throws(BackupError) in try BackupCommand(question, place).run() }
-        case .restore(let question): return transfer { place throws(BackupError) in try RestoreCommand(question, place).run() }
+        case .restore(let question):
+            return transfer { place throws(BackupError) in try RestoreCommand(question, place, only: database).run() }
         case .forget(let id, let evenIfAlive): return administer("FORGET \(id)\(evenIfAlive ? " -even-if-alive" : "")")
         case .repair(let how): return administer((["REPAIR"] + how).joined(separator: " "))
         case .setAll(let items): return ask(.batch(items), items[0].key)

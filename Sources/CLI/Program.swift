@@ -32,7 +32,8 @@ enum Program {
         let printer = Printer(names: !isInteractive)
         let client: TorcClient
         do throws(TorcError) {
-            client = try TorcClient(servers: settings.servers, options: ClientOptions(timeout: settings.timeout))
+            client = try TorcClient(
+                servers: settings.servers, options: ClientOptions(timeout: settings.timeout, database: settings.database ?? 0))
         } catch {
             printer.error(error.message)
             return error.code == .invalidRequest ? .usage : .unavailable
@@ -40,6 +41,7 @@ enum Program {
         let executor = Executor(
             client: client, servers: settings.servers.compactMap { NodeAddress($0) }, timeout: settings.timeout,
             consistency: Consistency(name: settings.consistency.rawValue) ?? .quorum,
+            database: settings.database.flatMap { Database($0) },
             printsJSON: settings.printsJSON, printer: printer)
         if !operands.isEmpty { return executor.run(Array(operands)) ?? .ok }
         var lines = REPL(executor)
@@ -48,6 +50,10 @@ enum Program {
 
     /// A program of its own, with flags of its own; those before its name count where it has the same.
     private static func bench(_ settings: Settings, _ arguments: [String]) -> ExitCode {
+        guard settings.database ?? 0 == 0 else {
+            Printer(names: true).error("bench does not take -database before its name")
+            return .usage
+        }
         var defaults = BenchOptions()
         let addresses = settings.servers.compactMap { NodeAddress($0) }
         defaults.target = Target(kind: .torc, addresses: addresses)

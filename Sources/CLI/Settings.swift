@@ -1,9 +1,12 @@
 import TorcClient
 import TorcFlags
+import TorcProtocol
 
 /// What the flags of `torc` say.
 struct Settings {
     var servers = ["localhost:8081"]
+    /// Nil: 0, and for RESTORE all.
+    var database: Int?
     var printsJSON = false
     var consistency = TorcConsistency.quorum
     var timeout = Duration.seconds(5)
@@ -14,6 +17,9 @@ struct Settings {
             operands: "[COMMAND ARGS…]",
             flags: [
                 .value("server", "ADDR[,ADDR…]", \.servers, .list(of: .address), "members to talk to; the first that answers"),
+                .value(
+                    "database", "N", \.database, .integer(in: 0...Database.count - 1),
+                    "whose keys are meant (default 0; RESTORE: all)"),
                 .toggle("json", \.printsJSON, "prints answers as JSON, one object a line"),
                 .value("consistency", "one|quorum|all", \.consistency, .name, "what reads and writes wait for"),
                 .value("timeout", "TIME", \.timeout, .duration, "how long to wait for an answer"),

@@ -30,6 +30,7 @@ struct Exchange {
     let bytes: [UInt8]
     /// Of a batch that of its first write; empty where there is none.
     let key: [UInt8]
+    let database: Database
     /// Of its key; nil: any node answers it, for itself.
     let slot: Slot?
     let isWrite: Bool
@@ -51,13 +52,14 @@ struct Exchange {
     init(_ request: JSONRequest, bytes: [UInt8], asker: Asker) {
         self.bytes = bytes
         key = request.key
+        database = request.database
         self.asker = asker
         isOrder = request.isOrder
         guard case .operation(let operation) = request.kind else {
             (slot, isWrite, needsLeader, mayRepeat) = (nil, false, false, true)
             return
         }
-        slot = Slot(key: request.key)
+        slot = request.slot
         isWrite = operation.isWrite
         needsLeader = isWrite || request.consistency != .one
         mayRepeat = !isWrite || request.name != nil

@@ -18,8 +18,8 @@ extension Session {
         ask(home.tellsSlots ? .slots : .status, home)
     }
 
-    func ask(_ question: Exchange.Question, _ connection: Connection, about key: [UInt8] = []) {
-        var request = JSONRequest(kind: .slots, key: key)
+    func ask(_ question: Exchange.Question, _ connection: Connection, about key: [UInt8] = [], in database: Database = .zero) {
+        var request = JSONRequest(kind: .slots, key: key, database: database)
         switch question {
         case .slots: askedAt = max(now, 1)
         case .status: request = JSONRequest(kind: .status)

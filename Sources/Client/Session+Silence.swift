@@ -23,7 +23,7 @@ extension Session {
         }
         let others = connections.filter { $0 !== connection && $0.isProven && $0.tellsSlots && !isSilent($0, time) }
         if let other = others.first {
-            ask(.leader(of: slot, insteadOf: node), other, about: exchange.key)
+            ask(.leader(of: slot, insteadOf: node), other, about: exchange.key, in: exchange.database)
         } else {
             _ = map.nodes.first { $0.id != node && openRoute(to: $0) }
         }

@@ -13,6 +13,7 @@ import TorcProtocol
 public final class TorcClient: Sendable {
     private let engine: Engine
     private let name: [UInt8]
+    private let database: Database
     private let lastSequence = Atomic<UInt64>(0)
 
     /// Connects with the first request.
@@ -27,6 +28,10 @@ public final class TorcClient: Sendable {
     /// - Parameter name: no other client has ever had it.
     init(servers: [String], options: ClientOptions, name: String) throws(TorcError) {
         self.name = Array(name.utf8)
+        guard let database = Database(options.database) else {
+            throw TorcError(.invalidRequest, "there is no database \(options.database): they are 0 to \(Database.count - 1)")
+        }
+        self.database = database
         var addresses: [NodeAddress] = []
         for server in servers {
             guard let address = NodeAddress(server) else {
@@ -114,6 +119,7 @@ extension TorcClient {
 
     private func submit(_ request: JSONRequest, finish: @escaping @Sendable (Exchange.Outcome) -> Void) {
         var request = request
+        if case .operation = request.kind { request.database = database }
         let isWrite = if case .operation(let operation) = request.kind { operation.isWrite } else { false }
         if isWrite, request.name == nil {
             let sequence = lastSequence.add(1, ordering: .relaxed).newValue

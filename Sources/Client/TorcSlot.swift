@@ -15,6 +15,12 @@ public struct TorcSlot: Hashable, Sendable {
 
     /// That of a key, or of all keys with a `{tag}`.
     public init(of key: String) { slot = Slot(key: Array(key.utf8)) }
+
+    /// That in which one of the databases 1 to 255 lives; nil for any other number.
+    public init?(database: Int) {
+        guard let slot = Database(database)?.slot else { return nil }
+        self.slot = slot
+    }
 }
 
 extension TorcSlot: CustomStringConvertible {

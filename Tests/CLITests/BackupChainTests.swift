@@ -52,15 +52,14 @@ final class BackupChainTests: XCTestCase {
     }
 
     private func check(_ files: [String], are histories: [SlotHistory], line: UInt = #line) throws {
-        var found: [[UInt8]: Entry] = [:]
+        var found = [[[UInt8]: Entry]](repeating: [:], count: Slot.count)
         var count = 0
-        try BackupChain(files).forEachEntry { item in
-            found[item.key] = item.entry
+        try BackupChain(files).forEachEntry { item, slot in
+            found[slot.index][item.key] = item.entry
             count += 1
         } progress: { _ in
         }
-        let expected = histories.reduce(into: [:]) { all, history in all.merge(history.table) { $1 } }
-        XCTAssertEqual(found, expected, line: line)
+        for (table, history) in zip(found, histories) { XCTAssertEqual(table, history.table, line: line) }
         XCTAssertEqual(count, histories.reduce(0) { $0 + $1.table.count }, "a key came twice", line: line)
     }
 
@@ -77,6 +76,20 @@ final class BackupChainTests: XCTestCase {
                 try check(files, are: histories)
             }
         }
+    }
+
+    /// They differ from the present one by their number, and by what they cannot have.
+    func test_filesOfFormats1And2_areRead() throws {
+        var histories = histories()
+        let whole = try write("whole", &histories)
+        histories[3].write(using: &random)
+        let files = [whole, try write("newer", &histories, since: whole)]
+        for (file, number) in zip(files, [1, 2] as [UInt8]) {
+            var bytes = try Data(contentsOf: URL(fileURLWithPath: file))
+            bytes[8] = number
+            try bytes.write(to: URL(fileURLWithPath: file))
+        }
+        try check(files, are: histories)
     }
 
     func test_whatIsNoChain_isToldWithWhatToDo() throws {
@@ -106,7 +119,7 @@ final class BackupChainTests: XCTestCase {
         }
     }
 
-    /// What a file leaves out has to be in those before it; a file whose number is 1 leaves out nothing.
+    /// What a file leaves out has to be in those before it; a whole one leaves out nothing.
     func test_whatIsMissing_isToldBeforeAnythingIsRead() throws {
         var histories = histories()
         let whole = try write("whole", &histories)
@@ -120,7 +133,7 @@ final class BackupChainTests: XCTestCase {
                 try writer.add(slot == piece.slot ? piece : SlotPiece(slot: slot, kind: kind, isLast: true, version: .zero))
             }
             try writer.finish()
-            XCTAssertEqual(bytes[8], older == nil ? 1 : 2)
+            XCTAssertEqual(bytes[8], 3)
             let path = "\(folder)/made"
             try Data(bytes).write(to: URL(fileURLWithPath: path))
             return path

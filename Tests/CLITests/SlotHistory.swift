@@ -15,7 +15,8 @@ struct SlotHistory {
         version = Version(epoch: 1, sequence: version.sequence + 1)
         let keys = Set(
             (0..<Int.random(in: 1...3, using: &random)).map { _ in
-                Array("\(slot) ".utf8) + [UInt8.random(in: 0..<40, using: &random)]
+                // The same names in all slots, as databases have them.
+                Space.database.name(of: [UInt8.random(in: 0..<40, using: &random)], in: slot)
             })
         log.append((version, Array(keys)))
         for key in keys {
@@ -40,13 +41,18 @@ struct SlotHistory {
         pieces.append(first)
         guard !first.isLast else { return pieces }
         var last = first
+        var told = first.version
         while !last.isLast {
+            if Bool.random(using: &random) {
+                pieces.append(changes(since: told, isLast: true))
+                told = version
+            }
             write(using: &random)
             last = page(after: last.end, known, countMax: Int.random(in: 1...20, using: &random))
             pieces.append(last)
         }
         let middle = version
-        pieces.append(changes(since: first.version, isLast: false))
+        pieces.append(changes(since: told, isLast: false))
         write(using: &random)
         pieces.append(changes(since: middle, isLast: true))
         return pieces

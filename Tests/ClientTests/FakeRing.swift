@@ -46,6 +46,10 @@ final class FakeRing: Sendable {
 
     static func name(_ number: Int) -> String { "node\(number)" }
 
+    static func slot(of line: String) -> Slot {
+        ((try? JSONRequestParser().parse(Array(line.utf8)))?.database ?? .zero).slot(of: key(of: line))
+    }
+
     static func key(of line: String) -> [UInt8] {
         let parts = line.split(separator: "\"")
         let place = parts.firstIndex(of: "key")
@@ -57,7 +61,7 @@ extension FakeRing.State {
     fileprivate func react(_ line: String, at number: Int) -> FakeServer.Reaction {
         if let fault = faults[number] { return fault(line) }
         let key = FakeRing.key(of: line)
-        let node = FakeRing.name(leaders[Slot(key: key).index])
+        let node = FakeRing.name(leaders[FakeRing.slot(of: line).index])
         return Canned.value(String(decoding: key, as: UTF8.self), node: node)
     }
 
@@ -77,7 +81,7 @@ extension FakeRing.State {
         if let fault = faults[number], case .ignore = fault(line) { return .ignore }
         let key = FakeRing.key(of: line)
         if key.isEmpty { questions += 1 }
-        let asked = key.isEmpty ? Array(Slot.all) : [Slot(key: key)]
+        let asked = key.isEmpty ? Array(Slot.all) : [FakeRing.slot(of: line)]
         let nodes = addresses.indices.map { node in
             let ranges = ranges(of: node, among: asked)
             return

@@ -57,6 +57,27 @@ final class RingRoutingTests: XCTestCase {
         XCTAssertEqual(ring.questions, 1)
     }
 
+    func test_keysOfADatabase_goToItsLeader_andToWhoFollowsASilentOne() async throws {
+        let slot = try XCTUnwrap(TorcSlot(database: 7)).number
+        let ring = try FakeRing(2) { $0.index == slot ? 1 : 0 }
+        rings.append(ring)
+        let hour = Duration.seconds(3600)
+        let options = ClientOptions(timeout: .seconds(10), learnDelay: hour, learnInterval: hour, database: 7)
+        let client = try TorcClient(servers: [ring.servers[0].address], options: options)
+        try await meet(ring, client)
+        let before = ring.servers[0].lines.count
+        for key in keys(20, of: 0) { try await client.set(key, "v") }
+        XCTAssertEqual(ring.servers[0].lines.count, before)
+        XCTAssertEqual(ring.servers[1].lines.last?.hasPrefix(#"{"type":"SET_IN_DATABASE","database":7,"#), true)
+        ring.change { state in
+            state.faults[1] = { _ in .ignore }
+            state.leaders[slot] = 0
+        }
+        let value = try await client.get("k")
+        XCTAssertEqual(value?.text, "k")
+        XCTAssertThrowsError(try TorcClient(servers: [ring.servers[0].address], options: ClientOptions(database: 256)))
+    }
+
     func test_singleRequest_asksForNothingElse() async throws {
         let ring = try ring()
         let client = try client(ring)

@@ -47,7 +47,9 @@ final class ProtocolExamplesTests: XCTestCase {
             return JSONResponseWriter.write(status: Array("{}".utf8), to: request, node: node, into: &output)
         }
         let id = request.name.map { ClientRequest($0).id }
-        let outcome = id.flatMap { remembered[$0] } ?? self.outcome(of: operation, key: request.key)
+        let name = request.database.name(of: request.key)
+        let question = operation.question(about: name, of: request.database, in: request.slot, seen: nil)
+        let outcome = id.flatMap { remembered[$0] } ?? self.outcome(of: question, key: name)
         if let id { remembered[id] = outcome }
         JSONResponseWriter.write(outcome, to: request, node: node, into: &output)
     }

@@ -27,7 +27,7 @@ struct BackupChain {
         try checkOrder()
         // What each leaves out is known to be there before anything is written.
         if links.count > 1 {
-            try forEachEntry { _ in
+            try forEachEntry { _, _ in
             } progress: { _ in
             }
         }
@@ -66,7 +66,7 @@ struct BackupChain {
     /// Every entry as it was at last, once, slot by slot.
     /// - Parameter progress: is told after each slot how much of the files has been read, from 0 to 1.
     func forEachEntry(
-        _ body: (KeyedEntry) throws(BackupError) -> Void, progress: (Double) -> Void
+        _ body: (KeyedEntry, Slot) throws(BackupError) -> Void, progress: (Double) -> Void
     ) throws(BackupError) {
         let total = Double(max(links.reduce(0) { $0 + $1.check.bytes }, 1))
         var readers: [SlotwiseReader] = []
@@ -91,7 +91,7 @@ struct BackupChain {
     /// - Returns: what is wanted of those before it, and how many of the marked entries were there.
     private func read(
         _ slot: Slot, _ reader: SlotwiseReader, _ check: BackupCheck, _ rest: Rest,
-        _ body: (KeyedEntry) throws(BackupError) -> Void
+        _ body: (KeyedEntry, Slot) throws(BackupError) -> Void
     ) throws(BackupError) -> (rest: Rest, found: Int) {
         var marks: [UInt64] = []
         var kind = SlotPiece.Kind.same
@@ -110,7 +110,7 @@ struct BackupChain {
                 } else if !check.isLatest(item.key, in: slot, number: number) {
                     continue
                 }
-                try body(item)
+                try body(item, slot)
             }
         }
         switch (rest, kind) {

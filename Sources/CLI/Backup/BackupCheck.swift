@@ -3,8 +3,8 @@ import TorcProtocol
 /// Reads a backup from its beginning to its end, and says whether every slot is in it whole, or what is newer than the backup that it
 /// goes on from.
 ///
-/// The pieces of a slot come in the order of `SlotPiece`: pages, and where these were several, changes. A first page begins the
-/// slot anew, and what came before is not restored.
+/// The pieces of a slot come in the order of `SlotPiece`: pages, and where these were several, changes, also between them. A first
+/// page begins the slot anew, and what came before is not restored.
 struct BackupCheck {
     private enum Stage { case missing, pages, newerPages, changes, whole }
 
@@ -16,8 +16,8 @@ struct BackupCheck {
     private(set) var digest = ContentDigest(high: 0, low: 0)
     /// What all its blocks have.
     private(set) var bytes: UInt64 = 0
-    /// The number of the last changes that name a key.
-    private var latest: [[UInt8]: Int] = [:]
+    /// The number of the last changes that name a key. Equal keys of two databases have one name.
+    private var latest: [Slot: [[UInt8]: Int]] = [:]
     private let notesChanges: Bool
     private let isWhole: Bool
     private var stages: [Stage]
@@ -58,17 +58,17 @@ struct BackupCheck {
         lastChange(of: key, in: slot).map { $0 == number } ?? true
     }
 
-    /// Whether the key was written or removed after the slot's pages.
+    /// Whether the key was written or removed after the slot's first page.
     func isChanged(_ key: [UInt8], in slot: Slot) -> Bool { lastChange(of: key, in: slot) != nil }
 
     private func lastChange(of key: [UInt8], in slot: Slot) -> Int? {
-        latest[key].flatMap { spans[slot.index].contains($0) ? $0 : nil }
+        (latest[slot]?[key]).flatMap { spans[slot.index].contains($0) ? $0 : nil }
     }
 
     private mutating func noteChanges(_ piece: SlotPiece) {
         guard piece.kind == .changes, notesChanges else { return }
-        for key in piece.removed { latest[key] = count }
-        piece.entries.forEach { latest[Array($0.key)] = count }
+        for key in piece.removed { latest[piece.slot, default: [:]][key] = count }
+        piece.entries.forEach { latest[piece.slot, default: [:]][Array($0.key)] = count }
     }
 
     private mutating func take(_ piece: SlotPiece) -> Bool {
@@ -82,6 +82,7 @@ struct BackupCheck {
         case (.same, _) where !isWhole: stages[slot] = .whole
         case (.next, .pages): stages[slot] = piece.isLast ? .changes : .pages
         case (.nextNewer, .newerPages): stages[slot] = piece.isLast ? .changes : .newerPages
+        case (.changes, .pages), (.changes, .newerPages): break
         case (.changes, .changes): stages[slot] = piece.isLast ? .whole : .changes
         default: return false
         }

@@ -12,6 +12,8 @@ struct BackupCommand {
     private static let triesMax = 5
     /// For so long the nodes surely know what was written since a page (`Replicator.pin`).
     private static let freshFor = Duration.seconds(2)
+    /// So often changes are fetched between pages: a database may take minutes, and no log is that long.
+    private static let changesEvery = Duration.milliseconds(200)
 
     private let question: BackupQuestion
     private let place: RingPlace
@@ -41,10 +43,11 @@ struct BackupCommand {
         do throws(BackupError) {
             let writer = try copy.write(to: file)
             try file.finish()
-            let (entries, bytes) = (writer.sum.entries, writer.sum.bytes)
+            let (entries, bytes) = (writer.sum.entries - writer.scripts, writer.sum.bytes)
             let kind = older.map { " written since \($0.name)" } ?? ""
             return TransferReport(
-                text: "\(entries) keys\(kind), \(Amount.bytes(bytes)), in \(file.name) (\(Amount.bytes(writer.bytes)))",
+                text:
+                    "\(entries) keys\(TransferReport.and(scripts: writer.scripts))\(kind), \(Amount.bytes(bytes)), in \(file.name) (\(Amount.bytes(writer.bytes)))",
                 entries: entries, bytes: bytes, fileBytes: writer.bytes, isOnOutput: question.files[0] == "-")
         } catch {
             file.discard()
@@ -99,37 +102,41 @@ struct BackupCommand {
             page = nil
             try add(first, to: &writer)
             if first.isLast { return }
-            if try addPages(behind: first, &writer), try addChanges(since: first.version, slot, &writer) { return }
+            if try addRest(behind: first, &writer) { return }
         }
         throw BackupError(
             message: "slot \(slot) is written to faster than it can be copied; try again at another time, or with a higher -rate",
             code: .unavailable)
     }
 
-    /// - Returns: whether they go on from it.
-    private mutating func addPages(behind first: SlotPiece, _ writer: inout BackupWriter) throws(BackupError) -> Bool {
+    /// - Returns: whether pages and changes go on from it.
+    private mutating func addRest(behind first: SlotPiece, _ writer: inout BackupWriter) throws(BackupError) -> Bool {
         let known = first.kind.isNewer ? older?.versions[first.slot.index] : nil
         var page = first
+        var told = (version: first.version, at: ContinuousClock.now)
         while !page.isLast {
             guard let next = try ask(page.slot, after: page.end, known: known) else { return false }
             try add(next, to: &writer)
             page = next
             progress.show(Double(page.slot.index) / Double(Slot.count), bytes: writer.sum.bytes)
+            guard page.isLast || ContinuousClock.now - told.at >= Self.changesEvery else { continue }
+            guard let version = try addChanges(since: told.version, page.slot, &writer) else { return false }
+            told = (version, .now)
         }
         return true
     }
 
-    /// - Returns: whether they are known.
+    /// - Returns: up to where they are told; nil: they are forgotten.
     private mutating func addChanges(
         since version: Version, _ slot: Slot, _ writer: inout BackupWriter
-    ) throws(BackupError) -> Bool {
+    ) throws(BackupError) -> Version? {
         var version = version
         while let changes = try ask(slot, since: version) {
             try add(changes, to: &writer)
-            if changes.isLast { return true }
+            if changes.isLast { return changes.version }
             version = changes.version
         }
-        return false
+        return nil
     }
 
     private func ask(

@@ -3,16 +3,17 @@ import TorcProtocol
 /// How a backup begins: what it is, and which form the rest has.
 enum BackupFormat {
     /// Raised with every change that an older `torc` cannot read. This one reads all up to it.
-    static let number: UInt32 = 2
-    /// Of a backup that has all: what came with the second format is only in those that do not.
-    static let numberOfWhole: UInt32 = 1
+    ///
+    /// Every file gets it: when one is begun nobody knows whether names of a `Space` will come, which a `torc` of format 2 would
+    /// restore as keys of database 0.
+    static let number: UInt32 = 3
     private static let magic = Array("TORCBKUP".utf8)
     static let bytes = magic.count + 4
 
-    static func start(of head: BackupHead) -> [UInt8] {
+    static var start: [UInt8] {
         var writer = ByteWriter()
         writer.writeRaw(magic)
-        writer.write(head.older == nil ? numberOfWhole : number)
+        writer.write(number)
         return writer.bytes
     }
 

@@ -9,18 +9,23 @@ struct BackupWriter {
     private var pieces = ByteWriter()
     private var blocks: UInt32 = 0
     private(set) var sum = BackupSum()
+    /// Those of its entries that are no keys.
+    private(set) var scripts: UInt64 = 0
     /// What has been written.
     private(set) var bytes: UInt64 = 0
 
     /// - Parameter write: puts bytes behind the others.
     init(_ head: BackupHead, write: @escaping ([UInt8]) throws(BackupError) -> Void) throws(BackupError) {
         self.write = write
-        try put(BackupFormat.start(of: head))
+        try put(BackupFormat.start)
         try put(.head, head)
     }
 
     mutating func add(_ piece: SlotPiece) throws(BackupError) {
         sum.add(piece)
+        if piece.slot == Space.scriptSlot {
+            piece.entries.forEach { if Space(of: $0.key, in: piece.slot) == .scripts { scripts += 1 } }
+        }
         pieces.write(piece)
         if pieces.count >= Self.blockBytes { try flush() }
     }

@@ -5,34 +5,48 @@ import TorcProtocol
 ///
 /// Invariant: no key is written twice. So what nobody said the fate of is simply sent again.
 final class KeyWriter {
+    private typealias Request = (target: String, body: [UInt8])
+
     private static let batchBytes = 1 << 20
     /// So many are sent before the answer to the first one is read.
     private static let openMax = 4
 
     private let ring: RingLine
     private var next = EntryRun()
-    private var open: [[UInt8]] = []
+    /// Whose names those in `next` are; nil: they are keys of database 0, which say themselves where they belong.
+    private var slot: Slot?
+    private var open: [Request] = []
 
     init(_ ring: RingLine) { self.ring = ring }
 
-    /// Some key that the ring has, as it is shown to people; nil: it has none.
-    func anyKey() throws(BackupError) -> String? {
+    /// Some key that the database has, as it is shown to people; nil: it has none.
+    func anyKey(in database: Database) throws(BackupError) -> String? {
+        var page = "limit=1"
         while true {
             do throws(BackupError) {
                 let line = try ring.current()
-                try line.ask("GET", "/kv?limit=1")
-                guard let answer = try line.readAnswer(), case .array(let keys)? = JSONReader.read(answer)?["keys"] else {
+                try line.ask("GET", "/kv?database=\(database.number)&\(page)")
+                guard let answer = try line.readAnswer().flatMap({ JSONReader.read($0) }), case .array(let keys)? = answer["keys"]
+                else {
                     throw .unreachable("a server sent what is no list of keys")
                 }
                 ring.noteSuccess()
-                return keys.first?.text
+                guard keys.isEmpty, case .string(let cursor)? = answer["cursor"] else { return keys.first?.text }
+                // All so far had expired.
+                page = "cursor=\(cursor)"
             } catch {
                 try ring.recover(from: error)
             }
         }
     }
 
-    func add(_ item: KeyedEntry) throws(BackupError) {
+    func add(_ item: KeyedEntry, in slot: Slot) throws(BackupError) {
+        guard slot.mayHold(item.key) else {
+            throw .refused("slot \(slot) has an entry of a kind that this torc does not know: take a newer one")
+        }
+        let named = Space(of: item.key, in: slot) == nil ? nil : slot
+        if named != self.slot { try flush() }
+        self.slot = named
         // A request has room for any entry, but not for more than that.
         if !next.isEmpty, next.bytes.count + item.key.count + item.entry.value.count > Self.batchBytes { try flush() }
         next.append(item)
@@ -49,17 +63,18 @@ final class KeyWriter {
         while open.count >= Self.openMax { try settle() }
         var writer = ByteWriter(reserving: next.bytes.count + 4)
         writer.write(next)
-        open.append(writer.bytes)
+        let request = (HTTPNodeRequest.entriesPath + (slot.map { "?slot=\($0.index)" } ?? ""), writer.bytes)
+        open.append(request)
         next = EntryRun()
         do throws(BackupError) {
-            try send(writer.bytes)
+            try send(request)
         } catch {
             try sendAgain(after: error)
         }
     }
 
-    private func send(_ entries: [UInt8]) throws(BackupError) {
-        try ring.current().ask("POST", HTTPNodeRequest.entriesPath, entries)
+    private func send(_ request: Request) throws(BackupError) {
+        try ring.current().ask("POST", request.target, request.body)
     }
 
     /// Reads the answer to the first that is under way.
@@ -78,7 +93,7 @@ final class KeyWriter {
         while true {
             try ring.recover(from: error)
             do throws(BackupError) {
-                for entries in open { try send(entries) }
+                for request in open { try send(request) }
                 return
             } catch let again {
                 error = again

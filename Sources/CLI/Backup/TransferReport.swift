@@ -10,6 +10,9 @@ struct TransferReport {
     /// Standard output has something else.
     var isOnOutput = false
 
+    /// What stands behind the number of keys.
+    static func and(scripts: UInt64) -> String { scripts == 0 ? "" : " and \(scripts) script\(scripts == 1 ? "" : "s")" }
+
     var json: [UInt8] {
         var object = JSONObject()
         object.add("keys", Int(clamping: entries))

@@ -30,7 +30,7 @@ extension RingNode {
         switch question {
         case .sizes(let slots):
             take(.sizes(replicator.sizes(of: slots), transferRate: UInt64(max(settings.replication.transferRate, 0))))
-        case .copy(let key): take(.copy(replicator.copy(of: key)))
+        case .copy(let key, let database): take(.copy(replicator.copy(of: database.name(of: key), in: database.slot(of: key))))
         case .leave: leaveByOrder(take)
         case .stay: take(stayByOrder())
         case .mayLeave(let node): take(mayLeave(node))
@@ -39,9 +39,10 @@ extension RingNode {
     }
 
     /// Calls `take` with what the members of a key's slot have of it, those that say so in time.
-    package func requestCopies(of key: [UInt8], _ take: @escaping ([NodeID: KeyCopy]) -> Void) {
-        let members = replicator.configuration(of: Slot(key: key))?.members.map(\.node) ?? []
-        ask(members.filter(canBeAsked).map { ($0, .copy(key: key)) }) { answers in
+    package func requestCopies(of key: [UInt8], in database: Database = .zero, _ take: @escaping ([NodeID: KeyCopy]) -> Void) {
+        let members = replicator.configuration(of: database.slot(of: key))?.members.map(\.node) ?? []
+        let knowing = members.filter { database == .zero || $0 == me || features(of: $0).contains(.procedures) }
+        ask(knowing.filter(canBeAsked).map { ($0, .copy(key: key, database: database)) }) { answers in
             take(answers.compactMapValues { if case .copy(let copy) = $0 { copy } else { nil } })
         }
     }

@@ -8,7 +8,7 @@ extension HTTPKeyRequest {
     /// What an outcome is in HTTP.
     package func response(to outcome: Outcome) -> HTTPResponse {
         guard var seen else { return plainResponse(to: outcome) }
-        var response = plainResponse(to: seen.take(outcome, in: Slot(key: key)))
+        var response = plainResponse(to: seen.take(outcome, in: slot))
         response.seen = seen.text
         return response
     }

@@ -16,22 +16,27 @@ package struct HTTPKeyRequest: Equatable, Sendable {
     package let consistency: Consistency
     /// Whether a node that does not lead the key is to name the one that does.
     package let redirects: Bool
+    private(set) var database = Database.zero
     let form: AnswerForm
     /// What the client has seen; nil: it did not say.
     package private(set) var seen: SeenVersions?
 
     /// Whether it asks for the value, whatever that is.
     package var isPlainGet: Bool {
-        operation == .get && consistency == .quorum && !redirects && seen == nil
+        operation == .get && consistency == .quorum && !redirects && seen == nil && database == .zero
             && form == .value(ifMatch: nil, ifNoneMatch: nil)
     }
 }
 
 extension HTTPKeyRequest {
-    /// What its slot is asked.
-    package func question(in slot: Slot) -> Operation { seen?.question(operation, key: key, in: slot) ?? operation }
+    package var slot: Slot { database.slot(of: key) }
+    /// Of its key in the slot.
+    package var name: [UInt8] { database.name(of: key) }
 
-    static let parameters = ["ttl", "consistency", "redirect"]
+    /// What its slot is asked.
+    package func question(in slot: Slot) -> Operation { operation.question(about: name, of: database, in: slot, seen: seen) }
+
+    static let parameters = ["ttl", "consistency", "redirect", "database"]
     static let methods = "GET, HEAD, PUT, POST, DELETE, OPTIONS"
 
     /// `/kv/{key}`.
@@ -48,7 +53,7 @@ extension HTTPKeyRequest {
         let form: AnswerForm
         switch message.method {
         case "GET", "HEAD":
-            query = try HTTPQuery(target, known: ["consistency", "redirect"])
+            query = try HTTPQuery(target, known: ["consistency", "redirect", "database"])
             operation = .get
             form = .value(
                 ifMatch: message[.ifMatch].map(ETag.List.init), ifNoneMatch: message[.ifNoneMatch].map(ETag.List.init))
@@ -61,7 +66,7 @@ extension HTTPKeyRequest {
             operation = write.condition == .any ? Self.put(write, key) : .write(write)
             form = .status(write.condition == .absent ? .created : .noContent)
         case "DELETE":
-            query = try HTTPQuery(target, known: ["consistency", "redirect"])
+            query = try HTTPQuery(target, known: ["consistency", "redirect", "database"])
             let condition = try message.condition()
             operation = .write(Write(.delete, if: condition == .any ? .present : condition, for: .forever))
             form = .status(.noContent)
@@ -96,7 +101,8 @@ extension HTTPKeyRequest {
         guard ["GET", "HEAD", "POST"].contains(message.method), name == "get" || !message.isHead else {
             throw HTTPFault(.methodNotAllowed, "/\(name) takes GET and POST", allowed: "GET, POST")
         }
-        let query = try HTTPQuery(target, known: ["key", "consistency", "redirect"] + (name == "set" ? ["value", "ttl"] : []))
+        let query = try HTTPQuery(
+            target, known: ["key", "consistency", "redirect", "database"] + (name == "set" ? ["value", "ttl"] : []))
         guard let key = query["key"] else { throw HTTPFault(.badRequest, "/\(name) needs a key: /\(name)?key=NAME") }
         switch name {
         case "get": try self.init(key: key, .get, query, .value(ifMatch: nil, ifNoneMatch: nil), message)
@@ -121,7 +127,7 @@ extension HTTPKeyRequest {
         }
         self.init(
             key: key, operation: operation, consistency: try query.consistency(), redirects: try query.flag("redirect"),
-            form: form)
+            database: try query.database(), form: form)
         guard let text = message[.seen] else { return }
         seen = SeenVersions(text: Array(text.utf8))
         guard seen != nil else { throw HTTPFault(.badRequest, "Torc-Seen must be as the last answer gave it, or empty") }

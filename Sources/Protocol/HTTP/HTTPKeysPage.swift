@@ -1,6 +1,6 @@
 /// `GET /kv`: some of the keys of the ring, slot by slot, and from where to go on.
 package struct HTTPKeysPage: Equatable, Sendable {
-    /// From where to go on: a slot, and the last key that was seen in it.
+    /// From where to go on: a slot, and the last name that was seen in it.
     package struct Cursor: Equatable, Sendable {
         package let slot: Int
         package let after: [UInt8]?
@@ -13,18 +13,24 @@ package struct HTTPKeysPage: Equatable, Sendable {
 
     private static let limitMax = 10_000
 
+    package let database: Database
     package let prefix: [UInt8]
     package let limit: Int
     package let cursor: Cursor
 
     init(_ target: HTTPTarget) throws(HTTPFault) {
-        let query = try HTTPQuery(target, known: ["prefix", "limit", "cursor"])
+        let query = try HTTPQuery(target, known: ["prefix", "limit", "cursor", "database"])
+        database = try query.database()
         prefix = query["prefix"] ?? []
         limit = try query.integer("limit", or: 1_000)
         guard (1...Self.limitMax).contains(limit) else {
             throw HTTPFault(.badRequest, "limit must be from 1 to \(Self.limitMax); a cursor leads on from there")
         }
-        cursor = try query.text("cursor").map(Cursor.init) ?? Cursor(slot: 0, after: nil)
+        cursor = try query.text("cursor").map(Cursor.init) ?? Cursor(slot: database.slot?.index ?? 0, after: nil)
+        guard let slot = database.slot else { return }
+        guard cursor.slot == slot.index, cursor.after.map({ Space(of: $0, in: slot) == .database }) ?? true else {
+            throw HTTPFault(.badRequest, "this cursor is none of database \(database.number)")
+        }
     }
 
     /// - Parameter next: nil: there are no more.
@@ -53,7 +59,7 @@ extension HTTPKeysPage.Cursor {
         let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
         let after = parts.count == 2 ? Self.bytes(Array(parts[1].utf8)) : nil
         guard let slot = Int(parts[0]), (0..<Slot.count).contains(slot), parts.count == 1 || after != nil,
-            (after?.count ?? 0) <= Limits.keyBytesMax
+            (after?.count ?? 0) <= Limits.nameBytesMax
         else {
             throw HTTPFault(.badRequest, "this cursor is none that an earlier answer gave")
         }

@@ -99,8 +99,8 @@ final class HTTPMessageDraft {
         message.isVersion10 = torc_http_is_version_1_0(http) != 0
         message.keepsAlive = torc_http_keeps_alive(http) != 0
         // A list of entries has room for any one of them.
-        if message.target.elementsEqual(HTTPNodeRequest.entriesPath.utf8) {
-            bodyBytesMax += Limits.keyBytesMax + EntryRun.headBytesMax
+        if message.target.prefix(while: { $0 != UInt8(ascii: "?") }).elementsEqual(HTTPNodeRequest.entriesPath.utf8) {
+            bodyBytesMax += Limits.nameBytesMax + EntryRun.headBytesMax
         }
         let announced = torc_http_body_bytes(http)
         bodyBytes = announced == .max ? 0 : announced

@@ -11,7 +11,7 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     /// The ring as it changes, until the client has seen enough.
     case events
     /// Where a key is, and why it is not elsewhere.
-    case explain([UInt8])
+    case explain([UInt8], database: Database = .zero)
     /// What a change would move, or what moves now.
     case plan(RingChange)
     /// How far a node has come that leaves, and the proof.
@@ -19,7 +19,8 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     /// What is in some slots, for a copy of them outside of the ring.
     case slots(HTTPSlotsRequest)
     /// Writes entries as they are in a backup.
-    case entries(EntryRun)
+    /// - Parameter slot: whose names they have; nil: they are keys of database 0, of any slots.
+    case entries(EntryRun, slot: Slot? = nil)
     /// Drops copies that the node need not have any more.
     case purge
     /// Changes what all nodes go by.
@@ -49,11 +50,11 @@ extension HTTPNodeRequest {
         case "/cluster/events": self = try Self.reading(.events, message, target)
         case "/cluster/explain":
             try message.mustRead()
-            let query = try HTTPQuery(target, known: ["key"])
+            let query = try HTTPQuery(target, known: ["key", "database"])
             guard let key = query["key"], (1...Limits.keyBytesMax).contains(key.count) else {
                 throw HTTPFault(.badRequest, "/cluster/explain needs a key: /cluster/explain?key=NAME")
             }
-            self = .explain(key)
+            self = .explain(key, database: try query.database())
         case "/cluster/plan":
             try message.mustRead()
             let known = ["join", "weight", "zone", "leave", "replicas", "when-possible", "slot", "copies"]
@@ -93,8 +94,7 @@ extension HTTPNodeRequest {
             self = .administration(try Self.repair(try HTTPQuery(target, known: ["accept", "take"])))
         case Self.entriesPath:
             try message.mustPost()
-            _ = try HTTPQuery(target, known: [])
-            self = .entries(try Self.entries(message.body))
+            self = try Self.entries(message.body, try HTTPQuery(target, known: ["slot"]))
         default:
             guard path.hasPrefix(HTTPSlotsRequest.path) else { return nil }
             try message.mustRead()
@@ -102,15 +102,25 @@ extension HTTPNodeRequest {
         }
     }
 
-    private static func entries(_ body: [UInt8]) throws(HTTPFault) -> EntryRun {
+    private static func entries(_ body: [UInt8], _ query: HTTPQuery) throws(HTTPFault) -> HTTPNodeRequest {
+        let slot = Slot(try query.integer("slot", or: -1) as Int)
+        guard slot != nil || query["slot"] == nil else {
+            throw HTTPFault(.badRequest, "slot must be from 0 to \(Slot.count - 1)")
+        }
         var reader = ByteReader(body)
         guard let run = try? reader.read() as EntryRun, reader.isAtEnd else {
             throw HTTPFault(.badRequest, "the body is no list of entries as a backup has them")
         }
-        var isAllowed = true
-        run.forEach { isAllowed = isAllowed && $0.key.count <= Limits.keyBytesMax && $0.value.count <= Limits.valueBytesMax }
-        guard isAllowed else { throw HTTPFault(.badRequest, "a key or a value is over its limit") }
-        return run
+        var objection: String?
+        run.forEach { entry in
+            if let slot, !SlotPiece.carries(entry.key, in: slot) || !slot.mayHold(Array(entry.key)) {
+                objection = "an entry is none that a backup has of slot \(slot)"
+            } else if slot == nil && entry.key.count > Limits.keyBytesMax || entry.value.count > Limits.valueBytesMax {
+                objection = "a key or a value is over its limit"
+            }
+        }
+        if let objection { throw HTTPFault(.badRequest, objection) }
+        return .entries(run, slot: slot)
     }
 
     private static func reading(

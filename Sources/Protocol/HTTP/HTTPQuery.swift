@@ -29,6 +29,14 @@ struct HTTPQuery {
         return level
     }
 
+    func database() throws(HTTPFault) -> Database {
+        guard let text = text("database") else { return .zero }
+        guard let number = UInt8(text) else {
+            throw HTTPFault(.badRequest, "database must be a whole number from 0 to \(Database.count - 1), not \"\(text)\"")
+        }
+        return Database(number: number)
+    }
+
     /// - Parameter standard: how long the value lasts where nothing is said.
     func lifetime(or standard: Write.Lifetime) throws(HTTPFault) -> Write.Lifetime {
         guard let text = self["ttl"] else { return standard }

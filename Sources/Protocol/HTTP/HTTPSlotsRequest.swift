@@ -37,7 +37,7 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
         }
         let query = try HTTPQuery(target, known: ["after", "since", "known"])
         let after = query["after"]
-        guard after.map({ $0.count <= Limits.keyBytesMax }) ?? true else {
+        guard after.map({ $0.count <= Limits.nameBytesMax }) ?? true else {
             throw HTTPFault(.badRequest, "after must be a key")
         }
         let since = try query.text("since").map(Self.version)

@@ -1,7 +1,7 @@
 /// The fields that the public protocol knows, in requests and in answers.
 enum JSONFieldName: UInt8 {
     case type, key, value, timestamp, id, consistency, ttl, encoding
-    case by, offset, expect, `if`, ifAbsent, ifPresent, keepTTL, get, client, seq, retry
+    case by, offset, expect, `if`, ifAbsent, ifPresent, keepTTL, get, client, seq, retry, database
     case version, status, error, node, length, old, oldVersion, seen
 
     /// Nil for a field that is not known.
@@ -33,6 +33,7 @@ enum JSONFieldName: UInt8 {
         case .client: "client"
         case .seq: "seq"
         case .retry: "retry"
+        case .database: "database"
         case .version: "version"
         case .status: "status"
         case .error: "error"
@@ -53,7 +54,7 @@ enum JSONFieldName: UInt8 {
         case 5: text[0] == UInt8(ascii: "v") ? .value : text[0] == UInt8(ascii: "e") ? .error : .retry
         case 6: sixLetters(text)
         case 7: .version
-        case 8: text[0] == UInt8(ascii: "e") ? .encoding : .keepTTL
+        case 8: text[0] == UInt8(ascii: "e") ? .encoding : text[0] == UInt8(ascii: "d") ? .database : .keepTTL
         case 9: text[0] == UInt8(ascii: "t") ? .timestamp : .ifAbsent
         case 10: .ifPresent
         case 11: text[0] == UInt8(ascii: "c") ? .consistency : .oldVersion

@@ -8,6 +8,7 @@ extension JSONRequest {
             throw JSONRequestError(error, id: id)
         }
         writeType(to: &output)
+        if database != .zero { writeDatabase(to: &output) }
         if let id {
             JSONText.append(literal: ",\"id\":", to: &output)
             output.append(contentsOf: id)
@@ -34,6 +35,14 @@ extension JSONRequest {
         case .operation(.query), .operation(.transaction), .operation(.procedure): break
         case .operation(.write(let write)): JSONText.append(write.jsonType, to: &output)
         }
+    }
+
+    /// Right behind the type. Nodes of the first release pass over a field that they do not know, and would read or write database
+    /// 0; a type that they do not know they refuse. Asking each server first would cost every connection a round trip.
+    private func writeDatabase(to output: inout [UInt8]) {
+        output.removeLast()
+        JSONText.append(literal: "_IN_DATABASE\",\"database\":", to: &output)
+        JSONNumber.append(UInt64(database.number), to: &output)
     }
 
     private func write(_ operation: Operation, to output: inout [UInt8]) {
@@ -70,7 +79,7 @@ extension JSONRequest {
         for item in items {
             guard item.isRequired else { throw JSONFault("this operation has no form in JSON") }
             try JSONRequest(kind: .operation(.write(item.write)), key: item.key).check()
-            guard Slot(key: item.key) == Slot(key: items[0].key) else {
+            guard database.slot(of: item.key) == database.slot(of: items[0].key) else {
                 throw JSONFault("keys of a batch must be of one slot: give them one {tag}")
             }
         }

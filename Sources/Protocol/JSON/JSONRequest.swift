@@ -15,6 +15,8 @@ package struct JSONRequest: Equatable, Sendable {
     /// 1 to `Limits.keyBytesMax` bytes of UTF-8; empty where there is none.
     package let key: [UInt8]
     package let consistency: Consistency
+    /// Whose keys these are. Here they stand as the client wrote them, not as their slot names them.
+    package var database: Database
     /// A scalar as the client wrote it, echoed byte for byte; nil where it sent none.
     package let id: [UInt8]?
     /// The client's own name for a write; nil where it gave none.
@@ -24,7 +26,7 @@ package struct JSONRequest: Equatable, Sendable {
 
     package init(
         kind: Kind, key: [UInt8] = [], consistency: Consistency = .quorum, id: [UInt8]? = nil,
-        name: RequestName? = nil, seen: SeenVersions? = nil
+        name: RequestName? = nil, seen: SeenVersions? = nil, database: Database = .zero
     ) {
         self.kind = kind
         self.key = key
@@ -32,7 +34,11 @@ package struct JSONRequest: Equatable, Sendable {
         self.id = id
         self.name = name
         self.seen = seen
+        self.database = database
     }
+
+    /// Of its key.
+    package var slot: Slot { database.slot(of: key) }
 
     /// Whether it is an operator's command that may change the ring, and no question.
     package var isOrder: Bool {

@@ -5,11 +5,13 @@ extension JSONRequestDraft {
     func finish(_ parser: JSONRequestParser?) throws(JSONRequestError) -> JSONRequest {
         do throws(JSONFault) {
             if let fault { throw fault }
+            if needsDatabase, database == nil { throw JSONFault("missing database") }
+            if database != nil, parser == nil { throw JSONFault("database stands in the batch, not in its writes") }
             let items = verb == .batch ? try items(parser) : []
             let kind = items.isEmpty ? try kind() : .operation(.batch(items))
             return JSONRequest(
                 kind: kind, key: items.first?.key ?? key ?? [], consistency: consistency, id: id, name: try requestName(),
-                seen: seen)
+                seen: seen, database: database ?? .zero)
         } catch {
             throw JSONRequestError(error, id: id, key: key)
         }
@@ -61,7 +63,7 @@ extension JSONRequestDraft {
         guard reader.pendingBytes == 0 else { throw JSONFault("write \(items.count) of the batch has no end") }
         guard let first = items.first else { throw JSONFault("a batch without writes") }
         let slot = Slot(key: first.key)
-        guard items.allSatisfy({ Slot(key: $0.key) == slot }) else {
+        guard database?.slot != nil || items.allSatisfy({ Slot(key: $0.key) == slot }) else {
             throw JSONFault("keys of a batch must be of one slot: give them one {tag}")
         }
         return items

@@ -22,6 +22,9 @@ struct JSONRequestDraft {
     var sequence: UInt64?
     var isRetry: Bool?
     var consistency = Consistency.quorum
+    var database: Database?
+    /// Its type ends in `_IN_DATABASE`.
+    var needsDatabase = false
     var seen: SeenVersions?
     private var names = JSONFieldNames()
 
@@ -43,7 +46,7 @@ struct JSONRequestDraft {
             throw JSONFault("nesting: field \"\(JSONText.excerpt(text))\" must not be an object or array")
         }
         switch name {
-        case .type: try readType(field, bytes)
+        case .type: try readType(try JSONWord(string: field, named: .type, in: bytes), bytes)
         case .key: try readKey(field, bytes)
         case .value: value = try field.text(named: .value, in: bytes)
         case .timestamp: _ = try field.text(named: .timestamp, in: bytes)
@@ -59,6 +62,7 @@ struct JSONRequestDraft {
         case .keepTTL: keepsTTL = try flag(field, .keepTTL, bytes)
         case .get: answersOld = try flag(field, .get, bytes)
         case .offset: try readOffset(field, bytes)
+        case .database: try readDatabase(field, bytes)
         case .seen: try readSeen(field, bytes)
         case .client, .seq, .retry: try readName(field, name, bytes)
         case .version, .status, .error, .node, .length, .old, .oldVersion, nil:
@@ -68,8 +72,7 @@ struct JSONRequestDraft {
 
     // MARK: - Fields
 
-    private mutating func readType(_ field: JSONField, _ bytes: Span<UInt8>) throws(JSONFault) {
-        let type = try JSONWord(string: field, named: .type, in: bytes)
+    private mutating func readType(_ type: JSONWord, _ bytes: Span<UInt8>) throws(JSONFault) {
         if type.equals("get", in: bytes) {
             verb = .get
         } else if type.equals("set", in: bytes) {
@@ -98,6 +101,9 @@ struct JSONRequestDraft {
             verb = .administration
         } else if type.equals("response", in: bytes) {
             throw JSONFault("type RESPONSE is not a request")
+        } else if !needsDatabase, let plain = type.without(end: "_in_database", in: bytes) {
+            needsDatabase = true
+            try readType(plain, bytes)
         } else {
             throw JSONFault("unknown type \"\(type.excerpt(in: bytes))\"")
         }
@@ -150,6 +156,14 @@ struct JSONRequestDraft {
             throw JSONFault("ttl must be a positive number of seconds, at most \(Limits.ttlSecondsMax)")
         }
         ttl = .milliseconds(milliseconds)
+    }
+
+    private mutating func readDatabase(_ field: JSONField, _ bytes: Span<UInt8>) throws(JSONFault) {
+        guard field.kind == .number else { throw field.wrongType(.database, wanted: "a number") }
+        guard let number: UInt64 = JSONNumber.integer(bytes.extracting(field.value)), let database = Database(number) else {
+            throw JSONFault("database must be a whole number from 0 to \(Database.count - 1)")
+        }
+        self.database = database
     }
 
     private mutating func readSeen(_ field: JSONField, _ bytes: Span<UInt8>) throws(JSONFault) {

@@ -7,7 +7,7 @@ package enum JSONResponseWriter {
     ) {
         begin(id: request.id, key: request.key, &output)
         var seen = request.seen
-        let outcome = seen?.take(outcome, in: Slot(key: request.key)) ?? outcome
+        let outcome = seen?.take(outcome, in: request.slot) ?? outcome
         switch outcome {
         case .found(let entry):
             JSONText.appendValue(entry.value, to: &output)

@@ -2,8 +2,8 @@
 package enum PeerQuestion: Equatable, Sendable {
     /// How much these slots hold.
     case sizes([Slot])
-    /// What the receiver has of a key.
-    case copy(key: [UInt8])
+    /// What the receiver has of a key; of another database than 0 only with `PeerFeatures.procedures`.
+    case copy(key: [UInt8], database: Database = .zero)
     /// An operator wants the receiver to leave the ring, or to stay after all.
     case leave
     case stay
@@ -39,16 +39,17 @@ package struct KeyCopy: Equatable, Sendable {
 
 extension PeerQuestion: WireFormat {
     /// The first byte; on the wire: do not change them.
-    private enum Kind: UInt8 { case sizes = 1, copy = 2, leave = 3, stay = 4, mayLeave = 5, departed = 6 }
+    private enum Kind: UInt8 { case sizes = 1, copy = 2, leave = 3, stay = 4, mayLeave = 5, departed = 6, copyInDatabase = 16 }
 
     package func write(to writer: inout ByteWriter) {
         switch self {
         case .sizes(let slots):
             writer.write(Kind.sizes.rawValue)
             writer.write(slots)
-        case .copy(let key):
-            writer.write(Kind.copy.rawValue)
+        case .copy(let key, let database):
+            writer.write((database == .zero ? Kind.copy : .copyInDatabase).rawValue)
             writer.write(key)
+            if database != .zero { writer.write(database.number) }
         case .leave: writer.write(Kind.leave.rawValue)
         case .stay: writer.write(Kind.stay.rawValue)
         case .mayLeave(let node):
@@ -64,6 +65,9 @@ extension PeerQuestion: WireFormat {
         switch Kind(rawValue: try reader.readUInt8()) {
         case .sizes: self = .sizes(try reader.readArray(elementBytesMin: 2))
         case .copy: self = .copy(key: try reader.readBytes(max: Limits.nameBytesMax))
+        case .copyInDatabase:
+            let key = try reader.readBytes(max: Limits.keyBytesMax)
+            self = .copy(key: key, database: Database(number: try reader.readUInt8()))
         case .leave: self = .leave
         case .stay: self = .stay
         case .mayLeave: self = .mayLeave(try reader.read())

@@ -9,7 +9,7 @@ import CTorcXXHash
 package struct KeptEntries: Equatable, Sendable {
     /// Of each its mark, in no order that means anything.
     package private(set) var marks: [UInt64]
-    /// The last key of the page, whether its entry is one of them or not; nil: the page has none.
+    /// The name behind which the next page begins, whether there is such an entry or not; nil: the page has none.
     package var through: [UInt8]?
 
     package init(_ marks: [UInt64] = [], through: [UInt8]? = nil) {

@@ -1,10 +1,13 @@
 /// What somebody outside of the ring takes of a slot to have a copy of it: `torc backup`.
 ///
-/// First come pages of its entries in key order, then, where these were several, what was written since the first one. All
-/// applied in this order, with a later one over an earlier one, they are the slot as it was at the version of the last.
+/// First come pages of its entries in key order, then, where these were several, what was written since the first one; some
+/// of that may stand between the pages. All applied in this order, with a later one over an earlier one, they are the slot
+/// as it was at the version of the last.
 ///
 /// Who has the slot as it was at an earlier version gets `same`, or pages that leave out what it has: of that they say only which
 /// entries are still there (`KeptEntries`).
+///
+/// Entries stand under their names in the slot (`Space`): equal names in two slots are two things.
 ///
 /// Its form is that of backups and of `GET /cluster/slots/…` (docs/backup.md): *do not change*.
 package struct SlotPiece: Equatable, Sendable {
@@ -52,6 +55,15 @@ package struct SlotPiece: Equatable, Sendable {
         self.kept = kept
     }
 
+    /// Whether pieces have the entry of that name: what clients stored. What the ring keeps for itself stays there.
+    package static func carries(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        switch Space(of: name, in: slot) {
+        case nil: name.count <= Limits.keyBytesMax
+        case .database, .scripts: name.count <= Space.prefixBytes + Limits.keyBytesMax
+        case .replies: false
+        }
+    }
+
     /// Bytes that it takes, roughly.
     package var size: Int { removed.reduce(24 + entries.bytes.count + kept.size) { $0 + $1.count + 4 } }
 
@@ -80,7 +92,7 @@ extension SlotPiece: WireFormat {
         let isLast = try reader.readBool()
         let version: Version = try reader.read()
         var removed: [[UInt8]] = []
-        for _ in 0..<(try reader.readCount(elementBytesMin: 4)) { removed.append(try reader.readBytes(max: Limits.keyBytesMax)) }
+        for _ in 0..<(try reader.readCount(elementBytesMin: 4)) { removed.append(try reader.readBytes(max: Limits.nameBytesMax)) }
         let entries: EntryRun = try reader.read()
         let kept = kind.isNewer ? try reader.read() as KeptEntries : KeptEntries()
         self.init(slot: slot, kind: kind, isLast: isLast, version: version, removed: removed, entries: entries, kept: kept)

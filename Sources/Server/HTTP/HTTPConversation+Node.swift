@@ -9,9 +9,9 @@ extension HTTPConversation {
         case .metrics: say(clients.http.metrics, exchange)
         case .ring: say(clients.http.layout, exchange)
         case .events: begin(HTTPWatchJob(exchange))
-        case .explain(let key): begin(HTTPExplainJob(key, exchange))
+        case .explain(let key, let database): begin(HTTPExplainJob(key, in: database, exchange))
         case .slots(let request): begin(HTTPSlotsJob(request, exchange))
-        case .entries(let entries): begin(HTTPEntriesJob(entries, exchange))
+        case .entries(let entries, let slot): begin(HTTPEntriesJob(entries, in: slot, exchange))
         case .status: askDesk(exchange, .status) { $0.requestStatus(token: $1) }
         case .administration(let text): askDesk(exchange, .result) { $0.administer(text, token: $1) }
         case .inquiry(let text): askDesk(exchange, .status) { $0.administer(text, token: $1) }

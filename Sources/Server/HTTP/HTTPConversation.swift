@@ -158,7 +158,7 @@ final class HTTPConversation: Conversation {
         switch request.kind {
         case .key(let request):
             clients.http.keyRequests += 1
-            let slot = Slot(key: request.key)
+            let slot = request.slot
             if let leader = clients.http.leaderElsewhere(of: slot, for: request) {
                 return say(HTTPResponse(redirecting: message, to: leader), exchange)
             }
@@ -167,9 +167,10 @@ final class HTTPConversation: Conversation {
                 reader.rememberForm()
             }
             let sequence = answers.append(.key(request, exchange))
-            submit(request.question(in: slot), key: request.key, slot, request.consistency, sequence)
+            submit(request.question(in: slot), key: request.name, slot, request.consistency, sequence)
         case .keys(let page):
             clients.http.keyRequests += 1
+            if let slot = page.database.slot { return begin(HTTPDatabaseKeysJob(page, in: slot, exchange)) }
             begin(HTTPKeysJob(page, exchange))
         case .node(let request): carryOut(request, exchange)
         case .options: say(.options, exchange)
@@ -243,7 +244,7 @@ final class HTTPConversation: Conversation {
             showsData = true
             var response = request.response(to: outcome)
             if request.consistency == .one, server == clients.node {
-                response.lag = clients.redis.ring?.lag(of: Slot(key: request.key))?.wholeMilliseconds
+                response.lag = clients.redis.ring?.lag(of: request.slot)?.wholeMilliseconds
             }
             answer(sequence, response, exchange)
         case .question(let tag):

@@ -15,15 +15,15 @@ final class HTTPEntriesJob: HTTPJob {
     private var isAsking = false
     private weak var conversation: HTTPConversation?
 
-    init(_ entries: EntryRun, _ exchange: HTTPExchange) {
+    /// - Parameter slot: nil: each in that of its key.
+    init(_ entries: EntryRun, in slot: Slot?, _ exchange: HTTPExchange) {
         self.exchange = exchange
-        entries.forEach { add($0) }
+        entries.forEach { add($0, in: slot ?? Slot(key: $0.key)) }
     }
 
-    private func add(_ entry: EntryView) {
+    private func add(_ entry: EntryView, in slot: Slot) {
         let write = Write(.set(entry.content), for: entry.expiry.map { .until($0) } ?? .forever)
         let item = KeyedWrite(key: Array(entry.key), write: write)
-        let slot = Slot(key: item.key)
         if let last = batches.last, last.slot == slot, last.items.count < Limits.batchWritesMax {
             batches[batches.count - 1].items.append(item)
         } else {

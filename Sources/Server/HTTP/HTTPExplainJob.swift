@@ -3,6 +3,7 @@ import TorcProtocol
 /// `GET /cluster/explain`: where a key belongs, what each member has of it, and what anybody waits for there.
 final class HTTPExplainJob: HTTPJob {
     private let key: [UInt8]
+    private let database: Database
     private let slot: Slot
     private let exchange: HTTPExchange
     private weak var conversation: HTTPConversation?
@@ -10,19 +11,20 @@ final class HTTPExplainJob: HTTPJob {
     private var outcome: Outcome?
     private var copies: [NodeID: KeyCopy]?
 
-    init(_ key: [UInt8], _ exchange: HTTPExchange) {
+    init(_ key: [UInt8], in database: Database, _ exchange: HTTPExchange) {
         self.key = key
-        slot = Slot(key: key)
+        self.database = database
+        slot = database.slot(of: key)
         self.exchange = exchange
     }
 
     func begin(_ conversation: HTTPConversation) {
         self.conversation = conversation
-        conversation.clients.redis.ring?.requestCopies(of: key) { [weak self] copies in
+        conversation.clients.redis.ring?.requestCopies(of: key, in: database) { [weak self] copies in
             self?.copies = copies
             self?.finish()
         }
-        conversation.ask(.get, key: key, slot, tag: 0)
+        conversation.ask(.get, key: database.name(of: key), slot, tag: 0)
     }
 
     func take(_ outcome: Outcome, of tag: Int) {
@@ -40,6 +42,7 @@ final class HTTPExplainJob: HTTPJob {
         let configuration = ring.configuration(of: slot)
         var text = JSONObject()
         text.add("key", key)
+        if database != .zero { text.add("database", Int(database.number)) }
         text.add("slot", slot.index)
         text.add("epoch", configuration.map { Int($0.epoch) })
         text.add("leader", configuration?.primary.node.text)

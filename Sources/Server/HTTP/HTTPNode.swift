@@ -124,7 +124,7 @@ final class HTTPNode {
         """
         Torc node \(node)
 
-          GET PUT DELETE /kv/KEY                   the body is the value; ?ttl=SECONDS&consistency=one|quorum|all
+          GET PUT DELETE /kv/KEY                   the body is the value; ?ttl=SECONDS&consistency=one|quorum|all&database=N
           POST /kv/KEY?op=incr&by=N                or ?op=append
           GET /kv?prefix=TEXT&limit=N&cursor=TEXT  keys
           GET /cluster                             the ring; /cluster/ring: its slots; /cluster/explain?key=KEY: one key

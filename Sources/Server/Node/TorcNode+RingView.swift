@@ -21,9 +21,9 @@ extension TorcNode: RingView {
         return replicator.waiting(for: replicator.replica(slot)).map { NodeStatus.Waiting(what: $0.what, waitingFor: $0.why) }
     }
 
-    func requestCopies(of key: [UInt8], _ take: @escaping ([NodeID: KeyCopy]) -> Void) {
+    func requestCopies(of key: [UInt8], in database: Database, _ take: @escaping ([NodeID: KeyCopy]) -> Void) {
         _ = now
-        ringNode.requestCopies(of: key, take)
+        ringNode.requestCopies(of: key, in: database, take)
     }
 
     func silenceReason(of node: NodeID) -> String { ringNode.silenceReason(of: node) }

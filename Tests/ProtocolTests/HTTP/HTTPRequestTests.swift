@@ -64,8 +64,8 @@ final class HTTPRequestTests: XCTestCase {
 
     /// It would go to another node, which takes it for damage.
     func test_cursor_withAKeyOverTheLimit_isRefused() {
-        XCTAssertNil(fault("GET /kv?cursor=7." + String(repeating: "61", count: Limits.keyBytesMax)))
-        XCTAssertEqual(fault("GET /kv?cursor=7." + String(repeating: "61", count: Limits.keyBytesMax + 1)), .badRequest)
+        XCTAssertNil(fault("GET /kv?cursor=7." + String(repeating: "61", count: Limits.nameBytesMax)))
+        XCTAssertEqual(fault("GET /kv?cursor=7." + String(repeating: "61", count: Limits.nameBytesMax + 1)), .badRequest)
     }
 
     func test_conditions_holdForThePlainFormsToo_andPartsAreRefused() throws {

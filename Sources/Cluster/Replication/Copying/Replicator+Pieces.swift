@@ -37,17 +37,21 @@ extension Replicator {
         }
     }
 
-    /// What the ring keeps for itself stays there: its names are longer than keys.
+    /// Behind which name to go on. Replies may be many, and none is wanted.
+    private func end(of run: EntryRun, in slot: Slot) -> [UInt8]? {
+        run.lastKey.map { Space(of: $0, in: slot) == .replies ? Space.replies.end(in: slot) : $0 }
+    }
+
     private func keys(behind key: [UInt8]?, of replica: Replica) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
         var after = key
         while true {
             let (run, isLast) = try store.run(of: replica.slot, after: after, bytesMax: settings.chunkBytesMax)
             var (keys, others) = (EntryRun(), 0)
-            run.forEach { if $0.key.count > Limits.keyBytesMax { others += 1 } }
+            run.forEach { if !SlotPiece.carries($0.key, in: replica.slot) { others += 1 } }
             guard others > 0 else { return (run, isLast) }
-            run.forEach { if $0.key.count <= Limits.keyBytesMax { keys.append($0) } }
+            run.forEach { if SlotPiece.carries($0.key, in: replica.slot) { keys.append($0) } }
             if isLast || !keys.isEmpty { return (keys, isLast) }
-            after = run.lastKey
+            after = end(of: run, in: replica.slot)
         }
     }
 
@@ -64,13 +68,11 @@ extension Replicator {
         for _ in 0..<Self.looksMax {
             let (run, isLast) = try store.run(of: replica.slot, after: after, bytesMax: settings.chunkBytesMax)
             run.forEach { entry in
-                guard entry.key.count <= Limits.keyBytesMax else { return }
+                guard SlotPiece.carries(entry.key, in: replica.slot) else { return }
                 if entry.version <= known { kept.append(entry) } else { entries.append(entry) }
             }
-            after = run.lastKey
-            // Nobody outside of the ring can ask for what is behind one of its own names.
-            let isKey = after.map { $0.count <= Limits.keyBytesMax } ?? true
-            kept.through = (isKey ? after : run.entries.last { $0.key.count <= Limits.keyBytesMax }?.key) ?? kept.through
+            after = end(of: run, in: replica.slot)
+            kept.through = after ?? kept.through
             if isLast { return (entries, kept, true) }
             if entries.bytes.count >= settings.chunkBytesMax { break }
         }
@@ -101,7 +103,7 @@ extension Replicator {
             let version = replica.log[index].version
             bytes += Self.stepBytes
             replica.log[index].forEachChange { key, _ in
-                guard key.count <= Limits.keyBytesMax, !keys.contains(key) else { return }
+                guard key.withUnsafeBytes({ SlotPiece.carries($0, in: replica.slot) }), !keys.contains(key) else { return }
                 let entry = tableEntry(key, of: replica)
                 // What was written later comes with that: so a piece has little more than one write.
                 guard entry.map({ $0.version <= version }) ?? true else { return }

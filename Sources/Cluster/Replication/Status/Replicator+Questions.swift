@@ -47,8 +47,8 @@ extension Replicator {
         return lines + ["\(others.reduce(0) { $0 + $1.slots.count }) slots to \(others.count) other groups of nodes"]
     }
 
-    func copy(of key: [UInt8]) -> KeyCopy {
-        let replica = replica(Slot(key: key))
+    func copy(of key: [UInt8], in slot: Slot) -> KeyCopy {
+        let replica = replica(slot)
         let entry = replica.isTrusted ? visibleEntry(key, in: replica.slot) : nil
         return KeyCopy(
             version: entry?.version,

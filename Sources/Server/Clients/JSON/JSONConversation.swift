@@ -117,8 +117,9 @@ final class JSONConversation: Conversation {
         let token = ClientToken(place: place, sequence: answers.append(request)).rawValue
         switch request.kind {
         case .operation(let operation):
+            let name = request.database.name(of: request.key)
             clients.submit(
-                request.seen?.question(operation, key: request.key, in: slot) ?? operation, key: request.key, slot: slot,
+                operation.question(about: name, of: request.database, in: slot, seen: request.seen), key: name, slot: slot,
                 consistency: request.consistency, name: request.name, token: token)
         case .status: clients.ask(token) { $0.requestStatus(token: token) }
         case .slots: clients.ask(token) { $0.requestLeaders(of: request.key.isEmpty ? nil : slot, token: token) }

@@ -7,6 +7,8 @@ struct JSONLookAhead {
         let request: JSONRequest
         /// Of its key.
         let slot: Slot
+
+        var name: [UInt8] { request.database.name(of: request.key) }
     }
 
     private static let countMax = 16
@@ -61,7 +63,7 @@ struct JSONLookAhead {
             while items.count < Self.countMax, before - reader.pendingBytes < Self.bytesMax,
                 let request = try reader.next()
             {
-                items.append(Item(request: request, slot: Slot(key: request.key)))
+                items.append(Item(request: request, slot: request.slot))
             }
         } catch {
             self.error = error
@@ -72,12 +74,12 @@ struct JSONLookAhead {
     private func tell(_ prefetch: (UnsafeBufferPointer<RequestView>) -> Void) {
         guard items.count > 1 else { return }
         var keys: [UInt8] = []
-        for item in items { keys += item.request.key }
+        for item in items { keys += item.name }
         keys.withUnsafeBytes { keys in
             withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.countMax) { expected in
                 var start = 0
                 for (index, item) in items.enumerated() {
-                    let end = start + item.request.key.count
+                    let end = start + item.name.count
                     expected.initializeElement(
                         at: index,
                         to: RequestView(

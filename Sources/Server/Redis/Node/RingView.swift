@@ -22,7 +22,7 @@ protocol RingView: AnyObject {
     /// What has not happened yet in the slot, as this node knows it, and why.
     func waiting(in slot: Slot) -> NodeStatus.Waiting?
     /// Calls `take` with what the members of a key's slot have of it, those that say so in time.
-    func requestCopies(of key: [UInt8], _ take: @escaping ([NodeID: KeyCopy]) -> Void)
+    func requestCopies(of key: [UInt8], in database: Database, _ take: @escaping ([NodeID: KeyCopy]) -> Void)
     /// Why a node says nothing, in words.
     func silenceReason(of node: NodeID) -> String
     /// What the slots of this node add up to, and how many of them it should hold.

@@ -44,6 +44,23 @@ final class SlotPieceTests: XCTestCase {
         for item in piece.entries.entries { copy[item.key] = item.entry }
     }
 
+    /// More of them than one page looks through, with keys before and behind them.
+    func test_replies_areInNoPiece_andHideNoKey() throws {
+        begin(3)
+        let keys = [tagged(0), [0xFF] + tagged(1)]
+        write(.set(value: [1], ttlMilliseconds: nil), keys[0])
+        let before = try XCTUnwrap(try ask(.page(after: []))).version
+        writeTogether(1, keys + (0..<50).map { Space.replies.name(of: [$0], in: slot) })
+        XCTAssertEqual(try ask(.changes(since: before)).map { Set($0.entries.entries.map(\.key)) }, Set(keys))
+        for known in [nil, before] {
+            var pages = [try XCTUnwrap(try ask(.page(after: nil, known: known)))]
+            while let last = pages.last, !last.isLast, pages.count < 10 {
+                pages.append(try XCTUnwrap(try ask(.page(after: last.end, known: known))))
+            }
+            XCTAssertEqual(pages.flatMap(\.entries.entries).map(\.key), keys)
+        }
+    }
+
     /// Between any two pages a step writes all keys anew, one comes and one goes.
     private func checkCopy(of count: Int) throws {
         begin(count)
