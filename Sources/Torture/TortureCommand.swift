@@ -22,6 +22,7 @@ enum TortureCommand {
                 .value("bin", "DIR", \.bin, .text, "where torc-node is (default TORC_BIN, else beside this program)"),
                 .value("evict-after", "TIME", \.evictAfter, .duration, "as torc-node -evict-after"),
                 .value("pause", "TIME", \.pause, .duration, "the longest time that a node is paused"),
+                .toggle("plain", \.isPlain, "no scripts and only database 0, as nodes of the first release need it"),
                 .toggle("keep", \.keeps, "keeps the folder of a good run too"),
             ])
     }

@@ -14,6 +14,7 @@ final class TortureTests: IntegrationTestCase {
         let process = try torture(["-time", "30s"])
         XCTAssertEqual(process.exitCode, 0, process.output + process.errors)
         XCTAssertEqual(process.outputLines.last, "verdict: every law was kept", process.output)
+        XCTAssertFalse(process.output.contains("scripts: 0 "), process.output)
     }
 
     /// That it can fail: nodes that do again what is sent again, and clients that hang up on one of fifty writes.

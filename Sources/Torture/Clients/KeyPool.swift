@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcProtocol
 
 /// Which key is worked on next: of each kind one hot key and many cold ones. After so many operations a key is
 /// left alone and another one takes its place, so that the search for an order has an end; what it held must
@@ -18,12 +19,21 @@ struct KeyPool {
     /// Every key so far, in the order of their first use.
     private(set) var all: [String] = []
 
+    private let usesDatabase: Bool
+    private static let databaseMark = "db1-"
+
+    init(usesDatabase: Bool) { self.usesDatabase = usesDatabase }
+
+    /// A key says where it lives, so a history needs no word for that.
+    static func database(of key: String) -> Database { Database(number: key.hasPrefix(databaseMark) ? 1 : 0) }
+
     func kind(of key: String) -> KeyKind { kinds[key] ?? .register }
 
     mutating func next(of kind: KeyKind, _ random: inout Random) -> String {
         let isHot = Int.random(in: 0..<3, using: &random) != 0
         let place = isHot ? "hot" : "cold\(Int.random(in: 0..<KeyPool.coldSpots, using: &random))"
-        let name = "\(kind.rawValue)-\(place)"
+        let mark = usesDatabase && Int.random(in: 0..<3, using: &random) == 0 ? KeyPool.databaseMark : ""
+        let name = "\(mark)\(kind.rawValue)-\(place)"
         var spot = spots[name] ?? Spot()
         spot.uses += 1
         if spot.uses > KeyPool.usesMax(kind) { spot = Spot(generation: spot.generation + 1, uses: 1) }

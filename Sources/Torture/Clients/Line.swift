@@ -6,6 +6,7 @@ final class Line {
     enum Event {
         case connected
         case answer(JSONResponse)
+        case reply(RedisReply)
         /// No answer will come any more. The last event.
         case lost(String)
     }
@@ -13,13 +14,16 @@ final class Line {
     let node: TortureNode
     private let stream: Stream
     private var reader = JSONResponseReader()
+    private let speaksRedis: Bool
+    private var replies: [UInt8] = []
     private(set) var isConnected = false
     private var onEvent: ((Event) -> Void)?
 
     /// Nil for a place without an address.
-    init?(_ loop: Loop, to node: TortureNode, onEvent: @escaping (Event) -> Void) {
+    init?(_ loop: Loop, to node: TortureNode, speaksRedis: Bool = false, onEvent: @escaping (Event) -> Void) {
         guard let address = SocketAddress(ip: node.place.host, port: node.place.port) else { return nil }
         self.node = node
+        self.speaksRedis = speaksRedis
         self.onEvent = onEvent
         stream = Stream(loop, connectingTo: address, timeout: .seconds(1))
         stream.onConnect = { [unowned self] in
@@ -43,6 +47,11 @@ final class Line {
     }
 
     private func read(_ bytes: UnsafeRawBufferPointer) {
+        if speaksRedis {
+            replies += bytes
+            if let reply = RedisReply(from: &replies) { onEvent?(.reply(reply)) }
+            return
+        }
         reader.append(bytes)
         do throws(JSONFault) {
             if let answer = try reader.next() { onEvent?(.answer(answer)) }

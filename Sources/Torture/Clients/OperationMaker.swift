@@ -6,13 +6,14 @@ import TorcProtocol
 struct OperationMaker {
     private var random: Random
     private let kinds: [KeyKind]
-    private(set) var pool = KeyPool()
+    private(set) var pool: KeyPool
     private var values = 0
     private var names: UInt64 = 0
     /// What was last seen of the contested keys.
     private var seen: [String: [UInt8]] = [:]
 
-    init(seed: UInt64, kinds: [KeyKind]) {
+    init(seed: UInt64, kinds: [KeyKind], usesDatabase: Bool) {
+        pool = KeyPool(usesDatabase: usesDatabase)
         random = Random(seed: seed &+ 1)
         self.kinds = kinds
     }

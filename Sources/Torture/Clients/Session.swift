@@ -12,6 +12,8 @@ final class Session {
     private let loop: Loop
     private var line: Line?
     private var pending: Pending?
+    /// Nil: it speaks JSON.
+    private var talk: ScriptTalk?
     private var isAsking = false
     /// Refusals of the present node, one after the other.
     private var refusals = 0
@@ -21,6 +23,7 @@ final class Session {
         self.number = number
         self.workload = workload
         self.loop = loop
+        if workload.sendsScripts(number) { talk = ScriptTalk(client: number) }
         timer = Timer(loop) { [unowned self] in onTimer() }
     }
 
@@ -47,7 +50,8 @@ final class Session {
         line = nil
         refusals = 0
         guard let node = workload.node() else { return wait(.milliseconds(50)) }
-        line = Line(loop, to: node) { [unowned self] in hear($0) }
+        talk?.onNewConnection()
+        line = Line(loop, to: node, speaksRedis: talk != nil) { [unowned self] in hear($0) }
         isAsking = true
         timer?.start(after: Session.patience)
     }
@@ -55,7 +59,7 @@ final class Session {
     private func send(_ pending: Pending, on line: Line) {
         isAsking = true
         if pending.operation == nil { self.pending = workload.begin(pending, client: number, at: line.node) }
-        line.send(pending.bytes)
+        line.send(talk?.begin(pending.call, key: pending.key) ?? pending.bytes)
         timer?.start(after: workload.hangsUp(on: pending) ?? Session.patience)
     }
 
@@ -67,13 +71,30 @@ final class Session {
         case .lost(let reason):
             line = nil
             lose(reason)
-        case .answer(let answer): take(answer)
+        case .answer(let answer): if let pending { take(Wire.meaning(of: answer, to: pending.call)) }
+        case .reply(let reply): take(reply)
         }
     }
 
-    private func take(_ answer: JSONResponse) {
+    private func take(_ reply: RedisReply) {
+        guard let pending, let line, let step = talk?.onReply(reply) else { return }
+        switch step {
+        case .send(let command):
+            isAsking = true
+            line.send(command)
+            timer?.start(after: Session.patience)
+        case .end(let meaning):
+            if case .result = meaning { workload.noteScript() }
+            take(meaning)
+        case .wrong(let said):
+            take(.unknown("a wrong reply"))
+            workload.fail("\(line.node.id) answered a script about \(pending.key) with: \(said)")
+        }
+    }
+
+    private func take(_ meaning: Wire.Meaning) {
         guard let pending, let line else { return }
-        switch Wire.meaning(of: answer, to: pending.call) {
+        switch meaning {
         case .result(let result):
             refusals = 0
             workload.finish(pending, with: result, at: line.node)

@@ -15,7 +15,8 @@ enum Wire {
 
     static func request(_ call: KeyCall, key: String, name: RequestName? = nil) -> [UInt8] {
         var bytes: [UInt8] = []
-        let request = JSONRequest(kind: .operation(operation(call)), key: Array(key.utf8), name: name)
+        let request = JSONRequest(
+            kind: .operation(operation(call)), key: Array(key.utf8), name: name, database: KeyPool.database(of: key))
         try? request.write(to: &bytes)
         return bytes
     }

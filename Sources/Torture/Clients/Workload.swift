@@ -19,12 +19,16 @@ final class Workload {
     private var sessions: [Session] = []
     /// The nodes that clients may choose.
     var nodes: () -> [TortureNode] = { [] }
+    /// Ends the run.
+    var fail: (String) -> Void = { _ in }
+    private let isPlain: Bool
     private(set) var counters = WorkloadCounters()
 
-    init(_ loop: Loop, record: HistoryWriter, seed: UInt64, kinds: [KeyKind]) {
+    init(_ loop: Loop, record: HistoryWriter, seed: UInt64, kinds: [KeyKind], isPlain: Bool) {
+        self.isPlain = isPlain
         self.loop = loop
         self.record = record
-        maker = OperationMaker(seed: seed, kinds: kinds)
+        maker = OperationMaker(seed: seed, kinds: kinds, usesDatabase: !isPlain)
     }
 
     // MARK: Its course
@@ -61,12 +65,17 @@ final class Workload {
 
     func node() -> TortureNode? { maker.pick(nodes()) }
 
+    /// Redis's protocol has no names for writes: such a client sends each once.
+    func sendsScripts(_ client: Int) -> Bool { !isPlain && client % 3 == 2 }
+
+    func noteScript() { counters.scripts += 1 }
+
     func next(for client: Int) -> Pending? {
         switch mode {
         case .stopped: return nil
         case .writing:
             let (key, call) = maker.next(client: client)
-            return Pending(key: key, call: call, name: call == .get ? nil : maker.name(client: client))
+            return Pending(key: key, call: call, name: call == .get || sendsScripts(client) ? nil : maker.name(client: client))
         case .reading(var keys):
             guard let key = keys.popLast() else { return nil }
             mode = .reading(keys)

@@ -3,6 +3,8 @@ struct WorkloadCounters {
     var begun = 0
     var reads = 0
     var writes = 0
+    /// Those of the reads and writes that were scripts.
+    var scripts = 0
     var refused = 0
     var unknown = 0
     /// Sent again after an answer did not come.

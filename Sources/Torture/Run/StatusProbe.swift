@@ -28,7 +28,7 @@ final class StatusProbe {
     private func hear(_ event: Line.Event) {
         switch event {
         case .connected: line?.send(Wire.status())
-        case .lost: end(nil)
+        case .lost, .reply: end(nil)
         case .answer(let answer): end(answer.value.flatMap(TorcStatus.init(json:)))
         }
     }

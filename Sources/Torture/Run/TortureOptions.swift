@@ -16,5 +16,7 @@ struct TortureOptions {
     var evictAfter = Duration.seconds(10)
     /// The longest time that a node is stopped.
     var pause = Duration.seconds(8)
+    /// No scripts, and only database 0.
+    var isPlain = false
     var keeps = false
 }

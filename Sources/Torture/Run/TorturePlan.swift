@@ -4,6 +4,7 @@ struct TorturePlan {
     let time: Duration
     let nodes: Int
     let clients: Int
+    let isPlain: Bool
     let faults: [FaultKind]
     let kinds: [KeyKind]
     let folder: String
@@ -18,6 +19,7 @@ struct TorturePlan {
         time = options.time
         nodes = options.nodes
         clients = options.clients
+        isPlain = options.isPlain
         faults = options.faults
         kinds = KeyKind.allCases
         pauseMax = options.pause

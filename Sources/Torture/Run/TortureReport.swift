@@ -10,6 +10,7 @@ struct TortureReport {
             "operations: \(counters.begun) begun, \(counters.reads) reads and \(counters.writes) writes answered, "
                 + "\(counters.refused) refused, \(counters.unknown) without an answer, \(counters.repeated) sent again "
                 + "(\(counters.hungUp) since the client hung up)",
+            "scripts: \(counters.scripts) of those answered",
             "faults: \(kinds.isEmpty ? "none" : kinds.joined(separator: ", "))"
                 + (refusals == 0 ? "" : "; \(refusals) starts or leaves were refused by the ring"),
             "longest wait of a client of an undisturbed node: \(counters.longestWait) ms",

@@ -37,7 +37,7 @@ final class TortureRun {
         ring = TortureRing(loop, network: network, folder: plan.folder, program: plan.program, flags: plan.nodeFlags)
         let kinds = plan.faults.filter { $0 != .partition || network.cannotCut == nil }
         tormentor = Tormentor(ring, FaultMaker(seed: plan.seed, kinds: kinds, size: plan.nodes), plan)
-        workload = Workload(loop, record: record, seed: plan.seed, kinds: plan.kinds)
+        workload = Workload(loop, record: record, seed: plan.seed, kinds: plan.kinds, isPlain: plan.isPlain)
         rest = RestWatch(loop)
         progress = Progress()
     }
@@ -46,6 +46,7 @@ final class TortureRun {
     func run() {
         ring.note = { [unowned self] in note($0) }
         ring.fail = { [unowned self] in fail($0) }
+        workload.fail = { [unowned self] in fail($0) }
         workload.nodes = { [unowned self] in ring.members.filter(\.canBeAsked) }
         enter(.starting, for: TortureRun.startTime)
         _ = ring.add()
