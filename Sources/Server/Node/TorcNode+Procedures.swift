@@ -9,6 +9,7 @@ extension TorcNode {
         let (replicator, redis) = (ringNode.replicator, clients.redis)
         replicator.procedures.runner = redis.runner
         replicator.procedures.isTurnLong = { [unowned self] in now + Self.turnMax < TurnClock.read(loop) }
+        redis.isTurnLong = replicator.procedures.isTurnLong
         redis.obstacle = { [unowned replicator] in replicator.procedures.obstacle }
         redis.databases = { [unowned replicator] in replicator.databasesLed() }
         redis.runner.log = { [log] line, level in

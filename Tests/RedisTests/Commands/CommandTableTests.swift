@@ -13,14 +13,14 @@ final class CommandTableTests: XCTestCase {
         "touch a b", "type k", "copy {k}a {k}b", "copy {k}a {k}b REPLACE", "rename {k}a {k}b", "renamenx {k}a {k}b", "rename k k",
         "object encoding k", "memory usage k", "memory usage k samples 5", "expire k 5", "pexpire k 5 NX", "expireat k 5",
         "pexpireat k 5",
-        "ttl k", "pttl k", "expiretime k", "pexpiretime k", "persist k",
+        "ttl k", "pttl k", "expiretime k", "pexpiretime k", "persist k", "move k 1", "swapdb 0 0",
     ]
 
     func test_pagesAndCommands_belongTogether() {
         XCTAssertEqual(CommandTable.all.count, CommandPage.all.count, "each page has a command")
         let tables = [
             StringCommands.table, NumberCommands.table, BitCommands.table, KeyCommands.table, ExpiryCommands.table,
-            SessionCommand.table, NodeCommand.table,
+            SessionCommand.table, ScriptCommand.table, NodeCommand.table,
         ]
         XCTAssertEqual(Set(tables.flatMap(\.keys)), Set(CommandTable.all.map(\.name)), "each command has a page")
         XCTAssertEqual(tables.reduce(0) { $0 + $1.count }, CommandTable.all.count)
@@ -125,7 +125,10 @@ final class CommandTableTests: XCTestCase {
                 "-ERR unknown command 'XLEN', with args beginning with: 'a' (Torc has no streams\(manual)"
             ),
             ("JSON.SET a", "-ERR unknown command 'JSON.SET', with args beginning with: 'a' (Torc loads no modules\(manual)"),
-            ("SELECT 1", "-ERR DB index is out of range (Torc has one database, 0\(manual)"),
+            (
+                "SWAPDB 0 1",
+                "-ERR two databases are in different slots, and Torc cannot swap them in one step (docs/redis.md#what-is-not-there)"
+            ),
             ("CLIENT nosuch", "-ERR unknown subcommand 'nosuch'. Try CLIENT HELP."),
             (
                 "CLIENT TRACKING on",

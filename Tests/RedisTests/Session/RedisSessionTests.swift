@@ -69,6 +69,7 @@ final class SessionTests: XCTestCase {
 
     private let crossSlot =
         "-CROSSSLOT Keys in request don't hash to the same slot: give them the same {tag}, as in {tag}a and {tag}b"
+        + ", or use one of the databases 1 to 255"
 
     func test_transaction_ofSeveralSlots_isRefusedWhole() throws {
         try client.check([
@@ -170,7 +171,7 @@ final class SessionTests: XCTestCase {
         try client.check([
             ("PING", "+PONG"), ("ping hello", "$5 hello"), ("PiNg a b", "\(arity) 'ping' command"), ("ECHO x", "$1 x"),
             ("ECHO", "\(arity) 'echo' command"), ("SELECT 0", "+OK"),
-            ("SELECT 1", "-ERR DB index is out of range (Torc has one database, 0: docs/redis.md#what-is-not-there)"),
+            ("SELECT 256", "-ERR DB index is out of range"),
             ("SELECT x", "-ERR value is not an integer or out of range"), ("ASKING", "+OK"), ("TIME", "*2 $4 1000 $1 0"),
             ("UNWATCH", "+OK"), ("AUTH default x", "+OK"), ("WAIT 2 1000", "+wait for 2, 1 s"),
             ("WAIT 2 0", "+wait for 2, without end"), ("WAIT 1 -1", "-ERR timeout is negative"),

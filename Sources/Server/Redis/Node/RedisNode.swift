@@ -43,6 +43,8 @@ final class RedisNode {
 
     let runner = CommandRunner()
     let scripts: ScriptCache
+    /// As `Procedures.isTurnLong`.
+    var isTurnLong: () -> Bool = { false }
     /// Why the ring has no databases but 0 yet; nil: it has.
     var obstacle: () -> String? = { nil }
     /// Those from 1 on that this node leads.
