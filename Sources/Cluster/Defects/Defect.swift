@@ -74,6 +74,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case completeBeforeCopied = "complete-before-copied"
     case keepWhatThePrimaryLacks = "keep-what-the-primary-lacks"
     case copyWithoutRequestIDs = "copy-without-request-ids"
+    case copyPastTheLog = "copy-past-the-log"
     case compareWithoutDeletions = "compare-without-deletions"
 
     // Disks

@@ -69,7 +69,7 @@ extension Replicator {
         var reached = start
         for entry in entries where entry.version <= commit {
             entry.forEachChange { key, new in
-                guard !after.lexicographicallyPrecedes(key) else { return }
+                guard !after.lexicographicallyPrecedes(key), !has(.copyPastTheLog) else { return }
                 if let new { put(new, key: key, in: replica) } else { remove(key: key, in: replica) }
             }
             reached = entry.version
