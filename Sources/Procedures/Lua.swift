@@ -84,13 +84,13 @@ final class Lua {
     }
 
     private func withWords(of command: RESPCommand, _ body: (UnsafeBufferPointer<torc_lua_bytes>) -> Int32) -> Int32 {
-        command.withWords { bytes, ranges in
-            let count = ranges.count - ScriptCommand.firstKey
+        command.withWords { word in
+            let count = command.count - ScriptCommand.firstKey
             return withUnsafeTemporaryAllocation(of: torc_lua_bytes.self, capacity: count) { words in
                 for index in 0..<count {
                     words.initializeElement(
                         at: index,
-                        to: torc_lua_bytes(UnsafeRawBufferPointer(rebasing: bytes[ranges[ScriptCommand.firstKey + index]])))
+                        to: torc_lua_bytes(word(ScriptCommand.firstKey + index)))
                 }
                 return body(UnsafeBufferPointer(rebasing: words[..<count]))
             }

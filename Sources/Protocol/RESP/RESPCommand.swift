@@ -1,64 +1,74 @@
 /// One command of a Redis client: its words, of any bytes, the first of them its name.
 package struct RESPCommand: Equatable, Sendable {
-    private let bytes: [UInt8]
-    private let words: [Range<Int>]
-    private let large: [LargeWord]
-
     /// A word that has its own memory, so that nobody need copy it.
     struct LargeWord: Sendable {
         let bytes: [UInt8]
         let digest: ContentDigest?
     }
 
+    /// Of a word, counted from behind the last place.
+    private typealias Place = (start: Int32, end: Int32)
+    private static let placeBytes = MemoryLayout<Place>.stride
+
+    /// The place of each word, then the bytes: one piece of memory, since a command is handed on many times.
+    private let storage: [UInt8]
+    private var large: [LargeWord]?
+    /// How many words it has, its name included.
+    package let count: Int
+
     /// - Parameters:
     ///   - bytes: what the ranges refer to.
     ///   - words: at least one; where a large one stands, `placeOfLarge`.
-    init(_ bytes: [UInt8], words: [Range<Int>], large: [LargeWord] = []) {
-        self.bytes = bytes
-        self.words = words
-        self.large = large
+    init(_ bytes: UnsafeRawBufferPointer, words: some Collection<Range<Int>>, large: [LargeWord] = []) {
+        self.init(count: words.count, size: bytes.count) { places, text in
+            for (index, word) in words.enumerated() { places[index] = (Int32(word.lowerBound), Int32(word.upperBound)) }
+            text.copyMemory(from: bytes)
+        }
+        if !large.isEmpty { self.large = large }
     }
 
-    package init(_ words: [[UInt8]]) {
-        var bytes: [UInt8] = []
-        var ranges: [Range<Int>] = []
-        for word in words {
-            ranges.append(bytes.count..<(bytes.count + word.count))
-            bytes += word
-        }
-        self.init(bytes, words: ranges)
-    }
+    package init(_ words: [[UInt8]]) { self.init(count: words.count) { words[$0] } }
 
     /// A copy of words that lie elsewhere.
-    package init(count: Int, word: (Int) -> UnsafeRawBufferPointer) {
-        var end = 0
-        let ranges = (0..<count).map { index in
-            defer { end += word(index).count }
-            return end..<(end + word(index).count)
-        }
-        let bytes = [UInt8](unsafeUninitializedCapacity: end) { buffer, filled in
+    @inline(__always)
+    package init(count: Int, word: (Int) -> some Collection<UInt8>) {
+        self.init(count: count, size: (0..<count).reduce(0) { $0 + word($1).count }) { places, text in
+            var start = 0
             for index in 0..<count {
-                UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(buffer)[ranges[index]]).copyMemory(
-                    from: word(index))
+                let bytes = word(index)
+                UnsafeMutableRawBufferPointer(rebasing: text[start...]).copyBytes(from: bytes)
+                places[index] = (Int32(start), Int32(start + bytes.count))
+                start += bytes.count
             }
-            filled = end
         }
-        self.init(bytes, words: ranges)
     }
 
-    /// Shows all words at once, as ranges of bytes.
-    package func withWords<R>(_ body: (UnsafeRawBufferPointer, [Range<Int>]) -> R) -> R {
-        large.isEmpty ? bytes.withUnsafeBytes { body($0, words) } : RESPCommand((0..<count).map { self[$0] }).withWords(body)
+    @inline(__always)
+    private init(count: Int, size: Int, fill: (UnsafeMutableBufferPointer<Place>, UnsafeMutableRawBufferPointer) -> Void) {
+        let head = count * Self.placeBytes
+        self.count = count
+        storage = Array(unsafeUninitializedCapacity: head + size) { buffer, filled in
+            let all = UnsafeMutableRawBufferPointer(buffer)
+            UnsafeMutableRawBufferPointer(rebasing: all[..<head]).withMemoryRebound(to: Place.self) {
+                fill($0, UnsafeMutableRawBufferPointer(rebasing: all[head...]))
+            }
+            filled = head + size
+        }
     }
 
-    /// How many words it has, its name included.
-    package var count: Int { words.count }
     /// How many bytes its words have together.
-    package var size: Int { words.reduce(0) { $0 + $1.count } + large.reduce(0) { $0 + $1.bytes.count } }
+    package var size: Int { (0..<count).reduce(large?.reduce(0) { $0 + $1.bytes.count } ?? 0) { $0 + range($1).count } }
 
-    package subscript(index: Int) -> [UInt8] { large(index)?.bytes ?? Array(bytes[words[index]]) }
+    package subscript(index: Int) -> [UInt8] { large(index)?.bytes ?? Array(storage[range(index)]) }
 
-    package func slice(_ index: Int) -> ArraySlice<UInt8> { large(index).map { $0.bytes[...] } ?? bytes[words[index]] }
+    package func slice(_ index: Int) -> ArraySlice<UInt8> { large(index).map { $0.bytes[...] } ?? storage[range(index)] }
+
+    /// Shows all words at once.
+    @inline(__always)
+    package func withWords<R>(_ body: (_ word: (Int) -> UnsafeRawBufferPointer) -> R) -> R {
+        let whole = large == nil ? self : RESPCommand(count: count, word: slice)
+        return whole.storage.withUnsafeBytes { bytes in body { UnsafeRawBufferPointer(rebasing: bytes[whole.range($0)]) } }
+    }
 
     /// Of a large word; nil: it is not known.
     package func digest(_ index: Int) -> ContentDigest? { large(index)?.digest }
@@ -66,9 +76,22 @@ package struct RESPCommand: Equatable, Sendable {
     /// What stands among the words for a large one: no range of bytes.
     static func placeOfLarge(_ number: Int) -> Range<Int> { (-1 - number)..<(-1 - number) }
 
+    @inline(__always)
+    private func place(_ index: Int) -> Place {
+        precondition(index >= 0 && index < count, "no such word")
+        return storage.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: index * Self.placeBytes, as: Place.self) }
+    }
+
+    @inline(__always)
+    private func range(_ index: Int) -> Range<Int> {
+        let (head, place) = (count * Self.placeBytes, place(index))
+        return (head + Int(place.start))..<(head + Int(place.end))
+    }
+
+    @inline(__always)
     private func large(_ index: Int) -> LargeWord? {
-        let place = words[index].lowerBound
-        return place < 0 ? large[-1 - place] : nil
+        let start = Int(place(index).start)
+        return start < 0 ? large?[-1 - start] : nil
     }
 
     package static func == (left: RESPCommand, right: RESPCommand) -> Bool {

@@ -1,7 +1,7 @@
 /// The commands of one Redis client, in order, from the pieces in which its bytes come: arrays of bulk strings, and
 /// inline commands.
 ///
-/// Invariants: every byte is looked at once but for a line whose end has not come; nothing is allocated for a length
+/// Invariants: every byte is looked at twice at the most but for a line whose end has not come; nothing is allocated for a length
 /// before its bytes are there.
 ///
 /// ```
@@ -139,6 +139,10 @@ package final class RESPReader: PlainCommandReader {
             }
             guard input.start < input.bytes.count else { return nil }
             position = input.start
+            if let command = readWhole() {
+                if HTTPLine.isName(command.slice(0)) { throw .http }
+                return command
+            }
             if input.bytes[input.start] == UInt8(ascii: "*") {
                 guard let end = try headerEnd(orFault: "mbulk count string") else { return nil }
                 let count = try takeLength("multibulk", to: end)
@@ -152,6 +156,26 @@ package final class RESPReader: PlainCommandReader {
                 if !words.isEmpty { return RESPCommand(words) }
             }
         }
+    }
+
+    /// A command of a few short words that has come whole, as most have.
+    private func readWhole() -> RESPCommand? {
+        let start = input.start
+        let found: (command: RESPCommand, size: Int)? = withBytes { all in
+            var scanner = RESPScanner(bytes: UnsafeRawBufferPointer(rebasing: all[start...].prefix(commandBytesMax)), position: 0)
+            guard let count = scanner.count() else { return nil }
+            return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: count) { words in
+                for index in 0..<count {
+                    guard let word = scanner.bulk(max: min(bulkBytesMax, Self.largeBytesMin - 1)) else { return nil }
+                    words.initializeElement(at: index, to: word)
+                }
+                let bytes = UnsafeRawBufferPointer(rebasing: scanner.bytes[..<scanner.position])
+                return (RESPCommand(bytes, words: words[..<count]), bytes.count)
+            }
+        }
+        position = start + (found?.size ?? 0)
+        input.start = position
+        return found?.command
     }
 
     /// - Returns: whether all its words are there.
@@ -259,8 +283,11 @@ package final class RESPReader: PlainCommandReader {
     }
 
     private func finish() throws(RESPFault) -> RESPCommand {
-        let command = RESPCommand(
-            Array(input.bytes[input.start..<position]), words: array?.words ?? [], large: array?.large ?? [])
+        let command = withBytes {
+            RESPCommand(
+                UnsafeRawBufferPointer(rebasing: $0[input.start..<position]), words: array?.words ?? [], large: array?.large ?? []
+            )
+        }
         let refusal = array?.refusal
         array = nil
         input.start = position

@@ -31,6 +31,7 @@ package struct Call: Equatable, Sendable {
 
     /// The slot of all its keys; nil: they are of several.
     package var slot: Slot? {
+        if let slot = database.slot { return steps.isEmpty ? nil : slot }
         guard let first = steps.first.map({ database.slot(of: $0.key) }) else { return nil }
         return steps.dropFirst().allSatisfy { database.slot(of: $0.key) == first } ? first : nil
     }

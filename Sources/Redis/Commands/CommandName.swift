@@ -1,9 +1,12 @@
 /// A name of at most 16 bytes in one piece, in lower case: quick to look up.
-struct CommandName: Hashable {
+struct CommandName: Equatable {
     private let high: UInt64
     private let low: UInt64
     /// Zero bytes before a name make another one of it.
     private let count: Int
+
+    /// The names are ours, so nobody can choose them to collide; the standard hash would be most of a look-up.
+    var hash: Int { Int(truncatingIfNeeded: ((high ^ low ^ low >> 29) &* 0x9E37_79B9_7F4A_7C15) >> 40) }
 
     /// Nil: too long for any.
     init?(_ bytes: ArraySlice<UInt8>) {

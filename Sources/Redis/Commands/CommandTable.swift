@@ -24,16 +24,27 @@ package enum CommandTable {
     /// The first three pages are theirs.
     static func place(of command: PlainCommand) -> Int { command.isIncrement ? 2 : command.isWrite ? 1 : 0 }
 
-    private static let byName: [CommandName: Int] = {
-        var places: [CommandName: Int] = [:]
+    private static let buckets = 1_024
+    /// Open addressing; most places are free.
+    private static let byName: [(name: CommandName, place: Int)?] = {
+        var table = [(name: CommandName, place: Int)?](repeating: nil, count: buckets)
         for (place, info) in all.enumerated() {
-            if let name = CommandName(Array(info.name.utf8)[...]) { places[name] = place }
+            guard let name = CommandName(Array(info.name.utf8)[...]) else { continue }
+            var index = name.hash % buckets
+            while table[index] != nil { index = (index + 1) % buckets }
+            table[index] = (name, place)
         }
-        return places
+        return table
     }()
 
-    package static func find(_ name: ArraySlice<UInt8>) -> CommandInfo? {
-        CommandName(name).flatMap { byName[$0] }.map { all[$0] }
+    package static func find(_ word: ArraySlice<UInt8>) -> CommandInfo? {
+        guard let name = CommandName(word) else { return nil }
+        var index = name.hash % buckets
+        while let item = byName[index] {
+            if item.name == name { return all[item.place] }
+            index = (index + 1) % buckets
+        }
+        return nil
     }
 
     /// - Parameter name: of a command, or of one beneath it: `client|id`.

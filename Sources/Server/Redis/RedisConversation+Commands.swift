@@ -78,7 +78,7 @@ extension RedisConversation {
         let parts: [Part]
         do throws(RedisFault) {
             parts = try call.parts()
-            if let slot = parts.count == 1 ? parts[0].slot : call.slot {
+            if clients.redis.redirects, let slot = parts.count == 1 ? parts[0].slot : call.slot {
                 try clients.redis.redirect(slot, isRead: !call.isWrite, session)
             }
         } catch {

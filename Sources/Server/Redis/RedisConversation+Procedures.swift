@@ -23,7 +23,7 @@ extension RedisConversation {
                 guard call.transaction != nil else { throw .noScript }
             }
             guard let slot = call.slot else { return schedule(ProbeJob(prepared)) }
-            try clients.redis.redirect(slot, isRead: false, session)
+            if clients.redis.redirects { try clients.redis.redirect(slot, isRead: false, session) }
             submit(prepared, to: slot)
         } catch {
             refuse(error)
