@@ -200,8 +200,13 @@ final class Workload {
             if item.node == node.number { retryOrGiveUp(token) }
         case .refused(.interrupted): finish(token, nil, isRefused: true)
         case .written(let version, _, .reply(let reply)):
-            if let model = world.checks.model(of: ledgers[item.ledger].slot), !model.hasLost { checkWrite(version, model, item) }
-            finish(token, result(of: reply, item))
+            let result = result(of: reply, item)
+            switch (result, world.checks.model(of: ledgers[item.ledger].slot)) {
+            // What changed nothing leaves no version that later reads must show.
+            case (nil, _), (.conflict, _), (_, nil): break
+            case (_, let model?): if !model.hasLost { checkWrite(version, model, item) }
+            }
+            finish(token, result)
         case .answer(.reply(let reply)): finish(token, result(of: reply, item))
         case .busy, .full:
             finish(token, nil, isRefused: item.retriesLeft == item.plan.retries)
