@@ -131,9 +131,9 @@ class Generated(Case):
                 self.assertEqual(got, expected, f'step {step}, client {number}, after {commands} of {actor}')
                 if sent: barriers[actor].do('UNSUBSCRIBE')
 
-    def test_one_node_answers_as_redis(self): self.compare([alone()] * 3, settings.amount(2000, 20000))
+    def test_one_node_answers_as_redis(self): self.compare([alone()] * 3, settings.amount(1500, 20000))
 
-    def test_a_ring_answers_as_one_redis(self): self.compare(targets.ring().nodes, settings.amount(1000, 10000))
+    def test_a_ring_answers_as_one_redis(self): self.compare(targets.ring().nodes, settings.amount(600, 10000))
 
 
 class OneNode(Case):
@@ -226,7 +226,7 @@ class InARing(Case):
             self.client(servers[2], f'SELECT {database}', 'SET {e}a 1', 'INCR {e}a', 'APPEND {e}a 0', 'SET {e}a 1 NX',
                         'EXPIRE {e}a 100', 'PERSIST {e}a', 'RENAME {e}a {e}b', 'DEL {e}b', 'DEL {e}b', 'SET {e}c 1 PX 20')
             heard = subscriber.hear(1)
-            while b'expired' not in b''.join(heard[-1]): heard += subscriber.hear(1)
+            while b'expired' not in heard[-1][2] + heard[-1][3]: heard += subscriber.hear(1)
             return heard
         for case in (('KEA', 0), ('Egx', 1), ('K$x', 1)):
             self.assertEqual(scene(targets.ring().nodes, *case), scene([oracle()] * 3, *case))

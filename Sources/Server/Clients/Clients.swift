@@ -105,14 +105,19 @@ final class Clients {
     /// Writes the answers of this turn: one write for each connection.
     /// - Parameter ticket: what must be durable before they leave (`release`); nil: nothing.
     func flush(behind ticket: Ticket? = nil) {
-        if hasRedisWork {
-            redis.channels.deliveries.endTurn(isSettled: ticket == nil && held.isEmpty)
-            hasRedisWork = redis.settleTimes()
-        }
         if !touched.isEmpty { write(behind: ticket) }
+        if hasRedisWork { endRedisTurn(behind: ticket) }
         line.endTurn()
         if !line.isEmpty { nextTurn?.start(after: .zero) }
         if isSampling { load.sampler.endTurn() }
+    }
+
+    /// Messages leave behind the answers: nobody waits for a thousand writes to others, and what publishers send meanwhile is all
+    /// there for the next turn.
+    private func endRedisTurn(behind ticket: Ticket?) {
+        hasRedisWork = redis.settleTimes()
+        redis.channels.deliveries.endTurn(isSettled: ticket == nil && held.isEmpty)
+        if !touched.isEmpty { write(behind: ticket) }
     }
 
     private func write(behind ticket: Ticket?) {
