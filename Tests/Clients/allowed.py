@@ -65,13 +65,12 @@ TABLE = [
     Allowed('refcount', ('OBJECT REFCOUNT', 'OBJECT IDLETIME'), 'Torc shares no values', 'object', _both_whole),
     Allowed('memory', ('MEMORY USAGE',), 'a key takes another amount of memory in each server', 'memory', _both_whole),
     Allowed('help', ('OBJECT HELP', 'CLIENT HELP', 'CONFIG HELP', 'COMMAND HELP', 'CLUSTER HELP', 'LATENCY HELP',
-                     'MEMORY HELP'), 'lists what each server has', 'help', _both_texts),
-    Allowed('database', ('SELECT', 'COPY'), 'Torc also says that it has one database', 'select', _more_said),
+                     'MEMORY HELP', 'SCRIPT HELP'), 'lists what each server has', 'help', _both_texts),
     Allowed('tag', ('EXEC', 'COPY', 'RENAME', 'RENAMENX', 'MSETNX'), 'CROSSSLOT also says what to do', 'errors', _more_said),
     Allowed('replicas', ('WAIT',), 'the redis-server has no replicas', 'wait', _both_whole),
 ]
 
-CONTAINERS = ('CLIENT', 'CONFIG', 'COMMAND', 'OBJECT', 'MEMORY', 'LATENCY', 'CLUSTER')
+CONTAINERS = ('CLIENT', 'CONFIG', 'COMMAND', 'OBJECT', 'MEMORY', 'LATENCY', 'CLUSTER', 'SCRIPT')
 
 
 def full_name(args):

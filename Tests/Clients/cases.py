@@ -2,7 +2,8 @@
 from dataclasses import dataclass
 
 import commands
-from pools import Pool
+import scripts
+from pools import NO_DATABASES, Pool
 from steps import Command, Pause, Raw, Scan, shown
 
 
@@ -13,14 +14,17 @@ class Case:
     steps: list
     oracle: str = 'alone'  # which redis-server: 'alone', or in 'cluster' mode
     whole: bool = False    # begins with nothing at all on the server
+    database: int = 0      # that each connection begins in
 
 
 class Maker:
     def __init__(self, seed, length):
         self.pool, self.length, self.steps, self.seed = Pool(seed), length, [], seed
+        self.scripted = 0  # how often a tagged command is a script's
 
     def add(self, *args, link=0, **more):
         self.steps.append(Command([arg if isinstance(arg, bytes) else str(arg).encode() for arg in args], link, **more))
+        if self.pool.database and args == (b'RESET',): self.add(b'SELECT', self.pool.database, link=link)
 
     def hello(self, links=1):
         for link in range(links):
@@ -58,9 +62,7 @@ class Maker:
     def times(self): self.commands(commands.TIMES)
     def keys(self): self.commands(commands.KEYS)
     def connection(self): self.commands(commands.CONNECTION)
-
-    def mixed(self):
-        self.commands({**commands.STRINGS, **commands.NUMBERS, **commands.BITS, **commands.TIMES, **commands.KEYS})
+    def mixed(self): self.commands(commands.ON_KEYS)
 
     def expiry(self):
         """Keys that are over: waited for on both sides."""
@@ -126,15 +128,16 @@ class Maker:
         step = self.steps[-1]
         if step.args[0].upper() not in table: return
         at = 2 if step.args[0].upper() in (b'OBJECT', b'MEMORY') else 1
-        if len(step.args) > at and not step.args[at].startswith(b'{#}'): step.args[at] = b'{#}' + step.args[at]
+        if len(step.args) > at and not step.args[at].startswith(b'{#'): step.args[at] = b'{#}' + step.args[at]
+        if self.pool.chance(self.scripted): step.args, step.stands_for = scripts.around(self.pool, step.args), step.args
 
     def odd_inside(self):
         """What is refused inside, or does nothing to the transaction."""
         p = self.pool
         self.add(*p.one([
             [b'MULTI'], [b'WATCH', p.key()], [b'UNWATCH'], [b'GET'], [b'NOSUCH', b'x'], [b'SET', p.key()], [b'PING'],
-            [b'ECHO', b'x'], [b'SELECT', b'0'], [b'MULTI', b'x'], [b'CLIENT', b'nothing'], [b'OBJECT', b'ENCODING'],
-            [b'INCR', p.key()], [b'SELECT', b'1'], [b'CONFIG', b'nothing'], [b'CLIENT', b'GETNAME'],
+            [b'ECHO', b'x'], [b'SELECT', p.database], [b'MULTI', b'x'], [b'CLIENT', b'nothing'], [b'OBJECT', b'ENCODING'],
+            [b'INCR', p.key()], [b'SELECT', b'256'], [b'CONFIG', b'nothing'], [b'CLIENT', b'GETNAME'],
             [b'CONFIG', b'GET', b'no-such-*']]))
 
     def inline(self):
@@ -177,7 +180,17 @@ class Maker:
                 [b'TYPE', lambda: p.one([b'string', b'list', b'STRING', b'nothing'])])))
             elif kind < 11: self.add(*p.one([[b'RENAME'], [b'COPY']]), p.key(), p.key())
             else: self.emptied()
+            if p.database and p.chance(0.3): self.all_keys_in_one_step()
         self.emptied()
+
+    def all_keys_in_one_step(self):
+        """In a database of one slot, transactions and scripts look at all keys, their own writes included."""
+        p = self.pool
+        self.add(b'MULTI')
+        for _ in range(p.random.randint(1, 6)):
+            args = p.one([[b'SET', p.key(), b'x'], [b'SET', p.apart(), b'x'], [b'DEL', p.key()], [b'DBSIZE'], [b'FLUSHDB']])
+            self.add(*p.one([args, scripts.around(p, args), [b'EVAL', p.one(scripts.LISTING), b'0', p.glob()]]))
+        self.add(b'EXEC')
 
     def emptied(self):
         p = self.pool
@@ -186,6 +199,72 @@ class Maker:
         self.add(b'DBSIZE')
         self.add(b'SET', p.names[0], b'x')
         self.add(b'RANDOMKEY')
+
+    def databases(self):
+        """The same keys in several databases, and what goes from one to another."""
+        p = self.pool
+        self.hello(2)
+        others = [1, *p.random.sample(range(2, 256), 2)]
+        table = {name: commands.ON_KEYS[name] for name in (b'SET', b'MSET', b'GET', b'MGET', b'DEL', b'PTTL', b'APPEND', b'RENAME')}
+        def number(among=(0, *others)): return p.one(NO_DATABASES) if p.odd() else p.one(among)
+        for _ in range(self.length):
+            kind, link = p.random.randrange(20), p.one([0, 0, 0, 1])
+            if kind < 8: self.tagged(table, link)
+            elif kind < 11: self.add(b'SELECT', *p.bent([number()]), link=link)
+            elif kind < 13: self.add(b'MOVE', *p.bent([p.key(), number()]), link=link)
+            elif kind < 15: self.add(b'COPY', p.key(), p.key(), b'DB', number(), *p.options(b'REPLACE', most=1), link=link)
+            elif kind < 16: self.add(b'SWAPDB', number(others[:1]), number(others[:1]), link=link)  # Torc swaps no two
+            elif kind < 17: self.add(p.one([b'FLUSHDB', b'FLUSHDB', b'FLUSHALL', b'RESET']), link=link)
+            elif kind < 18: self.add(b'DBSIZE', link=link)
+            else:
+                # The keys of a transaction are of one database: it selects before them, or after them.
+                self.add(b'MULTI', link=link)
+                if p.chance(0.7): self.add(b'SELECT', number(), link=link)
+                for _ in range(p.random.randint(0, 3)): self.tagged(table, link)
+                if p.chance(0.4): self.add(b'SELECT', number(), link=link)
+                self.add(p.one([b'EXEC'] * 4 + [b'DISCARD']), link=link)
+        for database in (0, *others):
+            self.add(b'SELECT', database)
+            self.add(b'KEYS', b'*', unordered=True)
+            self.add(b'MGET', *p.names)
+            self.add(b'PTTL', p.key())
+
+    def watched(self):
+        """What another connection does to a database, or from another one, breaks a WATCH just where it changes the key."""
+        p = self.pool
+        self.hello(2)
+        for _ in range(self.length // 10):
+            key, (own, other) = p.key(), p.random.sample([1, 2, 255], 2)
+            for args in ([b'SELECT', own], [b'SET', key, p.value()], [b'WATCH', key]): self.add(*args)
+            self.add(b'SELECT', p.one([own, other]), link=1)
+            self.add(*p.one([[b'SET', key, b'x'], [b'FLUSHDB'], [b'FLUSHALL'], [b'MOVE', key, other],
+                             [b'COPY', key, key, b'DB', own, b'REPLACE']]), link=1)
+            for args in ([b'MULTI'], [b'APPEND', key, b'y'], [b'EXEC']): self.add(*args)
+
+    def scripts(self):
+        """Commands through redis.call and redis.pcall, between plain ones."""
+        p = self.pool
+        self.hello(2)
+        self.scripted, table = 0.75, p.one([commands.STRINGS, commands.NUMBERS, commands.BITS, commands.TIMES, commands.KEYS])
+        for _ in range(self.length):
+            if p.chance(0.2): self.add(*scripts.several(p, table))
+            elif p.chance(0.1): self.add(*scripts.odd(p))
+            else: self.tagged(table, p.one([0] * 9 + [1]))
+        self.add(b'MGET', *p.names)
+
+    def scripted_transactions(self):
+        self.scripted = 0.4
+        self.transactions()
+
+    def loaded(self):
+        """Scripts by their digests. What EVAL brought only its node knows, so one connection alone names those."""
+        p = self.pool
+        self.hello(2)
+        for _ in range(self.length // 2):
+            link = p.one([0, 0, 1])
+            self.add(*scripts.by_digest(p, may_bring=link == 0), link=link)
+            # Another node may keep what it has used until it is told itself.
+            if b'FLUSH' in self.steps[-1].args: self.add(*self.steps[-1].args, link=1 - link)
 
     def slots(self):
         """Keys of several slots, and what asks for slots, as Redis Cluster has it."""
@@ -225,7 +304,11 @@ class Maker:
 
 THEMES = {
     'strings': 5, 'numbers': 4, 'bits': 4, 'times': 4, 'keys': 4, 'mixed': 4, 'transactions': 5, 'connection': 3,
-    'inline': 2, 'expiry': 1, 'database': 1, 'slots': 2}
+    'inline': 2, 'expiry': 1, 'database': 1, 'slots': 2, 'databases': 3, 'watched': 1, 'scripts': 8,
+    'scripted_transactions': 4, 'loaded': 2}
+# They choose their databases themselves, or have none to choose.
+FROM_DATABASE_0 = ('slots', 'connection', 'databases', 'watched')
+WHOLE = ('database', 'databases', 'watched')
 
 
 def make(seed, length=60, theme=None):
@@ -233,5 +316,6 @@ def make(seed, length=60, theme=None):
     maker = Maker(seed, length)
     drawn = maker.pool.random.choices(list(THEMES), list(THEMES.values()))[0]
     theme = theme or drawn
+    if theme not in FROM_DATABASE_0 and maker.pool.chance(0.5): maker.pool.leave_database_0()
     getattr(maker, theme)()
-    return Case(seed, theme, maker.steps, 'cluster' if theme == 'slots' else 'alone', theme == 'database')
+    return Case(seed, theme, maker.steps, 'cluster' if theme == 'slots' else 'alone', theme in WHOLE, maker.pool.database)

@@ -28,7 +28,7 @@ def _expire(time): return lambda p: [p.key(), getattr(p, time)()] + p.options(b'
 
 
 def _copy(p): return [p.key(), p.key()] + p.options(
-    [b'DB', lambda: p.one([b'0', b'0', b'1', b'-1', b'abc', b'99999999999999999999'])], b'REPLACE', most=2)
+    [b'DB', lambda: p.one([b'%d' % p.database] * 2 + [b'256', b'-1', b'abc', b'99999999999999999999'])], b'REPLACE', most=2)
 
 
 def _object(p):
@@ -104,11 +104,12 @@ KEYS = {
     b'PTTL': lambda p: [p.key()],
     b'MEMORY': lambda p: [p.cased(b'USAGE'), p.key()] + p.options([b'SAMPLES', p.whole], most=1),
 }
+ON_KEYS = {**STRINGS, **NUMBERS, **BITS, **TIMES, **KEYS}
 # Commands that write nothing and name no key, or are refused.
 CONNECTION = {
     b'PING': lambda p: p.one([[], [], [p.value()]]),
     b'ECHO': lambda p: [p.value()],
-    b'SELECT': lambda p: [p.one([b'0', b'0', b'1', b'-1', b'abc', b'', b'99999999999999999999'])],
+    b'SELECT': lambda p: [p.one([b'0', b'0', b'1', b'255', b'256', b'-1', b'abc', b'', b'99999999999999999999'])],
     b'CLIENT': lambda p: _client(p),
     b'AUTH': lambda p: p.one([[b'secret'], [b'default', b'secret'], [b'someone', b'secret'], [], [b'a', b'b', b'c']]),
     b'CONFIG': lambda p: p.one([[], [b'GET'], [b'GET', b'no-such-*'], [b'SET'], [b'SET', b'no-such', b'1'],

@@ -33,7 +33,8 @@ class Difference:
     def __str__(self):
         lines = [str(step).replace('{#', '{t') for step in self.steps]
         inside = f' (inside: {" ".join(shown(arg) for arg in self.inside)})' if self.inside else ''
-        return '\n'.join([f'seed {self.case.seed}, {self.case.theme}{inside}'] + ['    ' + line for line in lines] + [
+        head = f'seed {self.case.seed}, {self.case.theme}, database {self.case.database}{inside}'
+        return '\n'.join([head] + ['    ' + line for line in lines] + [
             f'    redis: {shown(self.redis, 400)}', f'    torc:  {shown(self.torc, 400)}'])
 
 
@@ -47,13 +48,15 @@ def shape(raw):
 class Side:
     """One server as a case sees it: its connections, each to one of the addresses, of which the seed says the first."""
 
-    def __init__(self, addresses, seed=0): self.addresses, self.first, self.links = addresses, seed, {}
+    def __init__(self, addresses, seed=0, database=0):
+        self.addresses, self.first, self.database, self.links = addresses, seed, database, {}
 
     def link(self, number):
         link = self.links.get(number)
         if link is None or link.is_closed:
             link = self.links[number] = wire.Link(self.addresses[(self.first + number) % len(self.addresses)])
             link.ask(b'PING')  # the first bytes decide the protocol, and white space is not Redis's
+            if self.database: assert link.ask(b'SELECT', b'%d' % self.database) == b'+OK\r\n'
         return link
 
     def close(self):
@@ -75,12 +78,14 @@ class Differ:
         self.runs += 1
         steps = case.steps if steps is None else steps
         tag = b't%d' % next(TAGS)
-        sides = Side([self.redis[case.oracle]]), Side(self.torc, case.seed)
+        sides = Side([self.redis[case.oracle]], 0, case.database), Side(self.torc, case.seed, case.database)
         cut = random.Random(case.seed)
         queued = {}
         try:
             for side in sides:
                 if case.whole: side.link(0).ask(b'FLUSHALL')
+                if case.theme == 'loaded':
+                    for link in (0, 1): side.link(link).ask(b'SCRIPT', b'FLUSH')
             for begin, segment in segments(steps):
                 for offset, replies in enumerate(zip(*self.play(sides, segment, tag, cut))):
                     yield from self.judge(begin + offset, segment[offset], *replies, tag, queued)
@@ -104,7 +109,7 @@ class Differ:
         if isinstance(step, Pause): return
         self.commands += 1
         self.errors += redis[:1] == b'-'
-        args = step.args if isinstance(step, Command) else [b'']
+        args = step.stands_for or step.args if isinstance(step, Command) else [b'']
         inside = queued.setdefault(step.link, [])
         if redis[:7] == b'+QUEUED': inside.append(args)
         ended = redis[:1] in b'*-_' and args[0].upper() == b'EXEC' or args[0].upper() in (b'DISCARD', b'RESET')

@@ -29,6 +29,7 @@ NO_SECONDS = [
     b'0', b'-1', b'-100', b'-1000000', str(INT_MAX).encode(), str(INT_MIN).encode(), str(INT_MAX // 1000).encode(),
     str(INT_MAX // 1000 + 1).encode(), str(INT_MIN // 1000 - 1).encode(), str(INT_MAX - 1000).encode(), b'1.5', b'abc',
     b'', b'1e3', str(INT_MAX + 1).encode(), b'+100', b' 100']
+NO_DATABASES = [b'256', b'-1', b'abc', b'', b'01', b'1.0', b'4294967297', b'99999999999999999999']
 PAST = [b'1', b'1000000000', b'1600000000']
 FUTURE = [b'2000000000', b'4102444800', b'5000000000']
 GLOBS = [
@@ -49,7 +50,12 @@ class Pool:
         self.names = [b'{#}' + name for name in self.random.sample(names, self.random.randint(2, 6))]
         self.oddity = self.random.choice([0.02, 0.1, 0.3])  # how often an argument is none of its kind
         self.protocol = self.random.choice([2, 3])
-        self.times = 0
+        self.times, self.database = 0, 0
+
+    def leave_database_0(self):
+        """For another one, where keys need no tag in common."""
+        self.database = self.one([1, 1, 255, self.random.randint(2, 254)])
+        self.names = [name.replace(b'#', b'#x%d' % at) if at % 3 else name for at, name in enumerate(self.names)]
 
     def chance(self, probability): return self.random.random() < probability
     def one(self, items): return self.random.choice(items)

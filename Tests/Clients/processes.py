@@ -118,13 +118,13 @@ class Server:
 
 
 class Redis(Server):
-    """A redis-server, or another program that takes its options, that keeps nothing, with Torc's limit on values."""
+    """A redis-server, or another program that takes its options, that keeps nothing, with Torc's limits."""
 
     def __init__(self, *options, program='redis-server'):
         super().__init__(free_ports(1)[0])
         self.folder = folder('torc-clients-redis.')
         self.launch([program, '--port', str(self.port), '--bind', HOST, '--save', '', '--appendonly', 'no',
-                     '--databases', '1', '--proto-max-bulk-len', str(VALUE_MAX), *options], self.folder)
+                     '--databases', '256', '--proto-max-bulk-len', str(VALUE_MAX), *options], self.folder)
         until(self.answers, 20, 'redis-server answers')
 
     def answers(self):
@@ -210,6 +210,16 @@ class Ring:
         """Every slot is led by a node that is there."""
         there = {node.name for node in self.nodes}
         return sum(node['leads'] or 0 for node in self.nodes[0].status()['nodes'] if node['id'] in there) == 16384
+
+    def leader(self, key):
+        """The node that leads the slot of a key; database n is in that of `db<n>`."""
+        slot = int(self.nodes[0].ask('CLUSTER', 'KEYSLOT', key)[1])
+
+        def named():
+            for _, (first, last, (_, primary), *_) in self.nodes[0].ask('CLUSTER', 'SLOTS')[1]:
+                if int(first[1]) <= slot <= int(last[1]):
+                    return next((node for node in self.nodes if node.port == int(primary[1][1])), None)
+        return until(named, 30, f'slot {slot} is led')
 
     def await_led(self, seconds=60): until(self.led, seconds, 'every slot is led')
 

@@ -16,6 +16,7 @@ class Command:
     args: list
     link: int = 0
     unordered: bool = False  # the reply is a set: KEYS
+    stands_for: list = None  # of a script: the command whose reply it passes on
 
     def render(self, tag): return encode([with_tag(arg, tag) for arg in self.args])
 

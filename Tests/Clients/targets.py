@@ -24,6 +24,12 @@ def ring():
 
 
 @functools.cache
+def ring_on_disk():
+    """Three nodes for tests that kill them, and start them again."""
+    return Ring(settings.binaries, 3, '-fsync', 'everysec', storage='rocksdb')
+
+
+@functools.cache
 def addresses():
     """Of what is tested: any of them serves any key."""
     if settings.target == 'redis': return [Redis().address]

@@ -19,6 +19,7 @@ from processes import VALUE_MAX, Redis, Ring
 def client(number=0, **more):
     """To one of the nodes; without retries of its own, so that every error is seen."""
     host, port = targets.addresses()[number % len(targets.addresses())]
+    more.setdefault('protocol', 2)
     more.setdefault('retry', Retry(NoBackoff(), 0))
     return redis.Redis(host, port, socket_timeout=more.pop('socket_timeout', 30), **more)
 

@@ -18,7 +18,8 @@ SUPPORTED = sorted({name.decode() for table in (
     commands.CONNECTION) for name in table}
     | {'QUIT', 'INFO', 'DEBUG', 'CLUSTER', 'READONLY', 'READWRITE', 'ASKING', 'MULTI'}
     | {'SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'UNSUBSCRIBE', 'PUNSUBSCRIBE', 'SUNSUBSCRIBE', 'PUBLISH', 'SPUBLISH',
-       'PUBSUB', 'SLOWLOG', 'MONITOR'})
+       'PUBSUB', 'SLOWLOG', 'MONITOR'}
+    | {'EVAL', 'EVALSHA', 'EVAL_RO', 'EVALSHA_RO', 'SCRIPT', 'MOVE', 'SWAPDB'})
 
 
 def asked(address, *args, protocol=2):
@@ -114,7 +115,7 @@ class Introspection(unittest.TestCase):
             r.set('info', 'x')
         # Each node counts what it leads.
         infos = [client(number).info('keyspace') for number in range(len(targets.addresses()))]
-        self.assertGreaterEqual(sum(info['db0']['keys'] for info in infos if info), 1)
+        self.assertGreaterEqual(sum(info['db0']['keys'] for info in infos if 'db0' in info), 1)
 
     def test_info_has_every_section_and_name_of_redis(self):
         """What exporters and boards read; Torc's own section is one more."""

@@ -1,0 +1,121 @@
+"""Libraries that were written for Redis do their work, also while nodes are killed. The table of docs/applications.md is what
+these tests expect, line by line."""
+import importlib.metadata
+import os
+import random
+import re
+import time
+import unittest
+
+import settings
+import targets
+from applications.crew import Crew
+from applications.promises import Broken
+from applications.use import ALL
+from processes import Redis, until
+
+# By verdict, the databases in which a use works.
+DATABASES = {'works': (0, 1), 'works with `/1`': (1,), 'not yet': ()}
+
+
+def table():
+    """Version and verdict by library and use."""
+    with open(os.path.join(settings.ROOT, 'docs', 'applications.md')) as file:
+        rows = [[cell.strip() for cell in line.split('|')[1:-1]] for line in file]
+    return {(row[0], row[2]): (row[1], row[3]) for row in rows if len(row) == 4 and row[3] in DATABASES}
+
+
+def works(use, database): return not targets.is_torc() or database in DATABASES[table()[use.library, use.what][1]]
+
+
+def try_out(use, addresses, database):
+    """Some steps of each worker, one after another."""
+    promise = use.begin(addresses, database)
+    steps = [promise.step(worker) for _ in range(3) for worker in range(len(promise.clients))]
+    if all(step is False for step in steps): raise Broken('no step came to anything')
+    promise.check()
+
+
+class Table(unittest.TestCase):
+    def test_it_has_each_use_with_the_version_that_is_tested(self):
+        self.assertEqual({line: version for line, (version, _) in table().items()},
+                         {(use.library, use.what): importlib.metadata.version(use.library.removesuffix('-py')) for use in ALL})
+
+    def test_each_use_works_where_it_says_and_is_refused_elsewhere(self):
+        addresses = (targets.addresses() * 3)[:3]
+        for use in ALL:
+            for database in (0, 1):
+                with self.subTest(str(use), database=database):
+                    if works(use, database): try_out(use, addresses, database)
+                    else:
+                        why = re.compile('slot|database' if works(use, 1) else 'unknown (redis )?command', re.IGNORECASE)
+                        with self.assertRaises(Exception) as caught: try_out(use, addresses, database)
+                        self.assertRegex(f'{caught.exception} {caught.exception.__cause__}', why)
+
+
+class Failovers(unittest.TestCase):
+    def begin(self, addresses, database):
+        self.crews = {}
+        for use in ALL:
+            if use.alone or not works(use, database): continue
+            self.crews[str(use)] = Crew(use.begin(addresses, database))
+            self.addCleanup(self.crews[str(use)].stop)
+        self.go_on(1)
+
+    def go_on(self, seconds):
+        """Until each has done more of its work, and so long at least."""
+        before, end = {name: crew.done for name, crew in self.crews.items()}, time.monotonic() + seconds
+        def idle(): return [name for name, crew in self.crews.items() if crew.done < before[name] + 3 and not crew.faults]
+        until(lambda: time.monotonic() > end and not idle(), 60, lambda: f'work goes on in {idle()}')
+
+    def check(self):
+        for crew in self.crews.values(): crew.stop()
+        for name, crew in self.crews.items():
+            print(f'  {name}: {crew.done} steps' + ''.join(f', {count} {kind}' for kind, count in crew.troubles.items()), flush=True)
+            with self.subTest(name): crew.check()
+
+    def work_through_kills(self, database):
+        ring = targets.ring_on_disk()
+        self.begin([node.address for node in ring.nodes], database)
+        choice, end, kills = random.Random(settings.seed), time.monotonic() + settings.amount(27, 120), 0
+        while time.monotonic() < end or kills < 4:
+            leader = ring.leader('db1')
+            victim = leader if kills % 3 != 2 else choice.choice([node for node in ring.nodes if node is not leader])
+            victim.end()
+            other = next(node for node in ring.nodes if node is not victim)
+            # Every other time it is back at once, while the others are still taking over.
+            if kills % 2 == 0: until(lambda: other.ask('SET', '{db1}probe', kills) == ('+', b'OK'), 30, 'another node leads')
+            victim.start(other).await_ready()
+            ring.await_settled()
+            self.go_on(1)
+            kills += 1
+        print(f'{kills} kills', flush=True)
+        self.check()
+
+    @unittest.skipUnless(targets.is_torc(), 'about a ring')
+    def test_in_database_1_what_they_were_told_holds(self): self.work_through_kills(1)
+
+    @unittest.skipUnless(targets.is_torc() and not settings.short, 'about a ring, and long')
+    def test_in_database_0_what_they_were_told_holds(self): self.work_through_kills(0)
+
+    @unittest.skipIf(targets.is_torc() and settings.short, 'tests the test')
+    def test_a_redis_that_loses_connections_breaks_no_promise(self):
+        server = Redis()
+        self.begin([server.address] * 3, 1)
+        for _ in range(4):
+            for kind in ('normal', 'pubsub'): server.ask('CLIENT', 'KILL', 'TYPE', kind)
+            self.go_on(1)
+        self.check()
+
+    @unittest.skipIf(targets.is_torc() and settings.short, 'tests the test')
+    def test_a_redis_that_loses_writes_breaks_each_kind_of_promise(self):
+        server, broken = Redis(), set()
+        self.begin([server.address] * 3, 1)
+        for _ in range(6):
+            server.ask('FLUSHALL')
+            self.go_on(0.2)
+        for crew in self.crews.values(): crew.stop()
+        for crew in self.crews.values():
+            try: crew.check()
+            except Broken: broken.add(type(crew.promise).__name__)
+        self.assertLessEqual({'Counter', 'Values', 'Quota', 'Lock', 'Pages'}, broken)

@@ -1,0 +1,68 @@
+"""Of databases, what generated sequences can't compare: replies that are drawn or a node's own, and where Torc differs."""
+import collections
+import unittest
+
+import redis
+
+import targets
+from processes import until
+
+
+class Databases(unittest.TestCase):
+    def setUp(self): self.client(0).flushall()
+
+    def client(self, database, node=0):
+        addresses = targets.addresses()
+        return self.enterContext(redis.Redis(*addresses[node % len(addresses)], db=database, decode_responses=True))
+
+    def test_each_database_has_its_own_value_of_a_key(self):
+        writer, reader = (self.client(0, node).pipeline(transaction=False) for node in (0, 1))
+        for database in range(256):
+            writer.select(database).set('{db1}key', database)
+            reader.select(database).get('{db1}key')
+        writer.execute()
+        self.assertEqual(reader.execute()[1::2], [str(database) for database in range(256)])
+
+    def test_a_database_and_keys_of_database_0_in_its_slot_do_not_see_each_other(self):
+        clients = [self.client(0), self.client(1)]
+        keys = [{f'{{db1}}{database}.{number}' for number in range(300)} for database in (0, 1)]
+        clients[0].script_load('return "no key"')
+        for flushed in (0, 1):
+            for client, own in zip(clients, keys): client.mset(dict.fromkeys(own, 1))
+            for client, own in zip(clients, keys):
+                self.assertEqual((client.dbsize(), set(client.keys()), set(client.scan_iter(count=50))), (300, own, own))
+                drawn = {client.randomkey() for _ in range(8)}
+                self.assertLessEqual(drawn, own)
+                self.assertGreater(len(drawn), 1)
+            clients[flushed].flushdb()
+            self.assertEqual((clients[flushed].dbsize(), clients[flushed].randomkey(), clients[1 - flushed].dbsize()), (0, None, 300))
+
+    def test_info_keyspace_of_all_nodes_adds_up_to_that_of_redis(self):
+        def keyspace(clients):
+            total = collections.Counter()
+            for client in clients:
+                for name, line in client.info('keyspace').items(): total.update({(name, f): line[f] for f in ('keys', 'expires')})
+            return dict(total)
+        oracle = self.enterContext(redis.Redis(*targets.oracle().address))
+        nodes = [self.client(0, node) for node in range(len(targets.addresses()))]
+        for client in (oracle, nodes[0]):
+            pipe = client.pipeline(transaction=False).flushall()
+            for database, count in ((0, 5), (1, 7), (2, 3), (255, 11)):
+                pipe.select(database)
+                for number in range(count): pipe.set(f'{{db1}}{number}', 1, ex=1000 if number % 3 else None)
+            pipe.move('{db1}1', 9).select(2).flushdb().execute()
+        until(lambda: keyspace(nodes) == keyspace([oracle]), 10, lambda: f'{keyspace(nodes)} is {keyspace([oracle])}')
+
+    @unittest.skipUnless(targets.is_torc(), 'Redis does it')
+    def test_a_swap_of_two_databases_is_refused_and_does_nothing(self):
+        self.client(1).set('a', 1)
+        self.assertRaisesRegex(redis.ResponseError, 'swap', self.client(1).swapdb, 1, 2)
+        self.assertEqual([self.client(database).get('a') for database in (1, 2)], ['1', None])
+
+    @unittest.skipUnless(targets.is_torc(), 'Redis does it')
+    def test_a_transaction_on_two_databases_is_refused_and_does_nothing(self):
+        for first, second in ((1, 2), (0, 1), (1, 0)):
+            with self.subTest(first=first, second=second):
+                pipe = self.client(first).pipeline().set('a', 1).select(second).set('a', 2)
+                self.assertRaisesRegex(redis.ResponseError, 'database', pipe.execute)
+                self.assertEqual([self.client(database).get('a') for database in (first, second)], [None, None])

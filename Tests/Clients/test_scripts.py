@@ -1,0 +1,77 @@
+"""Of scripts, what a redis-server can't be asked about: a ring, and where Torc differs on purpose."""
+import signal
+import unittest
+
+import redis
+
+import settings
+import targets
+
+
+@unittest.skipUnless(targets.is_torc(), 'about Torc')
+class Scripts(unittest.TestCase):
+    def client(self, database, address=None): return self.enterContext(redis.Redis(*address or targets.addresses()[0], db=database))
+
+    def test_a_script_that_raises_an_error_leaves_nothing(self):
+        for database in (0, 1):
+            for end in ("error('no')", "redis.call('INCR', KEYS[1])", "redis.call('NOSUCH')"):
+                with self.subTest(database=database, end=end):
+                    client, text = self.client(database), f"redis.call('SET', KEYS[1], 'new') {end}"
+                    client.set('raised', 'old')
+                    self.assertRaises(redis.ResponseError, client.eval, text, 1, 'raised')
+                    replies = client.pipeline().append('raised', '<').eval(text, 1, 'raised').append('raised', '>').execute(False)
+                    self.assertIsInstance(replies[1], redis.ResponseError)
+                    self.assertEqual(client.get('raised'), b'old<>')
+
+    def test_a_script_that_returns_an_error_keeps_what_it_wrote(self):
+        client, text = self.client(1), "redis.call('SET', 'returned', 'new') return redis.error_reply('no')"
+        self.assertRaises(redis.ResponseError, client.eval, text, 0)
+        self.assertEqual(client.getdel('returned'), b'new')
+
+    def test_keys_of_two_slots_are_refused_in_database_0_with_what_to_do(self):
+        text = "redis.call('SET', 'here', 1) return redis.call('SET', 'there', 1)"
+        for keys in (['here', 'there'], ['here']):
+            with self.subTest(keys=keys):
+                with self.assertRaises(redis.ResponseError) as caught: self.client(0).eval(text, len(keys), *keys)
+                for advice in ('{tag}', '1 to 255'): self.assertIn(advice, str(caught.exception))
+                self.assertEqual(self.client(0).exists('here', 'there'), 0)
+                self.assertEqual(self.client(1).eval(text, len(keys), *keys), b'OK')
+
+    def test_a_script_on_two_databases_is_refused_and_does_nothing(self):
+        for other in ("redis.call('SELECT', 2) redis.call('SET', 'two', 1)", "redis.call('MOVE', 'two', 2)",
+                      "redis.call('COPY', 'two', 'two', 'DB', 2)"):
+            with self.subTest(other):
+                self.assertRaises(redis.ResponseError, self.client(1).eval, f"redis.call('SET', 'two', 1) {other}", 0)
+                self.assertEqual([self.client(database).exists('two') for database in (1, 2)], [0, 0])
+
+    def test_functions_are_refused(self):
+        self.assertRaisesRegex(redis.ResponseError, 'unknown command', self.client(1).function_list)
+
+    def test_what_one_node_loaded_all_know_after_restarts_and_joins_until_it_is_flushed(self):
+        ring = targets.ring_on_disk()
+        def at(node, database=1): return self.client(database, node.address)
+        # One for each occasion, so that no node has it from having run it.
+        digests = [at(ring.nodes[0]).script_load(f"redis.call('INCR', KEYS[1]) return {number}") for number in range(5)]
+
+        def all_know(number):
+            ring.await_settled()
+            for node in ring.nodes:
+                for database in (0, 1): self.assertEqual(at(node, database).evalsha(digests[number], 1, 'runs'), number)
+        at(ring.nodes[1]).flushall()
+        all_know(0)
+        ring.nodes[0].end()
+        ring.nodes[0].start(ring.nodes[1]).await_ready()
+        all_know(1)
+        for node in ring.nodes: node.end(signal.SIGKILL)
+        for node in ring.nodes: node.start()
+        for node in ring.nodes: node.await_ready()
+        all_know(2)
+        self.assertEqual(at(ring.nodes[0]).get('runs'), b'9')
+        if not settings.short:
+            self.addCleanup(ring.await_settled)
+            self.addCleanup(ring.remove, ring.add().await_ready(), signal.SIGINT)
+            all_know(3)
+        at(ring.nodes[2]).script_flush()
+        self.assertEqual(at(ring.nodes[2]).script_exists(*digests), [False] * 5)
+        # The others may keep what they have used.
+        for node in ring.nodes: self.assertRaises(redis.exceptions.NoScriptError, at(node).evalsha, digests[4], 1, 'runs')
