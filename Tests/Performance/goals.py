@@ -14,6 +14,9 @@ EVERYSEC = {1: 1.1, 16: 1.8, 64: 2.0}
 ALWAYS = {1: 1.0, 16: 1.6, 64: 2.0}
 # The JSON protocol ÷ Redis's, both of Torc.
 JSON = {1: 0.95, 16: 0.8, 64: 0.6}
+# Database 1, scripts and PUBLISH: one node ÷ the faster of Redis and Valkey; three ÷ Redis with two replicas and WAIT 1.
+APPLICATIONS = {1: 1.0, 16: 1.2}
+APPLICATIONS_REPLICATED = 0.9
 REPLICATED_SET = 1.5      # ÷ Redis with two replicas and WAIT 1
 REPLICATED_SET_THROUGH_ANY = {1: 0.9, 16: 1.0}
 QUORUM_GET = 0.6          # ÷ a GET at one

@@ -2,11 +2,13 @@
 import itertools
 import os
 import signal
+import statistics
 import threading
 import time
 
 import cold_reads
 import goals
+import loads
 import settings
 import tools
 import turns
@@ -179,6 +181,44 @@ def ring():
     rows += both_ways(table, 'INCR ÷ SET, P16', side('incr', 16), side('set', 16), goals.INCR)
     torc.end()
     return rows
+
+
+def applications():
+    """Database 1, scripts, and publish and subscribe."""
+    generator = loads.Generator()
+    return [*applications_alone(generator), *applications_replicated(generator)]
+
+
+def applications_alone(generator):
+    table = f'Database 1, scripts and PUBLISH, one node ÷ the faster of Redis and Valkey (runs of {loads.milliseconds()} ms)'
+    torc, others = Torc(1, '-replicas', '1', storage='memory'), [Redis(), *([Valkey()] if Valkey.PROGRAM else [])]
+    for store in (torc, *others): loads.prepare(store)
+    for load, (pipeline, goal) in itertools.product(loads.ALL, goals.APPLICATIONS.items()):
+        head = table, f'{load.name}, P{pipeline}', 'requests/s', AT_LEAST, goal
+        try: mine, *theirs = interleaved(*(generator.side(load, pipeline, [store]) for store in (torc, *others)))
+        except tools.Failed as error: yield Row(*head, [], [], str(error))
+        else:
+            note = '; '.join(f'{type(store).__name__} {statistics.median(series):,.0f}' for store, series in zip(others, theirs))
+            yield Row(*head, mine, max(theirs, key=statistics.median), note)
+    for store in (torc, *others): store.end()
+
+
+def applications_replicated(generator):
+    table = ('Database 1, scripts and PUBLISH, three nodes ÷ Redis with two replicas and WAIT 1 after writes '
+             f'(runs of {loads.milliseconds()} ms)')
+    torc, redis = Torc(3, storage='memory'), Redis('--repl-diskless-sync-delay', '0', replicas=2)
+    for store in (torc, redis): loads.prepare(store)
+    leader = torc.ring.leader('db1')
+    rest = [node for node in torc.nodes if node is not leader]
+    for load, pipeline in itertools.product(loads.ALL, goals.APPLICATIONS):
+        ways = [('', goals.APPLICATIONS_REPLICATED, [leader, *rest])]
+        if not load.subscribers: ways.append((', through another node', None, rest))
+        sides, note = [generator.side(load, pipeline, nodes) for _, _, nodes in ways], ''
+        try: other, *ours = interleaved(generator.side(load, pipeline, redis.servers, wait=load.writes), *sides)
+        except tools.Failed as error: other, ours, note = [], [[] for _ in ways], str(error)
+        for (words, goal, _), mine in zip(ways, ours):
+            yield Row(table, f'{load.name}, P{pipeline}{words}', 'requests/s', AT_LEAST, goal, mine, other, note)
+    for store in (torc, redis): store.end()
 
 
 def etcd():
@@ -387,4 +427,4 @@ def large_values(torc, size, count):
 
 
 ALL = {'memory': memory, 'valkey': valkey, 'http': http, 'durable': durable, 'ring': ring, 'etcd': etcd, 'space': space, 'scale': scale, 'cold': cold, 'start': start, 'members': members,
-       'tail': tail, 'pauses': pauses}
+       'tail': tail, 'pauses': pauses, 'applications': applications}

@@ -1,0 +1,158 @@
+/* A closed loop of any commands, and subscribers to what they publish: what neither torc bench nor redis-benchmark can send.
+
+     commands PORT DATABASE CONNECTIONS PIPELINE MILLISECONDS KEYS WAIT SUBSCRIBERS PORT[,PORT…] MESSAGE_BYTES COMMAND…
+
+   Each connection sends the COMMANDs (in RESP) in turn, again and again; ######## in them is the number of a key that no other
+   connection has, drawn anew for each round. With WAIT 1 a `WAIT 1 0` follows each batch. Subscribers listen to `news` at the
+   ports of the list; a message is done when all of them have it. Prints commands a second. An error or a null ends the run:
+   what does not work is not fast. Replies must be no arrays, and their values one line of letters. */
+#include <arpa/inet.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { DIGITS = 8, EVENTS = 1024, SILENCE_MS = 10000, FIRST_COMMAND = 11 };
+static const char WAIT[] = "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n";
+
+struct link {
+    int socket, awaited, next, column;
+    long key;
+    char kind; /* of the line that is being read */
+};
+
+static struct link *links;
+static char **commands, buffer[1 << 18];
+static long command_count, connections, pipeline, keys, waits;
+
+static void fail(const char *why)
+{
+    fprintf(stderr, "%.150s\n", why);
+    exit(1);
+}
+
+static double now(void)
+{
+    struct timespec time;
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    return time.tv_sec + time.tv_nsec / 1e9;
+}
+
+static long receive(struct link *link)
+{
+    long length = read(link->socket, buffer, sizeof buffer - 1);
+    if (length <= 0)
+        fail("a connection was closed");
+    buffer[length] = 0;
+    return length;
+}
+
+/* Connects, and has the greeting answered in so many lines. */
+static void begin(struct link *link, int port, const char *greeting, int lines)
+{
+    struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = { htonl(INADDR_LOOPBACK) } };
+    link->socket = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(link->socket, IPPROTO_TCP, TCP_NODELAY, &(int) { 1 }, sizeof(int));
+    if (connect(link->socket, (struct sockaddr *)&address, sizeof address) || write(link->socket, greeting, strlen(greeting)) < 0)
+        fail("no connection");
+    while (lines > 0) {
+        for (long at = receive(link); at--;)
+            lines -= buffer[at] == '\n';
+        if (buffer[0] == '-')
+            fail(buffer);
+    }
+}
+
+static void send_batch(struct link *link)
+{
+    char *end = buffer;
+    for (int count = 0; count < pipeline; count++) {
+        if (link->next == 0)
+            link->key = lrand48() % (keys / connections) * connections + (link - links);
+        char *command = end;
+        end = stpcpy(end, commands[link->next]);
+        link->next = (link->next + 1) % command_count;
+        char *digits = strchr(command, '#');
+        for (long rest = link->key, at = DIGITS; digits && at--; rest /= 10)
+            digits[at] = '0' + rest % 10;
+    }
+    if (waits)
+        end = stpcpy(end, WAIT);
+    link->awaited = pipeline + waits;
+    if (write(link->socket, buffer, end - buffer) != end - buffer)
+        fail("a batch could not be sent");
+}
+
+/* Each line ends a reply, but the one that announces a value. */
+static void read_replies(struct link *link)
+{
+    for (char *at = buffer, *end = buffer + receive(link); at < end; at++) {
+        if (link->column++ < 2) {
+            if (*at == '-' || *at == '_')
+                fail(at > buffer ? at - 1 : at);
+            if (link->column == 1)
+                link->kind = *at;
+        } else if ((at = memchr(at, '\n', end - at))) {
+            link->awaited -= link->kind != '$';
+            link->column = 0;
+        } else
+            return;
+    }
+}
+
+int main(int count, char **words)
+{
+    if (count <= FIRST_COMMAND)
+        fail("too few arguments");
+    connections = atol(words[3]), pipeline = atol(words[4]), keys = atol(words[6]), waits = atol(words[7]);
+    commands = words + FIRST_COMMAND, command_count = count - FIRST_COMMAND;
+    for (int at = 0; at < command_count; at++)
+        if (strlen(commands[at]) * pipeline + sizeof WAIT > sizeof buffer)
+            fail("a batch is too long");
+    long subscribers = atol(words[8]), bytes_each = subscribers * atol(words[10]), sent = 0, heard = 0;
+    int poll = epoll_create1(0);
+    char select[32], *ports = words[9];
+    snprintf(select, sizeof select, "SELECT %s\r\n", words[2]);
+    links = calloc(connections + subscribers, sizeof *links);
+    for (int at = 0; at < connections + subscribers; at++) {
+        if (at < connections)
+            begin(links + at, atoi(words[1]), select, 1);
+        else {
+            begin(links + at, strtol(ports, &ports, 10), "SUBSCRIBE news\r\n", 6);
+            ports = *ports ? ports + 1 : words[9];
+        }
+        epoll_ctl(poll, EPOLL_CTL_ADD, links[at].socket, &(struct epoll_event) { EPOLLIN, { .ptr = links + at } });
+    }
+
+    double began = now(), end = began + atol(words[5]) / 1e3;
+    for (;;) {
+        int is_over = now() > end, is_busy = heard < sent * bytes_each;
+        for (struct link *link = links; link < links + connections; link++) {
+            /* Publishers stay two batches ahead of the subscribers at most, and a round is finished: no lock stays taken. */
+            if (!link->awaited && (!is_over || link->next) && heard >= (sent - 2 * connections * pipeline) * bytes_each) {
+                send_batch(link);
+                sent += pipeline;
+            }
+            is_busy |= link->awaited;
+        }
+        if (!is_busy)
+            break;
+        struct epoll_event events[EVENTS];
+        int ready = epoll_wait(poll, events, EVENTS, SILENCE_MS);
+        if (ready == 0)
+            fail("replies or messages are missing");
+        for (int at = 0; at < ready; at++) {
+            struct link *link = events[at].data.ptr;
+            if (link < links + connections)
+                read_replies(link);
+            else
+                heard += receive(link);
+        }
+    }
+    if (heard != sent * bytes_each)
+        fail("more was heard than published");
+    printf("%f\n", sent / (now() - began));
+}

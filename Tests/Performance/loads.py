@@ -1,0 +1,70 @@
+"""What applications send to database 1, and its generator, commands.c."""
+import hashlib
+import os
+import resource
+from dataclasses import dataclass
+
+import processes
+import settings
+import tools
+from wire import Errand, Link, encode, exchange
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+KEYS, VALUE, TOKEN = 50_000, b'v' * 100, b't' * 32
+RELEASE = b"if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return false"
+LIMITER = (b"local count = redis.call('INCR', KEYS[1]) if count == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end "
+           b"return count <= tonumber(ARGV[2]) and 1 or 0")
+
+
+@dataclass
+class Load:
+    name: str
+    commands: list
+    writes: bool = False
+    subscribers: int = 0
+    connections: int = 50
+
+
+ALL = [
+    Load('GET', [[b'GET', b'key:0000########']]),
+    Load('SET', [[b'SET', b'key:0000########', VALUE]], writes=True),
+    Load('a lock: SET NX and EVAL of its release', [[b'SET', b'lock:########', TOKEN, b'NX', b'PX', b'30000'],
+                                                    [b'EVAL', RELEASE, b'1', b'lock:########', TOKEN]], writes=True),
+    Load('EVALSHA of a rate limiter', [[b'EVALSHA', hashlib.sha1(LIMITER).hexdigest().encode(), b'1', b'rate:########', b'3600', b'100']],
+         writes=True),
+    *(Load(f'PUBLISH to {count:,}', [[b'PUBLISH', b'news', VALUE]], subscribers=count, connections=50 if count == 1 else 4)
+      for count in (1, 100, 1000)),
+]
+
+
+def milliseconds(): return settings.amount(100, 400)
+
+
+def prepare(store):
+    """Gives every key a value, and loads the script."""
+    commands = [[b'SELECT', b'1'], [b'SCRIPT', b'LOAD', LIMITER], *([b'SET', b'key:%012d' % key, VALUE] for key in range(KEYS))]
+    link = Link((processes.HOST, store.port))
+    replies, = exchange([Errand(link, [b''.join(map(encode, commands))], len(commands))], 60)
+    link.close()
+    if wrong := [reply for reply in replies if reply[:1] not in b'+$']: raise tools.Failed(wrong[0].decode().strip())
+
+
+class Generator:
+    def __init__(self):
+        # For a thousand subscribers; servers that are started from now on have it too.
+        most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+        self.program = os.path.join(processes.folder('torc-commands.'), 'commands')
+        code, _, errors = processes.run(['cc', '-O2', '-o', self.program, os.path.join(HERE, 'commands.c')], 60)
+        if code: raise tools.Failed(f'commands.c: {errors.strip()[-200:]}')
+
+    def side(self, load, pipeline, servers, wait=False):
+        """A run, which gives commands a second. They go to the first server; subscribers go to all, from the last one on."""
+        numbers = [servers[0].port, 1, load.connections, pipeline, milliseconds(), KEYS, int(wait), load.subscribers,
+                   ','.join(str(server.port) for server in reversed(servers)), len(encode([b'message', b'news', VALUE]))]
+
+        def run():
+            code, output, errors = processes.run([self.program, *map(str, numbers), *map(encode, load.commands)], 60)
+            if code: raise tools.Failed(' '.join(errors.split()))
+            return float(output)
+        return run
