@@ -27,6 +27,8 @@ def end_all():
 
 def end_by_signal(number, frame):
     """At once: threads may be busy with servers for long, and atexit would wait for them."""
+    # A second signal, as `timeout` sends one, would wait for ever for a lock that the first holds in `wait`.
+    for other in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP): signal.signal(other, signal.SIG_IGN)
     end_all()
     os._exit(128 + number)
 
