@@ -54,6 +54,10 @@ class Maker:
             if self.pool.chance(other): link = 1 - link
             self.command(table, link)
 
+    def use_scripts(self, probability):
+        """Without large values: what a script writes has a limit (docs/scripts.md)."""
+        self.scripted, self.pool.large = probability, 0
+
     # Themes
 
     def strings(self): self.commands(commands.STRINGS)
@@ -245,7 +249,8 @@ class Maker:
         """Commands through redis.call and redis.pcall, between plain ones."""
         p = self.pool
         self.hello(2)
-        self.scripted, table = 0.75, p.one([commands.STRINGS, commands.NUMBERS, commands.BITS, commands.TIMES, commands.KEYS])
+        self.use_scripts(0.75)
+        table = p.one([commands.STRINGS, commands.NUMBERS, commands.BITS, commands.TIMES, commands.KEYS])
         for _ in range(self.length):
             if p.chance(0.2): self.add(*scripts.several(p, table))
             elif p.chance(0.1): self.add(*scripts.odd(p))
@@ -253,7 +258,7 @@ class Maker:
         self.add(b'MGET', *p.names)
 
     def scripted_transactions(self):
-        self.scripted = 0.4
+        self.use_scripts(0.4)
         self.transactions()
 
     def loaded(self):
@@ -304,7 +309,7 @@ class Maker:
 
 THEMES = {
     'strings': 5, 'numbers': 4, 'bits': 4, 'times': 4, 'keys': 4, 'mixed': 4, 'transactions': 5, 'connection': 3,
-    'inline': 2, 'expiry': 1, 'database': 1, 'slots': 2, 'databases': 3, 'watched': 1, 'scripts': 8,
+    'inline': 2, 'expiry': 1, 'database': 1, 'slots': 2, 'databases': 2, 'watched': 1, 'scripts': 8,
     'scripted_transactions': 4, 'loaded': 2}
 # They choose their databases themselves, or have none to choose.
 FROM_DATABASE_0 = ('slots', 'connection', 'databases', 'watched')

@@ -51,6 +51,7 @@ class Pool:
         self.oddity = self.random.choice([0.02, 0.1, 0.3])  # how often an argument is none of its kind
         self.protocol = self.random.choice([2, 3])
         self.times, self.database = 0, 0
+        self.large = 0.004  # how often an offset makes a value of many megabytes
 
     def leave_database_0(self):
         """For another one, where keys need no tag in common."""
@@ -105,7 +106,7 @@ class Pool:
         if self.odd(): return self.one(NO_WHOLE + [b'-1', b'-100', b'16777216', b'134217728', b'536870912',
                                                    b'4294967296',
                                                    b'9223372036854775807', b'-9223372036854775808'])
-        if self.chance(0.004): return self.one([b'16777215', b'16777214', b'134217727', b'1000000', b'8388608'])
+        if self.chance(self.large): return self.one([b'16777215', b'16777214', b'134217727', b'1000000', b'8388608'])
         return str(self.random.choice([0, 1, 2, 7, 8, 9, 15, 16, 63, 64, 100, 255, self.random.randint(0,
                                                                                                        1000)])).encode()
 
