@@ -11,8 +11,6 @@ final class Lua {
         func log(_ line: String, level: Int)
     }
 
-    /// Of the processor. Nothing else happens on the node meanwhile, and its peers wait a second for it.
-    private static let millisecondsMax: UInt32 = 250
     private static let memoryBytesMax = 128 << 20
     private static let noMemory = RedisFault("OOM no memory for scripts")
     /// Of the memory for replies so much is kept between scripts.
@@ -32,7 +30,7 @@ final class Lua {
     var memoryBytes: Int { state.map { torc_lua_memory($0) } ?? 0 }
 
     private func opened() throws(RedisFault) -> OpaquePointer {
-        if state == nil { state = torc_lua_new(Self.millisecondsMax, Self.memoryBytesMax, Limits.valueBytesMax) }
+        if state == nil { state = torc_lua_new(Limits.procedureMillisecondsMax, Self.memoryBytesMax, Limits.valueBytesMax) }
         guard let state else { throw Self.noMemory }
         return state
     }

@@ -6,6 +6,8 @@ import TorcRedis
 /// Invariant: a script that does not come to its end has written nothing and published nothing. Other commands of its transaction stay,
 /// as they do where any command fails.
 final class ProcedureRun {
+    private static let commandsBetweenLooks = 8
+
     private let runner: CommandRunner
     let database: Database
     /// Nil: it is only to be found out which slot it needs.
@@ -26,13 +28,22 @@ final class ProcedureRun {
         self.seed = seed
     }
 
-    func run(_ procedure: Procedure) -> [UInt8] {
+    /// - Returns: nil: it took too long.
+    func run(_ procedure: Procedure) -> [UInt8]? {
+        // To ask for the time takes a system call: not for one command, and seldom between quick ones.
+        let deadline = procedure.commands.count > 1 ? runner.processorTime() + UInt64(Limits.procedureMillisecondsMax) : .max
+        var untilLook = Self.commandsBetweenLooks
         var scripts = procedure.scripts.makeIterator()
         // With too long a reply nothing of it will count.
         for command in procedure.commands where neededSlot == nil && reply.bytes.count <= Limits.valueBytesMax {
+            if untilLook == 0 {
+                guard runner.processorTime() < deadline else { return nil }
+                untilLook = Self.commandsBetweenLooks
+            }
             var writer = RESPWriter(procedure.version)
             do throws(RedisFault) {
                 let info = try info(of: command)
+                if case .call = info.kind { untilLook -= 1 } else { untilLook = 0 }
                 if case .script(let kind) = info.kind {
                     try run(scripts.next() ?? nil, command, kind, procedure.version)
                     continue

@@ -54,6 +54,9 @@ package enum Limits {
     package static let procedureBytesMax = valueBytesMax + 64 * 1024
     /// Its effects and its reply together: they are one entry of the log, which has to fit into a frame with others.
     package static let procedureEntryBytesMax = 24 * 1024 * 1024
+    /// Processor time of a script, and after which no further command of a procedure begins. Nothing else happens on the node
+    /// meanwhile, and its peers wait a second for it.
+    package static let procedureMillisecondsMax: UInt32 = 250
     /// Names that one command of a procedure looks at.
     package static let procedureNamesMax = 100_000
     /// The reply of a procedure that is remembered with its request id; a longer one is an entry of the slot.

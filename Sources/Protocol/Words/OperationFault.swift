@@ -10,6 +10,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
     case otherSlot = 7
     case interrupted = 8
     case procedureTooLarge = 9
+    case procedureTooSlow = 10
 
     package var message: String {
         switch self {
@@ -22,6 +23,8 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
         case .interrupted: "the node that was to run the script went away; nothing was done"
         case .procedureTooLarge:
             "a script or transaction may answer with 16 MiB, and take 24 MiB with what it writes; nothing was done"
+        case .procedureTooSlow:
+            "the transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
         case .notFinite: "increment would produce NaN or Infinity"
         }
     }

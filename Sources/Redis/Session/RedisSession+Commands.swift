@@ -53,11 +53,14 @@ extension RedisSession {
     }
 
     mutating func select(_ database: Database) throws(RedisFault) {
-        if database != .zero {
-            guard !isOfCluster else { throw RedisFault("ERR SELECT is not allowed in cluster mode") }
-            if let reason = obstacle() { throw RedisFault(.unavailable(reason)) }
-        }
+        try checkAccess(to: database)
         self.database = database
+    }
+
+    func checkAccess(to database: Database) throws(RedisFault) {
+        guard database != .zero else { return }
+        guard !isOfCluster else { throw RedisFault("ERR SELECT is not allowed in cluster mode") }
+        if let reason = obstacle() { throw RedisFault(.unavailable(reason)) }
     }
 
     private mutating func reset(_ writer: inout RESPWriter) {

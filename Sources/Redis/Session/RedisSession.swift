@@ -154,7 +154,12 @@ package struct RedisSession {
             try checkSlots(of: command, info)
         }
         var call = try make(command)
-        if let transfer = Transfer(call, from: database) { return .transfer(transfer) }
+        if let transfer = Transfer(call, from: database) {
+            guard !isOfCluster else {
+                throw RedisFault("ERR \(info.name.uppercased()) to another database is not allowed in cluster mode")
+            }
+            return .transfer(transfer)
+        }
         try call.place(in: database)
         guard call.steps.isEmpty else { return .call(call) }
         call.reply.write([], at: now, to: &writer)
@@ -187,6 +192,7 @@ package struct RedisSession {
         _ command: RESPCommand, _ info: CommandInfo, _ writer: inout RESPWriter
     ) throws(RedisFault) -> Step {
         try queue?.add(command, info)
+        if let chosen = queue?.database, chosen != database { try checkAccess(to: chosen) }
         writer.simple("QUEUED")
         return .answered
     }

@@ -100,11 +100,17 @@ extension RedisSession {
             writer.array(0)
             return .answered
         }
+        let step = try step(of: queue, watched)
         if queue.database != database {
             // Commands behind it are taken up before it is known whether it was done.
             guard watched.isEmpty else { throw RedisFault("ERR a transaction with WATCH cannot change the database") }
+            if !queue.isProcedure, queue.calls.onlyLooseCall == nil { _ = try TransactionCall(queue.calls, watched: []) }
             try select(queue.database)
         }
+        return step
+    }
+
+    private func step(of queue: TransactionQueue, _ watched: [Watched]) throws(RedisFault) -> Step {
         guard queue.isProcedure else { return .transaction(queue.calls, watched: watched) }
         var procedure = queue.procedure
         procedure.expect(watched)

@@ -54,7 +54,7 @@ package struct RedisFault: Error, Equatable, Sendable {
         case .notFinite: self = .notFinite
         case .otherSlot: self = .crossSlot
         case .interrupted: self = RedisFault("TRYAGAIN \(fault.message)")
-        case .procedureTooLarge: self = RedisFault("ERR \(fault.message)")
+        case .procedureTooLarge, .procedureTooSlow: self = RedisFault("ERR \(fault.message)")
         case .batchTooLarge:
             self = RedisFault(
                 "ERR keys and values of one slot are over the limit of \(Limits.valueBytesMax) bytes together")

@@ -4,6 +4,7 @@ import TorcProtocol
 /// The way back: answers find their connections by their tokens.
 extension Clients: Replies {
     func complete(_ token: UInt64, with outcome: Outcome, servedBy server: NodeID) {
+        if !redis.orphans.isEmpty { redis.completeOrphan(token, with: outcome) }
         let token = ClientToken(rawValue: token)
         connection(of: token)?.complete(token.sequence, with: outcome, servedBy: server)
     }

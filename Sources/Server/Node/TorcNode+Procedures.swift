@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcProcedures
+import TorcUV
 
 extension TorcNode {
     /// With one more script a turn is still well below the second for which peers wait.
@@ -12,6 +13,10 @@ extension TorcNode {
         redis.isTurnLong = replicator.procedures.isTurnLong
         redis.obstacle = { [unowned replicator] in replicator.procedures.obstacle }
         redis.databases = { [unowned replicator] in replicator.databasesLed() }
+        redis.runner.processorTime = {
+            let usage = Process.usage(of: .thread)
+            return UInt64(usage.userTime + usage.systemTime) / 1_000
+        }
         redis.runner.log = { [log] line, level in
             // One line, whatever a script says.
             let text = "a script says: " + String(line.map { $0.isNewline ? " " : $0 })

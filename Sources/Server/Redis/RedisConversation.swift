@@ -93,6 +93,7 @@ final class RedisConversation: Conversation {
     func hurry() { job?.hurry() }
 
     func close() {
+        leaveOrphans()
         endListening()
         timed.items = Deque()
         job?.cancel()

@@ -167,6 +167,21 @@ final class SessionTests: XCTestCase {
         XCTAssertEqual(client.session.name, [])
     }
 
+    func test_transaction_ofTwoDatabases_isRefusedAndSelectsNothing() throws {
+        let client = TestSession()
+        for command in ["MULTI", "SET a 1", "SELECT 1", "SET b 1"] { _ = try client(command) }
+        XCTAssertEqual(try client("EXEC"), "-ERR a transaction or script can use the keys of one database only")
+        XCTAssertEqual(client.session.database, .zero)
+    }
+
+    func test_otherDatabases_whereTheNodeRedirects_areRefused() throws {
+        let client = TestSession()
+        client.session.isOfCluster = true
+        for command in ["SELECT 1", "MOVE a 1", "COPY a b DB 1", "MULTI", "SELECT 1"] {
+            XCTAssertEqual(try client(command).hasSuffix("not allowed in cluster mode"), command != "MULTI", command)
+        }
+    }
+
     func test_smallCommands() throws {
         try client.check([
             ("PING", "+PONG"), ("ping hello", "$5 hello"), ("PiNg a b", "\(arity) 'ping' command"), ("ECHO x", "$1 x"),

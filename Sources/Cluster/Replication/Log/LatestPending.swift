@@ -7,6 +7,7 @@ struct LatestPending: ~Copyable {
     private final class Contents {
         var versions: [[UInt8]: Version] = [:]
         var covered = Version.zero
+        var firstCount = 0
     }
 
     private var contents: Contents?
@@ -16,6 +17,9 @@ struct LatestPending: ~Copyable {
 
     var count: Int { contents?.versions.count ?? 0 }
 
+    /// How many keys it began with: one entry may change thousands.
+    var firstCount: Int { contents?.firstCount ?? 0 }
+
     /// May name a version that is committed by now.
     func version(of key: [UInt8]) -> Version? { contents?.versions[key] }
 
@@ -23,6 +27,8 @@ struct LatestPending: ~Copyable {
     mutating func add(_ entries: ArraySlice<LogEntry>) {
         guard !entries.isEmpty else { return }
         let contents = self.contents ?? Contents()
+        let isNew = self.contents == nil
+        defer { if isNew { contents.firstCount = contents.versions.count } }
         self.contents = contents
         for entry in entries {
             entry.forEachChange { key, _ in contents.versions[key] = entry.version }

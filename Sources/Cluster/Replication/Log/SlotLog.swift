@@ -78,7 +78,7 @@ package struct SlotLog: ~Copyable {
     package mutating func lastPending(of key: [UInt8]) -> LogEntry? {
         guard pendingCount > 0 else { return nil }
         // What has been committed since is still in it.
-        if latest.count > 2 * pendingCount + 64 { latest = LatestPending() }
+        if latest.count > 2 * Swift.max(pendingCount, latest.firstCount) + 64 { latest = LatestPending() }
         latest.add(entries(after: Swift.max(latest.covered, commit)))
         guard let version = latest.version(of: key), version > commit else { return nil }
         return entries[index(after: version) - 1]

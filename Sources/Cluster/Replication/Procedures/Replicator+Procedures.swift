@@ -18,7 +18,9 @@ extension Replicator {
         }
         let view = ProcedureView(of: replica, at: self, version: version)
         if let answer = view.unmet(procedure.expectations) { return Computation(change: .nothing, answer: answer) }
-        let reply = runner.run(procedure, on: view)
+        guard let reply = runner.run(procedure, on: view) else {
+            return Computation(change: .nothing, answer: .refused(.procedureTooSlow))
+        }
         if let request, reply.count > Limits.rememberedReplyBytesMax, !has(.forgetLongReplies) {
             let keeping = Write(.set(reply), for: .milliseconds(Self.replyLifetime.wholeMilliseconds))
             view.batch.effects.append(keeping.computed(on: nil, at: wallTime).change, of: request.nameOfReply(in: replica.slot))
@@ -53,15 +55,23 @@ extension Replicator {
         return now.since(procedures.lastCommit(of: replica, waitingSince: since, now: now)) > Self.stuckAfter
     }
 
-    /// Every tick. What has to go on waiting keeps its age, so that nothing runs long after its coordinator has given it up.
+    /// Every tick. What has to go on waiting keeps its age, and hears that nothing was done before its coordinator gives it up.
     func takeUpProcedures() {
         guard !procedures.holding.isEmpty else { return }
-        let slots = procedures.holding
+        // Who has waited longest comes first: one slot may use up every turn.
+        let slots = procedures.holding.map { (replica($0).leadership?.held.first?.since ?? now, $0) }.sorted(by: <).map(\.1)
         procedures.holding = SlotSet()
         for slot in slots {
             guard let leadership = replica(slot).leadership else { continue }
-            var held = leadership.held.filter { now.since($0.since) < settings.requestTimeout }[...]
+            var held = leadership.held[...]
             leadership.removeHeld { _ in true }
+            while let item = held.first, now.since(item.since) >= settings.requestTimeout / 8 * 7 {
+                held.removeFirst()
+                let reason =
+                    isStuck(replica(slot))
+                    ? "writes of slot \(slot) wait for their majority" : "slow scripts keep \(me.node) busy"
+                respond(.outcome(.busy(reason)), to: item.request.number, at: item.origin)
+            }
             while let item = held.first, !mustHold(item.request.operation, replica(slot)) {
                 held.removeFirst()
                 take(item.request, from: item.origin)

@@ -21,7 +21,7 @@ final class ProbeJob: RedisJob {
             switch conversation.clients.redis.runner.probe(
                 prepared.procedure, at: conversation.now, seed: .random(in: 0 ... .max))
             {
-            case .answered(let reply): conversation.say(conversation.reply(to: prepared, .answer(.reply(reply))))
+            case .answered(let outcome): conversation.say(conversation.reply(to: prepared, outcome))
             case .needs(let slot): conversation.submit(prepared, to: slot)
             }
         }

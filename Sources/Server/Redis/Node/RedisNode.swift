@@ -43,6 +43,8 @@ final class RedisNode {
 
     let runner = CommandRunner()
     let scripts: ScriptCache
+    /// By their tokens: what was under way when its connection closed, and may publish.
+    var orphans: [UInt64: RedisConversation.Open] = [:]
     /// As `Procedures.isTurnLong`.
     var isTurnLong: () -> Bool = { false }
     /// Why the ring has no databases but 0 yet; nil: it has.

@@ -82,6 +82,7 @@ final class ProcedureTests: XCTestCase {
             script(
                 "for i = 0, 4 do local t = {} for j = 1, 1000 do t[2*j-1], t[2*j] = i * 1000 + j, j end redis.call('mset', unpack(t)) end"
             ),
+            .procedure(Procedure([RESPCommand([Array("dbsize".utf8)])], in: database, .two, isWrite: false)),
             script("return redis.call('mget', 1, 999, 2500, 5000, 5001)"), at: hosts[0])
         XCTAssertEqual(reply(), "*5 $1 1 $3 999 $3 500 $4 1000 $-1")
     }
@@ -128,6 +129,21 @@ final class ProcedureTests: XCTestCase {
         submit(script("return redis.call('incr', 'n')"), at: hosts[0])
         nodes.run(for: .seconds(3))
         XCTAssertEqual(replica(hosts[0])?.log.pendingCount, 1)
+        XCTAssertEqual(outcome(), .busy("writes of slot 3217 wait for their majority"))
+    }
+
+    func test_transaction_thatTakesTooLong_leavesNothing() {
+        let runner = CommandRunner()
+        var time: UInt64 = 0
+        runner.processorTime = {
+            time += 100
+            return time
+        }
+        hosts[0].node?.replicator.procedures.runner = runner
+        let commands = Array(repeating: RESPCommand(["incr", "n"].map { Array($0.utf8) }), count: 100)
+        submit(.procedure(Procedure(commands, in: database, .two, isWrite: true)), at: hosts[1])
+        XCTAssertEqual(outcome(), .refused(.procedureTooSlow))
+        XCTAssertEqual(run("return redis.call('dbsize')"), ":0")
     }
 
     func test_script_inALongTurn_waitsForAnother() {

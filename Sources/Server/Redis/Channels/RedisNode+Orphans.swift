@@ -1,0 +1,34 @@
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+
+/// What a script or transaction publishes leaves also where its client is gone: others may wait to hear that its lock is free.
+extension RedisNode {
+    func completeOrphan(_ token: UInt64, with outcome: Outcome) {
+        var unheard = RESPWriter(.two)
+        let now = Timestamp(milliseconds: 0)
+        switch orphans.removeValue(forKey: token) {
+        case .procedure(let prepared, _, _): prepared.call.write(outcome, at: now, to: &unheard, serve: publishOnly)
+        case .transaction(let transaction, _), .muted(_, let transaction?):
+            transaction.write(outcome, at: now, to: &unheard, serve: publishOnly)
+        default: break
+        }
+    }
+
+    private func publishOnly(_ command: RESPCommand, _ writer: inout RESPWriter) {
+        if case .node(.publish(let kind))? = CommandTable.find(command.slice(0))?.kind { try? publish(kind, command, &writer) }
+    }
+}
+
+extension RedisConversation {
+    func leaveOrphans() {
+        for sequence in (answers.tail - UInt64(answers.count))..<answers.tail {
+            let open = answers.waiting(sequence)
+            switch open {
+            case .procedure, .transaction, .muted(_, .some):
+                clients.redis.orphans[ClientToken(place: place, sequence: sequence).rawValue] = open
+            default: break
+            }
+        }
+    }
+}
