@@ -133,7 +133,7 @@ final class BackupChainTests: XCTestCase {
                 try writer.add(slot == piece.slot ? piece : SlotPiece(slot: slot, kind: kind, isLast: true, version: .zero))
             }
             try writer.finish()
-            XCTAssertEqual(bytes[8], 3)
+            XCTAssertEqual(bytes[8], 4)
             let path = "\(folder)/made"
             try Data(bytes).write(to: URL(fileURLWithPath: path))
             return path

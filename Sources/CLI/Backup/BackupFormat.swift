@@ -6,7 +6,8 @@ enum BackupFormat {
     ///
     /// Every file gets it: when one is begun nobody knows whether names of a `Space` will come, which a `torc` of format 2 would
     /// restore as keys of database 0.
-    static let number: UInt32 = 3
+    /// No checksum covers it, so no two formats differ in one bit alone: there is no format 3.
+    static let number: UInt32 = 4
     private static let magic = Array("TORCBKUP".utf8)
     static let bytes = magic.count + 4
 
