@@ -60,11 +60,18 @@ final class LargeSlotStorageTests: XCTestCase {
             tuning.rocks.tableBytes = 8 << 10
             let database = try RocksDatabase(path: folder.file("db"), tuning: tuning.rocks)
             defer { database.close() }
-            for place in 1...3 {
-                try database.write((0..<6_000).map { .put(.data, key: StorageKey.data(slot(place), key($0)), value: key($0)) })
+            // Twice: a file that overlaps no other is only moved, not cut into small ones.
+            for _ in 0..<2 {
+                for place in 1...3 {
+                    try database.write(
+                        (0..<6_000).map { .put(.data, key: StorageKey.data(slot(place), key($0)), value: key($0)) })
+                }
+                _ = try database.tidy(removals: 0, isUrgent: true)
             }
-            // The first time its one file is only moved.
-            for _ in 0..<2 { _ = try database.tidy(removals: 0, isUrgent: true) }
+            // Files that are being merged are passed over.
+            waitUntil("RocksDB rests") {
+                ["compaction-pending", "num-running-compactions"].allSatisfy { database.number("rocksdb.\($0)", of: .data) == 0 }
+            }
             var removals = 0
             var writer = DatabaseWriter(database, behind: 0, replayTo: isReplay ? 1 : 0, tuning: tuning) { removals += $0 }
             var batch = LogBatch()

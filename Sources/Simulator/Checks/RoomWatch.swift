@@ -9,7 +9,7 @@ struct RoomWatch {
     /// - Parameter entry: appended in this turn to the log of `replica`.
     /// - Returns: what is wrong with it.
     func look(at entry: LogEntry, in replica: Replica, of node: SimulatedNode) -> String? {
-        guard replica.leadership != nil, entry.version.epoch == replica.epoch, entry.change.addsData,
+        guard replica.leadership != nil, entry.version.epoch == replica.epoch, entry.change.addsData(to: replica.slot),
             let known = known[node.number], !known.isEmpty, let configuration = replica.configuration,
             let process = node.process
         else { return nil }
@@ -28,11 +28,12 @@ struct RoomWatch {
 
 extension LogEntry.Change {
     /// No client of a world changes an expiry alone.
-    fileprivate var addsData: Bool {
+    /// Replies are kept all the same: a transaction that deletes keys has one too.
+    fileprivate func addsData(to slot: Slot) -> Bool {
         switch self {
         case .set: true
         case .delete, .nothing: false
-        case .several(let changes): changes.contains { $0.change.addsData }
+        case .several(let changes): changes.contains { Space(of: $0.key, in: slot) != .replies && $0.change.addsData(to: slot) }
         }
     }
 }

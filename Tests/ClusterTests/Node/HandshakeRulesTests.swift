@@ -40,7 +40,8 @@ final class HandshakeRulesTests: XCTestCase {
 
     func test_objection_readersAndEarlierReleases_areKeptApart() {
         var rules = rules
-        let reader = Hello(ring: nil, replicas: 3, record: Self.record("server2", disk: 2, weight: 0), dialled: nil)
+        let reader = Hello(
+            ring: nil, replicas: 3, record: Self.record("server2", disk: 2, status: .joining, weight: 0), dialled: nil)
         let older = Hello(features: .settings, ring: nil, replicas: 3, record: Self.record("server2", disk: 2), dialled: nil)
         XCTAssertNil(rules.objection(to: reader, known: nil))
         XCTAssertNil(rules.objection(to: older, known: nil))

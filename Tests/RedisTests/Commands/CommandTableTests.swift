@@ -88,7 +88,10 @@ final class CommandTableTests: XCTestCase {
             XCTAssertTrue(info.accepts(count: abs(info.arity)))
             XCTAssertEqual(info.accepts(count: abs(info.arity) + 1), info.arity < 0)
             XCTAssertFalse(info.accepts(count: abs(info.arity) - 1))
-            for range in info.page.keys { XCTAssertGreaterThan(abs(info.arity), range.first, info.name) }
+            // Without a channel it means all of them.
+            for range in info.page.keys where info.name != "sunsubscribe" {
+                XCTAssertGreaterThan(abs(info.arity), range.first, info.name)
+            }
         }
     }
 
