@@ -29,7 +29,8 @@ package final class Replicator {
     var deliverGroup: (ReadGroup, ReadGroup.End) -> Void = { _, _ in }
 
     /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
-    package var onKeyEvent: ((KeyEvent) -> Void)?
+    package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
+    private(set) var notesEvents = false
     var pendingEvents: [PendingEvents] = []
     package var procedures = Procedures()
     /// What another node understands.

@@ -27,16 +27,20 @@ package struct RESPCommand: Equatable, Sendable {
         if !large.isEmpty { self.large = large }
     }
 
-    package init(_ words: [[UInt8]]) { self.init(count: words.count) { words[$0] } }
+    package init(_ words: [[UInt8]]) { self.init(count: words.count, copying: { words[$0] }) }
 
     /// A copy of words that lie elsewhere.
+    package init(count: Int, word: (Int) -> UnsafeRawBufferPointer) { self.init(count: count, copying: word) }
+
+    // Private, since generic code is not specialized for other modules.
     @inline(__always)
-    package init(count: Int, word: (Int) -> some Collection<UInt8>) {
+    private init(count: Int, copying word: (Int) -> some Collection<UInt8>) {
         self.init(count: count, size: (0..<count).reduce(0) { $0 + word($1).count }) { places, text in
             var start = 0
             for index in 0..<count {
                 let bytes = word(index)
-                UnsafeMutableRawBufferPointer(rebasing: text[start...]).copyBytes(from: bytes)
+                _ = UnsafeMutableRawBufferPointer(rebasing: text[start...]).initializeMemory(
+                    as: UInt8.self, fromContentsOf: bytes)
                 places[index] = (Int32(start), Int32(start + bytes.count))
                 start += bytes.count
             }
@@ -66,7 +70,7 @@ package struct RESPCommand: Equatable, Sendable {
     /// Shows all words at once.
     @inline(__always)
     package func withWords<R>(_ body: (_ word: (Int) -> UnsafeRawBufferPointer) -> R) -> R {
-        let whole = large == nil ? self : RESPCommand(count: count, word: slice)
+        let whole = large == nil ? self : RESPCommand(count: count, copying: slice)
         return whole.storage.withUnsafeBytes { bytes in body { UnsafeRawBufferPointer(rebasing: bytes[whole.range($0)]) } }
     }
 

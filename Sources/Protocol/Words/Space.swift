@@ -23,11 +23,16 @@ package enum Space: UInt8, Sendable {
     private static func tag(in slot: Slot) -> UInt8 { slot.rawValue == 7920 ? 0xFE : 0xFF }
 
     /// Nil: a key of database 0, or the ring's history.
-    @inline(__always)
+    @inlinable @inline(__always)
     package init?(of name: UnsafeRawBufferPointer, in slot: Slot) {
-        guard name.count >= Self.prefixBytes, name[0] == UInt8(ascii: "{"), name[1] == Self.tag(in: slot),
-            name[2] == UInt8(ascii: "}")
-        else { return nil }
+        // Every write asks, and hardly any name gets beyond this.
+        guard name.count >= 4, name[1] >= 0xFE else { return nil }
+        self.init(ofLikely: name, in: slot)
+    }
+
+    @usableFromInline
+    init?(ofLikely name: UnsafeRawBufferPointer, in slot: Slot) {
+        guard name[0] == UInt8(ascii: "{"), name[1] == Self.tag(in: slot), name[2] == UInt8(ascii: "}") else { return nil }
         self.init(rawValue: name[3])
     }
 

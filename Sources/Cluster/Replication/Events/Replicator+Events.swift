@@ -12,7 +12,6 @@ struct PendingEvents {
 /// Invariant: an event is told by the primary that computed its write, at most once, in the slot's order, and only when the write is
 /// committed.
 extension Replicator {
-    var notesEvents: Bool { onKeyEvent != nil }
 
     func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
         guard let events, !events.isEmpty else { return }

@@ -15,6 +15,19 @@ package struct Tally: Equatable, Sendable {
         /// Replies that are kept; all of them expire.
         package fileprivate(set) var replies: UInt32 = 0
         package fileprivate(set) var replyBytes: UInt32 = 0
+
+        @inline(never)
+        fileprivate mutating func count(_ sign: Int, in space: Space, valueBytes: Int, expires: Bool) {
+            switch space {
+            case .scripts: break
+            case .replies:
+                replies &+= UInt32(truncatingIfNeeded: sign)
+                replyBytes &+= UInt32(truncatingIfNeeded: sign &* valueBytes)
+            case .database:
+                keys &+= UInt32(truncatingIfNeeded: sign)
+                if expires { expiring &+= UInt32(truncatingIfNeeded: sign) }
+            }
+        }
     }
 
     /// Of all databases; without what the ring keeps for itself, here and in `bytes`.
@@ -53,16 +66,11 @@ package struct Tally: Equatable, Sendable {
 
     @inline(__always)
     private mutating func count(_ sign: Int, _ name: UnsafeRawBufferPointer, valueBytes: Int, expires: @autoclosure () -> Bool) {
-        switch Space(of: name, in: slot) {
-        case nil: if name.count > Limits.keyBytesMax { return }
-        case .scripts: return
-        case .replies:
-            spaces.replies &+= UInt32(truncatingIfNeeded: sign)
-            spaces.replyBytes &+= UInt32(truncatingIfNeeded: sign &* valueBytes)
+        if let space = Space(of: name, in: slot) {
+            spaces.count(sign, in: space, valueBytes: valueBytes, expires: expires())
+            guard space == .database else { return }
+        } else if name.count > Limits.keyBytesMax {
             return
-        case .database:
-            spaces.keys &+= UInt32(truncatingIfNeeded: sign)
-            if expires() { spaces.expiring &+= UInt32(truncatingIfNeeded: sign) }
         }
         keys &+= UInt64(truncatingIfNeeded: sign)
         bytes &+= UInt64(truncatingIfNeeded: sign &* (name.count &+ valueBytes))
