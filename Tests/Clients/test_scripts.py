@@ -6,6 +6,8 @@ import redis
 
 import settings
 import targets
+from processes import until
+from test_pubsub import stopped
 
 
 @unittest.skipUnless(targets.is_torc(), 'about Torc')
@@ -43,6 +45,20 @@ class Scripts(unittest.TestCase):
             with self.subTest(other):
                 self.assertRaises(redis.ResponseError, self.client(1).eval, f"redis.call('SET', 'two', 1) {other}", 0)
                 self.assertEqual([self.client(database).exists('two') for database in (1, 2)], [0, 0])
+
+    def test_what_a_script_publishes_leaves_although_its_client_is_gone(self):
+        ring = targets.ring()
+        watcher, caller = (self.client(1, ring.nodes[0].address) for _ in range(2))
+        listener = self.enterContext(watcher.pubsub())
+        listener.subscribe('released')
+        self.assertEqual(listener.get_message(timeout=10)['type'], 'subscribe')
+        number, connection = caller.client_id(), caller.connection_pool.get_connection()
+        watcher.ping()
+        with stopped(*ring.nodes[1:]):
+            connection.send_command('EVAL', "redis.call('PUBLISH', 'released', 'free')", 0)
+            until(lambda: watcher.client_list(client_id=[number])[0]['cmd'] == 'eval', 10, 'the script is under way')
+            self.assertEqual(watcher.client_kill_filter(_id=number), 1)
+        self.assertEqual(listener.get_message(timeout=10)['data'], b'free')
 
     def test_functions_are_refused(self):
         self.assertRaisesRegex(redis.ResponseError, 'unknown command', self.client(1).function_list)

@@ -73,6 +73,7 @@ final class BackupTests: IntegrationTestCase {
         try redis.send("SET passing 1 EX 5000\r\n")
         XCTAssertEqual(try redis.receiveLine(), "+OK\r")
         let load = GroupLoad(port: ring[0].port)
+        defer { try? load.stop() }
         try poll(until: "rounds of writes") { load.rounds >= 3 }
 
         let acknowledged = load.rounds
@@ -80,7 +81,7 @@ final class BackupTests: IntegrationTestCase {
         let servers = ring.ports.prefix(2).map { "127.0.0.1:\($0)" }.joined(separator: ",")
         let backup = try start(Programs.client, ["-server", servers, "backup", file, "-rate", "300kB"])
         try poll(until: "the backup is under way") {
-            (try FileManager.default.attributesOfItem(atPath: file + ".partial")[.size] as? Int ?? 0) > 100
+            (try FileManager.default.attributesOfItem(atPath: file + ".partial")[.size] as? Int ?? 0) > 0
         }
         ring.kill(2)
         XCTAssertEqual(try backup.waitForExit(within: .seconds(60)), 0, backup.errors)
@@ -108,6 +109,7 @@ final class BackupTests: IntegrationTestCase {
         }
         try write(0..<2_000, "first")
         let load = GroupLoad(port: ring[0].port)
+        defer { try? load.stop() }
         try poll(until: "rounds of writes") { load.rounds >= 3 }
         let servers = ring.ports.prefix(2).map { "127.0.0.1:\($0)" }.joined(separator: ",")
         func back(up file: String, since older: String? = nil) throws -> ChildProcess {
@@ -122,7 +124,7 @@ final class BackupTests: IntegrationTestCase {
         let acknowledged = load.rounds
         let second = try back(up: "second", since: "whole")
         try poll(until: "the backup is under way") {
-            (try FileManager.default.attributesOfItem(atPath: "\(folder)/second.partial")[.size] as? Int ?? 0) > 100
+            (try FileManager.default.attributesOfItem(atPath: "\(folder)/second.partial")[.size] as? Int ?? 0) > 0
         }
         ring.kill(2)
         XCTAssertEqual(try second.waitForExit(within: .seconds(60)), 0, second.errors)

@@ -26,7 +26,7 @@ final class LineClient {
         }
         guard result == 0 else {
             let reason = String(cString: strerror(errno))
-            close(descriptor)
+            // `deinit` closes it, also after this.
             throw Failure(description: "connect to port \(port): \(reason)")
         }
         var one: Int32 = 1
