@@ -20,6 +20,8 @@ package struct HandshakeRules {
         let liveness: Liveness
         /// There is a link to it that was heard a moment ago.
         let isConnected: Bool
+        /// Of who is connected: a new disk is let in before its record has come, and may dial twice, by a seed and by name.
+        var linkedDisk: DiskID?
     }
 
     private static func older(_ node: NodeID) -> String {
@@ -65,7 +67,7 @@ package struct HandshakeRules {
         guard record.disk == known.record.disk else {
             // The other disk is out of the ring for ever: whoever is connected is this one, or not for long.
             if known.record.status == .gone { return nil }
-            if known.isConnected { return (HandshakeRules.inUse(known.record), true) }
+            if known.isConnected, known.linkedDisk != record.disk { return (HandshakeRules.inUse(known.record), true) }
             // It was the node's disk before the one that the ring knows now. Who joins, or takes part, is none of that.
             if hello.start?.takesPart == false, record.status != .joining, known.record.supersedes(record) {
                 return (HandshakeRules.older(record.node), true)

@@ -45,7 +45,8 @@ extension RingNode {
         let node = hello.record.node
         let known = (membership?.record(of: node) ?? trial?.record(of: node)).map { record in
             HandshakeRules.Acquaintance(
-                record: record, liveness: membership?.liveness(of: node) ?? .dead, isConnected: isHeard(node))
+                record: record, liveness: membership?.liveness(of: node) ?? .dead, isConnected: isHeard(node),
+                linkedDisk: disks[node]?.member.disk)
         }
         if let objection = rules.objection(to: hello, known: known) {
             return .refused(reason: objection.reason, isFinal: objection.isFinal)

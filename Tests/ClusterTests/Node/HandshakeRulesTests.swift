@@ -38,6 +38,15 @@ final class HandshakeRulesTests: XCTestCase {
         XCTAssertNil(objection(ring: nil, dialled: "server1"))
     }
 
+    func test_objection_newDiskThatDialsTwice_isNoRivalOfItself() {
+        let hello = Hello(ring: nil, replicas: 3, record: Self.record("server2", disk: 3, status: .joining), dialled: nil)
+        var known = HandshakeRules.Acquaintance(record: Self.record("server2", disk: 2), liveness: .dead, isConnected: true)
+        known.linkedDisk = DiskID(rawValue: 3)
+        XCTAssertNil(rules.objection(to: hello, known: known))
+        known.linkedDisk = DiskID(rawValue: 2)
+        XCTAssertEqual(rules.objection(to: hello, known: known)?.isFinal, true)
+    }
+
     func test_objection_readersAndEarlierReleases_areKeptApart() {
         var rules = rules
         let reader = Hello(
