@@ -21,7 +21,7 @@ final class SweepTests: XCTestCase {
 
     private func report(_ summary: SweepSummary) {
         for result in summary.failed {
-            XCTFail("\(result.failure.map { "\($0)" } ?? "")\nagain: torc-sim -replay \(result.seed) -trace")
+            XCTFail("seed \(result.seed): \(result.failure.map { "\($0)" } ?? "")\nagain: torc-sim -replay \(result.seed) -trace")
         }
     }
 
