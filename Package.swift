@@ -82,7 +82,8 @@ let package = Package(
         .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
         layer("TorcFlags", on: ["CTorcGNU"]),
         layer("TorcRedis", on: ["TorcProtocol", "CTorcDecimal"]),
-        layer("TorcProcedures", on: ["TorcRedis", "TorcProtocol", "CTorcLua"]),
+        layer("TorcCollections", on: ["TorcRedis", "TorcProtocol", "CTorcXXHash", "CTorcDecimal"]),
+        layer("TorcProcedures", on: ["TorcCollections", "TorcRedis", "TorcProtocol", "CTorcLua"]),
         layer(
             "TorcServer",
             on: ["TorcProcedures", "TorcRedis", "TorcProtocol", "TorcCluster", "TorcStorage", "TorcUV", "CTorcBoard"]),
@@ -100,6 +101,7 @@ let package = Package(
 
         tests("ProtocolTests", of: ["TorcProtocol"]),
         tests("RedisTests", of: ["TorcRedis", "TorcCluster", "TorcProtocol"]),
+        tests("CollectionsTests", of: ["TorcCollections", "TorcRedis", "TorcProtocol"]),
         tests("ProceduresTests", of: ["TorcProcedures", "TorcRedis", "TorcProtocol"]),
         tests("ClusterTests", of: ["TorcProcedures", "TorcCluster", "TorcProtocol"]),
         tests("HistoryTests", of: ["TorcHistory", "TorcCluster"]),

@@ -2,11 +2,14 @@
 ///
 ///     0    version, 8 bytes
 ///     8    time stamp, 8
-///     16   flags, 1: whether it expires, whether it has a digest
+///     16   flags, 1: whether it expires, whether it has a digest, whether it is a collection
 ///     17   expiry, 8, if it does; digest, 16, if it has one; length of the value, 4
 package struct EntryHead {
     @inlinable static var expiryFlag: UInt8 { 1 }
     @inlinable static var digestFlag: UInt8 { 2 }
+    @inlinable static var collectionFlag: UInt8 { 4 }
+    /// A collection has no digest.
+    private static var flagsMax: UInt8 { collectionFlag | expiryFlag }
     @inlinable static var flagsPlace: Int { 16 }
     @inlinable static var expiryStart: Int { 17 }
 
@@ -22,12 +25,13 @@ package struct EntryHead {
         self.init(flags: record.load(fromByteOffset: Self.flagsPlace, as: UInt8.self))
     }
 
-    package init(expires: Bool, hasDigest: Bool) {
-        flags = (expires ? Self.expiryFlag : 0) | (hasDigest ? Self.digestFlag : 0)
+    package init(expires: Bool, hasDigest: Bool, isCollection: Bool = false) {
+        flags = (expires ? Self.expiryFlag : 0) | (hasDigest ? Self.digestFlag : 0) | (isCollection ? Self.collectionFlag : 0)
     }
 
     var expires: Bool { flags & Self.expiryFlag != 0 }
     var hasDigest: Bool { flags & Self.digestFlag != 0 }
+    var isCollection: Bool { flags & Self.collectionFlag != 0 }
     var digestStart: Int { Self.expiryStart + (expires ? 8 : 0) }
     /// All of them.
     package var bytes: Int {
@@ -39,11 +43,11 @@ package struct EntryHead {
     @inlinable @inline(__always)
     package static func write(
         _ version: Version, _ timestamp: Timestamp, _ expiry: Timestamp?, _ digest: ContentDigest?, valueBytes: Int,
-        to start: UnsafeMutableRawPointer
+        isCollection: Bool = false, to start: UnsafeMutableRawPointer
     ) {
         start.storeBytes(of: version.rawValue.littleEndian, as: UInt64.self)
         start.storeBytes(of: timestamp.milliseconds.littleEndian, toByteOffset: 8, as: UInt64.self)
-        let flags = (expiry == nil ? 0 : expiryFlag) | (digest == nil ? 0 : digestFlag)
+        let flags = (expiry == nil ? 0 : expiryFlag) | (digest == nil ? 0 : digestFlag) | (isCollection ? collectionFlag : 0)
         start.storeBytes(of: flags, toByteOffset: flagsPlace, as: UInt8.self)
         var offset = expiryStart
         if let expiry {
@@ -60,7 +64,7 @@ package struct EntryHead {
 
     /// How many bytes the entry takes with which `bytes` begin; nil: they begin with none.
     static func recordBytes(_ bytes: UnsafeRawBufferPointer) -> Int? {
-        guard bytes.count > flagsPlace, bytes[flagsPlace] <= expiryFlag | digestFlag else { return nil }
+        guard bytes.count > flagsPlace, bytes[flagsPlace] <= flagsMax else { return nil }
         let start = EntryHead(flags: bytes[flagsPlace]).bytes
         guard bytes.count >= start else { return nil }
         let valueCount = Int(bytes.littleEndian(at: start - 4) as UInt32)
@@ -74,7 +78,7 @@ extension EntryHead: WireFormat {
     package func write(to writer: inout ByteWriter) { writer.write(flags) }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         flags = try reader.readUInt8()
-        guard flags <= Self.expiryFlag | Self.digestFlag else { throw .invalid("entry") }
+        guard flags <= Self.flagsMax else { throw .invalid("entry") }
     }
 }
 

@@ -49,7 +49,11 @@ package struct EntryView {
     }
     /// The value, where others may have it too; nil: to have it is to copy it.
     package var shared: [UInt8]? { sharedValue?.pointee.bytes }
-    package var content: Content { sharedValue?.pointee ?? Content(Array(value), digest: digest) }
+    package var content: Content {
+        sharedValue?.pointee ?? (isCollection ? .collection(Array(value)) : Content(Array(value), digest: digest))
+    }
+
+    @inlinable package var isCollection: Bool { record[EntryHead.flagsPlace] & EntryHead.collectionFlag != 0 }
     package var entry: Entry { Entry(content, version: version, timestamp: timestamp, expiry: expiry) }
 
     private var head: EntryHead { EntryHead(flags: record[EntryHead.flagsPlace]) }

@@ -96,7 +96,7 @@ extension Entry: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(version)
         writer.write(timestamp)
-        writer.write(EntryHead(expires: expiry != nil, hasDigest: digest != nil))
+        writer.write(EntryHead(expires: expiry != nil, hasDigest: digest != nil, isCollection: isCollection))
         if let expiry { writer.write(expiry) }
         if let digest { writer.write(digest) }
         writer.write(value)
@@ -107,9 +107,10 @@ extension Entry: WireFormat {
         let head: EntryHead = try reader.read()
         let expiry: Timestamp? = head.expires ? try reader.read() : nil
         let digest: ContentDigest? = head.hasDigest ? try reader.read() : nil
+        let value = try reader.readBytes(max: Limits.valueBytesMax)
         self.init(
-            value: try reader.readBytes(max: Limits.valueBytesMax), version: version,
-            timestamp: timestamp, expiry: expiry, digest: digest)
+            head.isCollection ? .collection(value) : Content(value, digest: digest), version: version, timestamp: timestamp,
+            expiry: expiry)
     }
 }
 
@@ -194,6 +195,10 @@ extension LogEntry.Change: WireFormat {
             writer.write(expiry)
             writer.write(value.digest)
             writer.write(value.bytes)
+        case .set(.collection(let head), let expiry):
+            writer.write(UInt8(6))
+            writer.write(expiry)
+            writer.write(head)
         case .delete: writer.write(UInt8(2))
         case .nothing: writer.write(UInt8(3))
         case .several(let changes):
@@ -234,6 +239,9 @@ extension LogEntry.Change: WireFormat {
             let expiry: Timestamp? = try reader.readOptional()
             let digest: ContentDigest? = kind == 5 ? try reader.read() : nil
             return .set(Content(try reader.readBytes(max: Limits.valueBytesMax), digest: digest), expiry: expiry)
+        case 6:
+            let expiry: Timestamp? = try reader.readOptional()
+            return .set(.collection(try reader.readBytes(max: Limits.largeValueBytes - 1)), expiry: expiry)
         case 2: return .delete
         case 3: return .nothing
         default: throw .invalid("change")

@@ -2,6 +2,8 @@
 package enum Content: Sendable {
     case plain([UInt8])
     case digested(DigestedValue)
+    /// The head of one (`CollectionHead`), which nobody is to take for a string.
+    case collection([UInt8])
 
     package init(_ bytes: [UInt8], digest: ContentDigest?) {
         if let digest { self = .digested(DigestedValue(bytes, digest)) } else { self = .plain(bytes) }
@@ -9,10 +11,16 @@ package enum Content: Sendable {
 
     package var bytes: [UInt8] {
         switch self {
-        case .plain(let bytes): bytes
+        case .plain(let bytes), .collection(let bytes): bytes
         case .digested(let value): value.bytes
         }
     }
+
+    package var isCollection: Bool {
+        if case .collection = self { true } else { false }
+    }
+
+    package var head: CollectionHead? { isCollection ? bytes.withUnsafeBytes(CollectionHead.init) : nil }
 
     /// Of a large value, as the primary took it: members count the entry by it. Nil: by the value itself.
     package var digest: ContentDigest? {
@@ -21,7 +29,9 @@ package enum Content: Sendable {
 }
 
 extension Content: Equatable {
-    package static func == (one: Content, other: Content) -> Bool { one.digest == other.digest && one.bytes == other.bytes }
+    package static func == (one: Content, other: Content) -> Bool {
+        one.isCollection == other.isCollection && one.digest == other.digest && one.bytes == other.bytes
+    }
 }
 
 /// A large value with its digest.

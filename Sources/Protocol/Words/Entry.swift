@@ -21,6 +21,7 @@ package struct Entry: Equatable, Sendable {
 
     package var value: [UInt8] { content.bytes }
     package var digest: ContentDigest? { content.digest }
+    package var isCollection: Bool { content.isCollection }
 
     /// With the digest that its value has, whatever it was: of what a disk has kept for a while.
     package var recounted: Entry {

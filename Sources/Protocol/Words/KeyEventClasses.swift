@@ -7,6 +7,11 @@ package struct KeyEventClasses: OptionSet, Sendable {
 
     private static let generic = Self(rawValue: 1 << 0)
     private static let string = Self(rawValue: 1 << 1)
+    private static let list = Self(rawValue: 1 << 2)
+    private static let set = Self(rawValue: 1 << 3)
+    private static let hash = Self(rawValue: 1 << 4)
+    private static let sortedSet = Self(rawValue: 1 << 5)
+    private static let stream = Self(rawValue: 1 << 8)
     private static let expired = Self(rawValue: 1 << 6)
     private static let new = Self(rawValue: 1 << 10)
     /// `A`: from `g` to `d`.
@@ -45,10 +50,19 @@ package struct KeyEventClasses: OptionSet, Sendable {
 
     package func includes(_ kind: KeyEvent.Kind) -> Bool {
         switch kind {
-        case .set, .setrange, .setbit, .incrby, .incrbyfloat, .append: contains(.string)
+        case .set, .setrange, .setbit, .incrby, .incrbyfloat, .append, .pfadd: contains(.string)
         case .del, .expire, .persist, .copyTo, .renameFrom, .renameTo: contains(.generic)
         case .expired: contains(.expired)
         case .new: contains(.new)
+        case .lpush, .rpush, .lpop, .rpop, .linsert, .lset, .lrem, .ltrim, .sortstore: contains(.list)
+        case .sadd, .srem, .spop, .sinterstore, .sunionstore, .sdiffstore: contains(.set)
+        case .hset, .hdel, .hincrby, .hincrbyfloat: contains(.hash)
+        case .zadd, .zincr, .zrem, .zpopmin, .zpopmax, .zremrangebyscore, .zremrangebyrank, .zremrangebylex, .zinterstore,
+            .zunionstore, .zdiffstore, .zrangestore, .georadiusstore, .geosearchstore:
+            contains(.sortedSet)
+        case .xadd, .xtrim, .xdel, .xsetid, .xgroupCreate, .xgroupCreateConsumer, .xgroupDeleteConsumer, .xgroupDestroy,
+            .xgroupSetID:
+            contains(.stream)
         }
     }
 }

@@ -11,6 +11,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
     case interrupted = 8
     case procedureTooLarge = 9
     case procedureTooSlow = 10
+    case wrongType = 11
 
     package var message: String {
         switch self {
@@ -25,6 +26,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
             "a script or transaction may answer with 16 MiB, and take 24 MiB with what it writes; nothing was done"
         case .procedureTooSlow:
             "the transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
+        case .wrongType: "the key holds a collection, not a string"
         case .notFinite: "increment would produce NaN or Infinity"
         }
     }

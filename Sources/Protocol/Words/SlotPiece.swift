@@ -60,7 +60,7 @@ package struct SlotPiece: Equatable, Sendable {
         switch Space(of: name, in: slot) {
         case nil: name.count <= Limits.keyBytesMax
         case .database, .scripts: name.count <= Space.prefixBytes + Limits.keyBytesMax
-        case .replies: false
+        case .replies, .pages, .garbage: false
         }
     }
 

@@ -14,6 +14,10 @@ package enum Space: UInt8, Sendable {
     case scripts = 2
     /// Long replies of procedures under their request ids, until their coordinators have them.
     case replies = 3
+    /// Of collections, under a `CollectionID` and a number.
+    case pages = 4
+    /// Ids whose pages are to be removed; not before the `Timestamp` that is the value, where there is one.
+    case garbage = 5
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -75,7 +79,7 @@ extension Slot {
         case nil: Slot(key: name) == self
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
-        case .replies: true
+        case .replies, .pages, .garbage: true
         }
     }
 }

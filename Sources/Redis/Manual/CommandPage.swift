@@ -48,7 +48,10 @@ package struct CommandPage: Sendable {
         self.beneath = beneath
     }
 
-    static let all = strings + bitmaps + keys + server + cluster + connections + transactions + scripts + channels
+    /// Those that `TorcCollections` carries out.
+    static let collections: [CommandPage] = []
+
+    static let all = strings + bitmaps + keys + server + cluster + connections + transactions + scripts + channels + collections
 
     package func accepts(count: Int) -> Bool { arity >= 0 ? count == arity : count >= -arity }
 

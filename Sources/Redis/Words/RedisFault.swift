@@ -18,6 +18,7 @@ package struct RedisFault: Error, Equatable, Sendable {
     package static let notAnInteger = RedisFault("ERR value is not an integer or out of range")
     package static let notAFloat = RedisFault("ERR value is not a valid float")
     package static let notFinite = RedisFault("ERR increment would produce NaN or Infinity")
+    package static let wrongType = RedisFault("WRONGTYPE Operation against a key holding the wrong kind of value")
     package static let noSuchKey = RedisFault("ERR no such key")
     package static let tooLong = RedisFault("ERR string exceeds maximum allowed size (proto-max-bulk-len)")
     package static let crossSlot = RedisFault(
@@ -52,6 +53,7 @@ package struct RedisFault: Error, Equatable, Sendable {
         case .valueTooLong: self = .tooLong
         case .notADecimal: self = .notAFloat
         case .notFinite: self = .notFinite
+        case .wrongType: self = .wrongType
         case .otherSlot: self = .crossSlot
         case .interrupted: self = RedisFault("TRYAGAIN \(fault.message)")
         case .procedureTooLarge, .procedureTooSlow: self = RedisFault("ERR \(fault.message)")

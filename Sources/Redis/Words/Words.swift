@@ -1,7 +1,7 @@
 import TorcProtocol
 
 /// What words of commands say.
-extension ArraySlice<UInt8> {
+extension UnsafeRawBufferPointer {
     /// Whether it is that word, in whatever case.
     /// - Parameter word: in lower case.
     package func means(_ word: StaticString) -> Bool {
@@ -15,18 +15,21 @@ extension ArraySlice<UInt8> {
 
     /// Decimal, as Redis reads integers: no sign but `-`, no leading zero, no space.
     package var integer: Int64? {
-        withUnsafeBufferPointer { bytes in
-            let digits = bytes.dropFirst(bytes.first == UInt8(ascii: "-") ? 1 : 0)
-            guard (1...19).contains(digits.count), digits.first != UInt8(ascii: "0") || bytes.count == 1 else { return nil }
-            var number: UInt64 = 0
-            for digit in digits {
-                guard digit &- UInt8(ascii: "0") < 10 else { return nil }
-                number = number * 10 + UInt64(digit - UInt8(ascii: "0"))
-            }
-            if digits.count == bytes.count { return Int64(exactly: number) }
-            return number <= Int64.min.magnitude ? Int64(truncatingIfNeeded: 0 &- number) : nil
+        let digits = dropFirst(first == UInt8(ascii: "-") ? 1 : 0)
+        guard (1...19).contains(digits.count), digits.first != UInt8(ascii: "0") || count == 1 else { return nil }
+        var number: UInt64 = 0
+        for digit in digits {
+            guard digit &- UInt8(ascii: "0") < 10 else { return nil }
+            number = number * 10 + UInt64(digit - UInt8(ascii: "0"))
         }
+        if digits.count == count { return Int64(exactly: number) }
+        return number <= Int64.min.magnitude ? Int64(truncatingIfNeeded: 0 &- number) : nil
     }
+}
+
+extension ArraySlice<UInt8> {
+    package func means(_ word: StaticString) -> Bool { withUnsafeBytes { $0.means(word) } }
+    package var integer: Int64? { withUnsafeBytes { $0.integer } }
 
     package var text: String { String(decoding: self, as: UTF8.self) }
 }

@@ -32,7 +32,7 @@ extension Entry: TableRecord {
     var recordBytes: Int { headBytes + value.count }
 
     func writeRecord(to start: UnsafeMutableRawPointer) {
-        EntryHead.write(version, timestamp, expiry, digest, valueBytes: value.count, to: start)
+        EntryHead.write(version, timestamp, expiry, digest, valueBytes: value.count, isCollection: isCollection, to: start)
         value.withUnsafeBytes { start.write($0, at: headBytes) }
     }
 
@@ -47,19 +47,19 @@ extension PlainEntry: TableRecord {
     private var digest: ContentDigest? { large?.digest }
     @inline(__always)
     private var headBytes: Int {
-        isLarge ? EntryHead(expires: false, hasDigest: true).bytes : EntryHead.bytesMin
+        EntryHead(expires: expiry != nil, hasDigest: isLarge).bytes
     }
     @inline(__always)
     var recordBytes: Int { headBytes + value.count }
 
     @inline(__always)
     func writeRecord(to start: UnsafeMutableRawPointer) {
-        EntryHead.write(version, timestamp, nil, digest, valueBytes: value.count, to: start)
+        EntryHead.write(version, timestamp, expiry, digest, valueBytes: value.count, isCollection: isCollection, to: start)
         start.write(value, at: headBytes)
     }
 
     var largeRecord: LargeRecord? {
-        large.map { LargeRecord(version: version, timestamp: timestamp, expiry: nil, content: .digested($0)) }
+        large.map { LargeRecord(version: version, timestamp: timestamp, expiry: expiry, content: .digested($0)) }
     }
 }
 

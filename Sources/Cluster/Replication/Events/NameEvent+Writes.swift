@@ -1,11 +1,5 @@
 import TorcProtocol
 
-/// What a write does to an entry of its slot, once it is committed.
-struct NameEvent {
-    let kind: KeyEvent.Kind
-    let name: [UInt8]
-}
-
 extension [NameEvent] {
     /// - Parameter change: what the write came to: it sets, or deletes.
     mutating func note(_ item: KeyedWrite, _ change: LogEntry.Change, wasThere: Bool) {

@@ -15,26 +15,26 @@ enum EntryHash {
     /// As that of the entry that `view` shows.
     static func sum(of view: EntryView) -> UInt64 {
         if let digest = view.digest { return sum(of: view, digest: digest) }
-        return hash(head(view.version, view.timestamp, view.expiry), view.key, view.value, seed: 0)
+        return hash(head(view.version, view.timestamp, view.expiry, view.isCollection), view.key, view.value, seed: 0)
     }
 
     @inline(never)
     private static func sum(of view: EntryView, digest: ContentDigest) -> UInt64 {
-        digest.withBytes { hash(head(view.version, view.timestamp, view.expiry), view.key, $0, seed: 0) }
+        digest.withBytes { hash(head(view.version, view.timestamp, view.expiry, false), view.key, $0, seed: 0) }
     }
 
     private typealias Head = (UInt64, UInt64, UInt64, UInt64)
 
-    private static func head(_ version: Version, _ timestamp: Timestamp, _ expiry: Timestamp?) -> Head {
+    private static func head(_ version: Version, _ timestamp: Timestamp, _ expiry: Timestamp?, _ isCollection: Bool) -> Head {
         (
             version.rawValue.littleEndian, timestamp.milliseconds.littleEndian,
-            (expiry?.milliseconds ?? 0).littleEndian, UInt64(expiry == nil ? 0 : 1).littleEndian
+            (expiry?.milliseconds ?? 0).littleEndian, UInt64((expiry == nil ? 0 : 1) | (isCollection ? 2 : 0)).littleEndian
         )
     }
 
     private static func hash(_ entry: Entry, _ key: [UInt8], seed: UInt64) -> UInt64 {
         key.withUnsafeBytes { key in
-            let head = head(entry.version, entry.timestamp, entry.expiry)
+            let head = head(entry.version, entry.timestamp, entry.expiry, entry.isCollection)
             if let digest = entry.digest { return digest.withBytes { hash(head, key, $0, seed: seed) } }
             return entry.value.withUnsafeBytes { hash(head, key, $0, seed: seed) }
         }

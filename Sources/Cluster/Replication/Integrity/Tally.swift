@@ -15,11 +15,15 @@ package struct Tally: Equatable, Sendable {
         /// Replies that are kept; all of them expire.
         package fileprivate(set) var replies: UInt32 = 0
         package fileprivate(set) var replyBytes: UInt32 = 0
+        package fileprivate(set) var pages: UInt32 = 0
+        package fileprivate(set) var garbage: UInt32 = 0
 
         @inline(never)
         fileprivate mutating func count(_ sign: Int, in space: Space, valueBytes: Int, expires: Bool) {
             switch space {
             case .scripts: break
+            case .pages: pages &+= UInt32(truncatingIfNeeded: sign)
+            case .garbage: garbage &+= UInt32(truncatingIfNeeded: sign)
             case .replies:
                 replies &+= UInt32(truncatingIfNeeded: sign)
                 replyBytes &+= UInt32(truncatingIfNeeded: sign &* valueBytes)
@@ -32,7 +36,7 @@ package struct Tally: Equatable, Sendable {
 
     /// Of all databases; without what the ring keeps for itself, here and in `bytes`.
     package private(set) var keys: UInt64 = 0
-    /// Of keys and values.
+    /// Of keys, values and pages.
     package private(set) var bytes: UInt64 = 0
     /// The sum over `EntryHash` of the entries, modulo 2⁶⁴ so that it can be taken apart again.
     package private(set) var digest: UInt64 = 0
@@ -68,6 +72,7 @@ package struct Tally: Equatable, Sendable {
     private mutating func count(_ sign: Int, _ name: UnsafeRawBufferPointer, valueBytes: Int, expires: @autoclosure () -> Bool) {
         if let space = Space(of: name, in: slot) {
             spaces.count(sign, in: space, valueBytes: valueBytes, expires: expires())
+            if space == .pages { bytes &+= UInt64(truncatingIfNeeded: sign &* (name.count &+ valueBytes)) }
             guard space == .database else { return }
         } else if name.count > Limits.keyBytesMax {
             return
@@ -85,6 +90,8 @@ package struct Tally: Equatable, Sendable {
         sum.spaces.expiring &+= other.spaces.expiring
         sum.spaces.replies &+= other.spaces.replies
         sum.spaces.replyBytes &+= other.spaces.replyBytes
+        sum.spaces.pages &+= other.spaces.pages
+        sum.spaces.garbage &+= other.spaces.garbage
         return sum
     }
 }
@@ -108,7 +115,7 @@ extension Tally.Spaces: WireFormat {
     package var isEmpty: Bool { self == Self() }
 
     package func write(to writer: inout ByteWriter) {
-        for number in [keys, expiring, replies, replyBytes] { writer.write(number) }
+        for number in [keys, expiring, replies, replyBytes, pages, garbage] { writer.write(number) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -116,5 +123,7 @@ extension Tally.Spaces: WireFormat {
         expiring = try reader.readUInt32()
         replies = try reader.readUInt32()
         replyBytes = try reader.readUInt32()
+        pages = try reader.readUInt32()
+        garbage = try reader.readUInt32()
     }
 }

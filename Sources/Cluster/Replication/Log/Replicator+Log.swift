@@ -86,7 +86,7 @@ extension Replicator {
         store.setMeta(.request(replica.slot, entry.version), to: writer.bytes)
     }
 
-    /// As `applyChanges`, without a copy of anything; nothing happens where the store or the expiry needs one.
+    /// As `applyChanges`, without a copy of anything; nothing happens where the store needs one.
     private func applyInPlace(_ entry: LogEntry, to replica: Replica) -> Bool {
         guard replica.scrub == nil else { return false }
         return entry.withSmallValue { key, value in
@@ -112,16 +112,19 @@ extension Replicator {
         change(key, from: old, to: entry, in: replica)
     }
 
-    /// As `put`, without a copy of what is there; nothing happens where the store or the expiry needs one.
+    /// As `put`, without a copy of what is there; nothing happens where the store needs one.
     private func putInPlace(_ entry: Entry, key: [UInt8], in replica: Replica) -> Bool {
-        guard entry.expiry == nil else { return false }
-        return entry.withPlain { plain in key.withUnsafeBytes { putInPlace(plain, key: $0, in: replica) } }
+        entry.withPlain {
+            var plain = $0
+            (plain.expiry, plain.isCollection) = (entry.expiry, entry.isCollection)
+            return key.withUnsafeBytes { putInPlace(plain, key: $0, in: replica) }
+        }
     }
 
-    private func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
+    func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
         var expiry: Timestamp?
         guard exchange(entry, key: key, in: replica, expiry: &expiry) else { return false }
-        if let expiry { indexExpiry(of: Array(key), from: expiry, to: nil, in: replica) }
+        if expiry != entry.expiry { indexExpiry(of: Array(key), from: expiry, to: entry.expiry, in: replica) }
         batch.noteChange()
         return true
     }
@@ -213,10 +216,10 @@ extension Replicator {
 }
 
 extension Entry {
-    /// - Precondition: it does not expire.
     fileprivate func withPlain<R>(_ body: (PlainEntry) -> R) -> R {
         switch content {
-        case .plain(let value): value.withUnsafeBytes { body(PlainEntry(value: $0, version: version, timestamp: timestamp)) }
+        case .plain(let value), .collection(let value):
+            value.withUnsafeBytes { body(PlainEntry(value: $0, version: version, timestamp: timestamp)) }
         case .digested(let large):
             withExtendedLifetime(large) { body(PlainEntry(large: large, version: version, timestamp: timestamp)) }
         }

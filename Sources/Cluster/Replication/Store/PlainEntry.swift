@@ -1,10 +1,12 @@
 import TorcProtocol
 
-/// A value that is to be put and does not expire, shown where it lies. What it shows is valid within the call that is given it.
+/// A value that is to be put, shown where it lies. What it shows is valid within the call that is given it.
 package struct PlainEntry {
     package let value: UnsafeRawBufferPointer
     package let version: Version
     package let timestamp: Timestamp
+    package var expiry: Timestamp?
+    package var isCollection = false
     /// The same value, where it has a digest. Not counted: most have none.
     private let unmanagedLarge: Unmanaged<DigestedValue>?
 

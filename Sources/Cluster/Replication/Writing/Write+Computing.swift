@@ -17,10 +17,21 @@ extension Write {
         }
     }
 
+    /// The others replace or remove what is there, or its expiry, whatever it is.
+    private var needsString: Bool {
+        if case .value = condition { return true }
+        switch action {
+        case .read: return false
+        case .set, .delete, .keep, .copy: return answersOld
+        case .add, .addDecimal, .append, .overwrite, .setBit: return true
+        }
+    }
+
     /// - Parameters:
     ///   - present: what is under the key after all writes before this one; nil: nothing, or it has expired.
     ///   - now: the primary's time of day.
     func computed(on present: Entry?, at now: Timestamp) -> Computation {
+        if present?.isCollection == true, needsString { return Computation(change: .nothing, answer: .refused(.wrongType)) }
         let until = lifetime.end(after: present, at: now)
         guard condition.isMet(by: present, expiry: until) else {
             return Computation(change: .nothing, answer: .conflict(Present(present)))
@@ -62,10 +73,9 @@ extension Write {
 
     /// What it makes. The digest of a large value is taken only where nobody has done so before.
     private func content(_ value: [UInt8], _ present: Entry?) -> Content {
-        guard value.count >= Limits.largeValueBytes else { return .plain(value) }
-        if case .keep = action, let present, present.digest != nil { return present.content }
-        if case .set(let content) = action, content.digest != nil { return content }
-        return Content(value, digest: ContentDigest(of: value))
+        if case .keep = action, let present, present.digest != nil || present.isCollection { return present.content }
+        if case .set(let content) = action, content.digest != nil || content.isCollection { return content }
+        return Content(value, digest: value.count >= Limits.largeValueBytes ? ContentDigest(of: value) : nil)
     }
 }
 

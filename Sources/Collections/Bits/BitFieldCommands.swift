@@ -1,0 +1,3 @@
+enum BitFieldCommands {
+    static let table: [String: Handler] = [:]
+}

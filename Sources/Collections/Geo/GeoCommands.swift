@@ -1,0 +1,3 @@
+enum GeoCommands {
+    static let table: [String: Handler] = [:]
+}
