@@ -68,6 +68,9 @@ enum CommandCommand {
             throw RedisFault("ERR Invalid number of arguments specified for command")
         }
         let keys = page.keys.flatMap { range in range.keys(of: inner).map { ($0, range.flags(in: inner)) } }
+        guard !keys.isEmpty || page.flags.contains("no_mandatory_keys") else {
+            throw RedisFault("ERR Invalid arguments specified for command")
+        }
         writer.array(keys.count)
         for (key, flags) in keys {
             if withFlags { writer.array(2) }

@@ -9,7 +9,7 @@ package enum Help {
             "CONSISTENCY [one|quorum|all]", "GETNAME", "ID", "INFO", "KILL <address>",
             "KILL [ID <id>] [ADDR <address>] [LADDR <address>] [TYPE <type>] [USER <name>] [SKIPME yes|no]",
             "LIST [TYPE <type>] [ID <id> ...]", "NO-EVICT on|off", "NO-TOUCH on|off", "PAUSE <milliseconds> [WRITE|ALL]",
-            "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>", "UNPAUSE",
+            "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>", "UNBLOCK <id> [TIMEOUT|ERROR]", "UNPAUSE",
         ],
         "CLUSTER": [
             "COUNTKEYSINSLOT <slot>", "GETKEYSINSLOT <slot> <count>", "INFO", "KEYSLOT <key>", "LINKS", "MYID", "NODES",
@@ -28,6 +28,11 @@ package enum Help {
         "SLOWLOG": ["GET [<count>]", "LEN", "RESET"],
         "LATENCY": ["HISTORY <event>", "LATEST", "RESET [<event> ...]"],
         "SCRIPT": ["EXISTS <sha1> ...", "FLUSH [ASYNC|SYNC]", "KILL", "LOAD <script>"],
+        "XGROUP": [
+            "CREATE <key> <group> <id>|$ [MKSTREAM] [ENTRIESREAD <count>]", "CREATECONSUMER <key> <group> <consumer>",
+            "DELCONSUMER <key> <group> <consumer>", "DESTROY <key> <group>", "SETID <key> <group> <id>|$ [ENTRIESREAD <count>]",
+        ],
+        "XINFO": ["CONSUMERS <key> <group>", "GROUPS <key>", "STREAM <key> [FULL [COUNT <count>]]"],
         "DEBUG": ["SLEEP <seconds>"],
     ]
 

@@ -5,45 +5,7 @@ enum Unsupported {
     private static let manual = "docs/redis.md#what-is-not-there"
 
     private static let families: [(names: String, reason: String)] = [
-        (
-            """
-            lpush rpush lpushx rpushx lpop rpop llen lrange lindex lset linsert lrem ltrim lmove rpoplpush lpos lmpop \
-            blpop brpop blmove brpoplpush blmpop
-            """, "Torc has strings only, no lists"
-        ),
-        (
-            """
-            sadd srem smembers sismember smismember scard spop srandmember smove sinter sintercard sunion sdiff \
-            sinterstore sunionstore sdiffstore sscan
-            """, "Torc has strings only, no sets"
-        ),
-        (
-            """
-            hset hget hmset hmget hgetall hdel hexists hincrby hincrbyfloat hkeys hvals hlen hstrlen hsetnx hscan \
-            hrandfield
-            """, "Torc has strings only, no hashes"
-        ),
-        (
-            """
-            zadd zrem zscore zmscore zrange zrevrange zrangebyscore zrevrangebyscore zrangebylex zrevrangebylex zrank \
-            zrevrank zcard zcount zlexcount zincrby zinter zunion zdiff zinterstore zunionstore zdiffstore zscan \
-            zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop zrandmember zrangestore zintercard zremrangebyrank \
-            zremrangebyscore zremrangebylex
-            """, "Torc has strings only, no sorted sets"
-        ),
-        (
-            "xadd xread xrange xrevrange xlen xdel xtrim xgroup xreadgroup xack xclaim xautoclaim xpending xinfo xsetid",
-            "Torc has no streams"
-        ),
-        (
-            """
-            geoadd geopos geodist geosearch geosearchstore geohash georadius georadiusbymember georadius_ro \
-            georadiusbymember_ro
-            """, "Torc has no geo sets"
-        ),
-        ("pfadd pfcount pfmerge pfdebug pfselftest", "Torc has no HyperLogLog"),
-        ("bitop bitfield bitfield_ro", "of bits Torc has SETBIT, GETBIT, BITCOUNT and BITPOS"),
-        ("lcs sort sort_ro", "Torc does not compare or sort values"),
+        ("pfdebug pfselftest", "of HyperLogLog Torc has PFADD, PFCOUNT and PFMERGE"),
         ("function fcall fcall_ro", "Torc has no functions; EVAL and SCRIPT LOAD are there"),
         ("acl", "Torc has no users, passwords or access lists"),
         ("module", "Torc loads no modules"),
@@ -61,7 +23,6 @@ enum Unsupported {
     private static let beneath: [(container: String, names: String, reason: String)] = [
         ("client", "tracking trackinginfo caching getredir", "Torc tells no client which keys have changed"),
         ("script", "debug", "Torc has no debugger for scripts"),
-        ("client", "unblock", "Torc has no commands that wait for data"),
         ("memory", "doctor malloc-stats purge stats", "INFO memory says what there is"),
         ("latency", "doctor graph histogram", "LATENCY LATEST and HISTORY are there, and histograms at /metrics"),
         (

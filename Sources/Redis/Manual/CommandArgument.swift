@@ -6,6 +6,8 @@
 ///     NAME, name=NAME     a word that stands there as it is; followed by another one, it introduces that one
 ///     name(a b), (a|b)    all of these, one of these
 ///     [a], a...           it may be missing, it may come several times
+///     NAME a...!          each time with the word that introduces it
+///     a#1                 of which `KeyPositions` it is, where not of the next
 struct CommandArgument: Equatable {
     var name: String
     var kind: String
@@ -13,6 +15,8 @@ struct CommandArgument: Equatable {
     var token: String?
     var isOptional = false
     var isMultiple = false
+    var repeatsToken = false
+    var keyPositions: Int?
     var parts: [CommandArgument] = []
 
     static func parse(_ text: String) -> [CommandArgument] {
@@ -50,15 +54,16 @@ private struct Reader {
             item.kind = isChoice ? "oneof" : "block"
             item.parts = parts
         }
-        if take("...") { item.isMultiple = true }
+        if take("#") { item.keyPositions = rest.popFirst()?.wholeNumberValue }
+        if take("...") { (item.isMultiple, item.repeatsToken) = (true, take("!")) }
         return item
     }
 
     private mutating func word() -> CommandArgument {
-        let word = rest.prefix { !" |()[].".contains($0) }
+        let word = rest.prefix { !" |()[].#".contains($0) }
         rest = rest[word.endIndex...]
         let halves = word.split(separator: "=", maxSplits: 1)
-        if let token = halves.last, token.allSatisfy({ $0.isUppercase || $0 == "-" }) {
+        if let token = halves.last, halves.count == 2 || token.allSatisfy({ $0.isUppercase || $0 == "-" }) {
             if halves.count == 1, take(" ") {
                 var introduced = item()
                 introduced.token = String(token)

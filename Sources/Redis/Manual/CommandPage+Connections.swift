@@ -63,6 +63,9 @@ extension CommandPage {
                     .init(
                         "setname", 3, "2.6.9", flags: "noscript loading stale", takes: "connection-name",
                         "Gives this connection a name."),
+                    .init(
+                        "unblock", -3, "5.0.0", flags: "admin noscript loading stale",
+                        takes: "client-id:integer [timeout_error(TIMEOUT|ERROR)]", "Ends the wait of a connection of this node."),
                     .init("unpause", 2, "6.2.0", flags: "admin noscript loading stale", cost: "O(N)", "Ends a CLIENT PAUSE."),
                 ]),
         ])

@@ -7,7 +7,7 @@ extension CommandPage {
         writer.bulk(name)
         writer.integer(arity)
         writer.words(flags)
-        let fixed = keys.filter { !$0.isCounted }
+        let fixed = keys.filter { $0.search == .fixed }
         writer.integer(fixed.first?.first ?? 0)
         writer.integer(fixed.last?.lastOfCommand ?? 0)
         writer.integer(fixed.first?.step ?? 0)
@@ -48,10 +48,19 @@ extension KeyPositions {
         writer.bulk("flags")
         writer.words(flags)
         writer.bulk("begin_search")
-        writer.search("index", [("index", first)])
+        switch search {
+        case .fixed, .counted: writer.search("index", [("index", first)])
+        case .behind(let keyword): writer.search("keyword", keyword: keyword, [("startfrom", first)])
+        case .streams: writer.search("keyword", keyword: "STREAMS", [("startfrom", first)])
+        case .patterns, .storedBySort: writer.search("unknown", [])
+        }
         writer.bulk("find_keys")
-        if isCounted { return writer.search("keynum", [("keynumidx", 0), ("firstkey", 1), ("keystep", step)]) }
-        writer.search("range", [("lastkey", last), ("keystep", step), ("limit", 0)])
+        switch search {
+        case .counted: writer.search("keynum", [("keynumidx", 0), ("firstkey", 1), ("keystep", step)])
+        case .fixed, .behind, .streams:
+            writer.search("range", [("lastkey", last), ("keystep", step), ("limit", search == .streams ? 2 : 0)])
+        case .patterns, .storedBySort: writer.search("unknown", [])
+        }
     }
 }
 
@@ -69,11 +78,12 @@ extension RESPWriter {
         }
     }
 
-    fileprivate mutating func search(_ type: String, _ numbers: [(String, Int)]) {
+    fileprivate mutating func search(_ type: String, keyword: String? = nil, _ numbers: [(String, Int)]) {
         map(2)
         pairs([("type", type)])
         bulk("spec")
-        map(numbers.count)
+        map(numbers.count + (keyword == nil ? 0 : 1))
+        if let keyword { pairs([("keyword", keyword)]) }
         for (name, number) in numbers {
             bulk(name)
             integer(number)
@@ -85,13 +95,14 @@ extension RESPWriter {
         bulk("arguments")
         array(list.count)
         for item in list {
-            let flags = (item.isOptional ? ["optional"] : []) + (item.isMultiple ? ["multiple"] : [])
-            let isKey = item.kind == "key"
+            var flags = (item.isOptional ? ["optional"] : []) + (item.isMultiple ? ["multiple"] : [])
+            if item.repeatsToken { flags.append("multiple_token") }
+            let isKey = item.kind == "key" || item.keyPositions != nil
             map(2 + [isKey, item.token != nil, !flags.isEmpty, !item.parts.isEmpty].count { $0 })
             pairs([("name", item.name), ("type", item.kind)])
             if isKey {
                 bulk("key_spec_index")
-                integer(keysBefore)
+                integer(item.keyPositions ?? keysBefore)
                 keysBefore += 1
             }
             if let token = item.token { pairs([("token", token)]) }

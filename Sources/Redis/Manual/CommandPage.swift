@@ -3,6 +3,8 @@
 package struct CommandPage: Sendable {
     package enum Group: String, Sendable {
         case string, bitmap, generic, connection, server, cluster, transactions, scripting, pubsub
+        case hash, list, set, stream, geo, hyperloglog
+        case sortedSet = "sorted-set"
     }
 
     /// In lower case; beneath another command with its name: `client|id`.
@@ -13,11 +15,10 @@ package struct CommandPage: Sendable {
     let since: String
     package let flags: [String]
     package private(set) var group = Group.server
-    /// Of Redis's access lists, with their `@`.
-    private(set) var categories: [String] = []
     package let keys: [KeyPositions]
     /// Where clients of Redis Cluster are to send it, and how its answers are put together.
     let tips: [String]
+    /// Of a collection N is how many elements it has, M how many the command names, returns or removes.
     let cost: String
     /// Since when, and what to use instead.
     let deprecated: (since: String, instead: String)?
@@ -49,7 +50,8 @@ package struct CommandPage: Sendable {
     }
 
     /// Those that `TorcCollections` carries out.
-    static let collections: [CommandPage] = []
+    static let collections = Array(
+        [hashes, lists, sets, sortedSets, streams, places, hyperLogLogs, bitFields, comparing, sorting].joined())
 
     static let all = strings + bitmaps + keys + server + cluster + connections + transactions + scripts + channels + collections
 
@@ -63,25 +65,25 @@ package struct CommandPage: Sendable {
         var page = self
         page.name = container + name
         page.group = group
-        page.categories = orderedCategories(of: group)
         page.beneath = beneath.map { $0.placed(in: group, beneath: name + "|") }
         return page
     }
 
-    /// With those that flags imply.
-    private func orderedCategories(of group: Group) -> [String] {
+    /// Of Redis's access lists, with their `@`: also those that flags imply.
+    var categories: [String] {
         var names = Set((ownCategories ?? group.category).split(separator: " ").map(String.init))
         if flags.contains("write") { names.insert("write") }
         if flags.contains("readonly"), group != .scripting { names.insert("read") }
         if flags.contains("pubsub") { names.insert("pubsub") }
+        if flags.contains("blocking") { names.insert("blocking") }
         if flags.contains("admin") { names.formUnion(["admin", "dangerous"]) }
         names.insert(flags.contains("fast") ? "fast" : "slow")
         return Self.categoryOrder.filter(names.contains).map { "@" + $0 }
     }
 
     private static let categoryOrder = [
-        "keyspace", "read", "write", "string", "bitmap", "pubsub", "admin", "fast", "slow", "dangerous", "connection",
-        "transaction", "scripting",
+        "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo", "stream",
+        "pubsub", "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction", "scripting",
     ]
 }
 
@@ -89,7 +91,8 @@ extension CommandPage.Group {
     /// Of most of its commands.
     fileprivate var category: String {
         switch self {
-        case .string, .bitmap, .connection, .scripting: rawValue
+        case .string, .bitmap, .connection, .scripting, .hash, .list, .set, .stream, .geo, .hyperloglog: rawValue
+        case .sortedSet: "sortedset"
         case .generic: "keyspace"
         case .transactions: "transaction"
         case .server, .cluster, .pubsub: ""

@@ -22,8 +22,9 @@ final class CommandTableTests: XCTestCase {
             StringCommands.table, NumberCommands.table, BitCommands.table, KeyCommands.table, ExpiryCommands.table,
             SessionCommand.table, ScriptCommand.table, NodeCommand.table,
         ]
-        XCTAssertEqual(Set(tables.flatMap(\.keys)), Set(CommandTable.all.map(\.name)), "each command has a page")
-        XCTAssertEqual(tables.reduce(0) { $0 + $1.count }, CommandTable.all.count)
+        let names = tables.flatMap(\.keys) + CommandPage.collections.map(\.name)
+        XCTAssertEqual(Set(names), Set(CommandTable.all.map(\.name)), "each command has a page")
+        XCTAssertEqual(names.count, CommandTable.all.count)
         for info in CommandTable.all { XCTAssertEqual(CommandTable.pages[info.place].name, info.name) }
         XCTAssertEqual(CommandTable.pages.prefix(3).map(\.name), ["get", "set", "incr"], "where plain commands are counted")
         for page in CommandPage.all where !page.beneath.isEmpty {
@@ -49,7 +50,7 @@ final class CommandTableTests: XCTestCase {
     func test_names_areUnique_short_andFoundInAnyCase() throws {
         XCTAssertEqual(Set(CommandTable.all.map(\.name)).count, CommandTable.all.count)
         for info in CommandTable.all {
-            XCTAssertLessThanOrEqual(info.name.utf8.count, 16, info.name)
+            XCTAssertLessThanOrEqual(info.name.utf8.count, 24, info.name)
             XCTAssertEqual(info.name, info.name.lowercased())
             for name in [info.name, info.name.uppercased(), info.name.capitalized] {
                 XCTAssertEqual(CommandTable.find(Array(name.utf8)[...])?.name, info.name)
@@ -81,6 +82,22 @@ final class CommandTableTests: XCTestCase {
         XCTAssertEqual(seen, Set(onKeys.map(\.name)), "each has a sample")
     }
 
+    func test_keys_areFoundWhereverTheyStand() throws {
+        let cases = [
+            ("blpop a b 0", "a b"), ("lcs a b LEN", "a b"), ("bitop and a b c", "a b c"), ("pfmerge a", "a"),
+            ("zunionstore a 2 b c WEIGHTS 1 2", "a b c"), ("blmpop 0 1 a LEFT", "a"), ("zunion 3 a b", ""), ("zunion -1 a", ""),
+            ("xread COUNT 1 STREAMS a streams 0 0", "a streams"), ("xread COUNT 1 a", ""), ("xread COUNT 1 STREAMS", ""),
+            ("xreadgroup COUNT 1 GROUP streams streams STREAMS a >", "a"), ("xgroup create a g $", "a"),
+            ("sort a GET store STORE b STORE c", "a c"), ("sort a STORE", "a"),
+            ("georadius a 1 1 1 m STOREDIST store ASC", "a store"),
+        ]
+        for (line, keys) in cases {
+            let command = RESPCommand(line.utf8.split(separator: 0x20).map(Array.init))
+            let found = try XCTUnwrap(CommandTable.find(command.slice(0))).keys(of: command)
+            XCTAssertEqual(found.map { $0[...].text }.joined(separator: " "), keys, line)
+        }
+    }
+
     func test_arity_isWhatIsTaken() throws {
         for info in CommandTable.all {
             XCTAssertNotEqual(info.arity, 0)
@@ -88,8 +105,8 @@ final class CommandTableTests: XCTestCase {
             XCTAssertTrue(info.accepts(count: abs(info.arity)))
             XCTAssertEqual(info.accepts(count: abs(info.arity) + 1), info.arity < 0)
             XCTAssertFalse(info.accepts(count: abs(info.arity) - 1))
-            // Without a channel it means all of them.
-            for range in info.page.keys where info.name != "sunsubscribe" {
+            // Without a channel it means all of them; PFMERGE needs no source.
+            for range in info.page.keys where info.name != "sunsubscribe" && info.name != "pfmerge" && range.search == .fixed {
                 XCTAssertGreaterThan(abs(info.arity), range.first, info.name)
             }
         }
@@ -124,8 +141,8 @@ final class CommandTableTests: XCTestCase {
         try client.check([
             ("NOSUCH a", "-ERR unknown command 'NOSUCH', with args beginning with: 'a' "),
             (
-                "XLEN a",
-                "-ERR unknown command 'XLEN', with args beginning with: 'a' (Torc has no streams\(manual)"
+                "LOLWUT a",
+                "-ERR unknown command 'LOLWUT', with args beginning with: 'a' (Torc draws nothing\(manual)"
             ),
             ("JSON.SET a", "-ERR unknown command 'JSON.SET', with args beginning with: 'a' (Torc loads no modules\(manual)"),
             (
