@@ -16,12 +16,17 @@ VALUE_MAX = 16 << 20
 _started, _folders = [], []
 
 
+def kill(process):
+    """With its children, where it has a session of its own."""
+    if process.poll() is not None: return
+    try: os.killpg(process.pid, signal.SIGKILL)
+    except ProcessLookupError: process.kill()
+    process.wait()
+
+
 @atexit.register
 def end_all():
-    for process in _started:
-        if process.poll() is None:
-            process.kill()
-            process.wait()
+    for process in _started: kill(process)
     for folder in _folders: shutil.rmtree(folder, ignore_errors=True)
 
 
@@ -53,7 +58,8 @@ def run(command, seconds):
 
 def free_ports(count):
     """Ports free for TCP and UDP, below those that connections get, and with their port + 10000 free (Redis's bus)."""
-    found, kept, candidate = [], [], 10000 + os.getpid() % 8000
+    # Runs that begin together have neighbouring process ids, and would reach for the same ports.
+    found, kept, candidate = [], [], 10000 + os.getpid() * 211 % 8000
     while len(found) < count:
         candidate += 1
         if candidate > 30000: candidate = 10001
@@ -107,6 +113,10 @@ class Server:
         """Resident memory in bytes."""
         with open(f'/proc/{self.pid}/status') as file:
             return next(int(line.split()[1]) << 10 for line in file if line.startswith('VmRSS:'))
+
+    def processor_seconds(self):
+        """Of its first thread, which runs the loop."""
+        with open(f'/proc/{self.pid}/schedstat') as file: return int(file.read().split()[0]) / 1e9
 
     def end(self, number=signal.SIGKILL, seconds=60):
         """Its exit code."""
@@ -222,6 +232,12 @@ class Ring:
                 if int(first[1]) <= slot <= int(last[1]):
                     return next((node for node in self.nodes if node.port == int(primary[1][1])), None)
         return until(named, 30, f'slot {slot} is led')
+
+    def order(self, *words):
+        """A command of `torc`."""
+        program = os.path.join(os.path.dirname(self.program), 'torc')
+        code, output, errors = run([program, '-server', f'{HOST}:{self.nodes[0].port}', *words], 120)
+        if code: raise RuntimeError(f'torc {" ".join(words)}: {errors or output}')
 
     def await_led(self, seconds=60): until(self.led, seconds, 'every slot is led')
 

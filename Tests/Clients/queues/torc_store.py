@@ -1,0 +1,52 @@
+"""Three nodes of Torc as the store of a trial."""
+import contextlib
+import itertools
+import threading
+
+from processes import Ring, until
+from wire import Link
+
+
+def answers(node):
+    try:
+        with contextlib.closing(Link(node.address, 1)) as link: return link.ask(b'PING', timeout=1) == b'+PONG\r\n'
+    except OSError: return False
+
+
+class TorcStore:
+    """Clients go in turn to the nodes that pass a health check; with `spares_clients` all go to one that no fault hits."""
+
+    def __init__(self, binaries, *flags, spares_clients=False):
+        self.ring = Ring(binaries, 3, '-fsync', 'always', *flags, storage='rocksdb')
+        self.spared = self.ring.nodes[0] if spares_clients else None
+        self.healthy, self.turns, self.closed = list(self.ring.nodes), itertools.count(), threading.Event()
+        threading.Thread(target=self._check_health, daemon=True).start()
+
+    def _check_health(self):
+        while not self.closed.wait(0.25): self.healthy = list(filter(answers, list(self.ring.nodes))) or self.healthy
+
+    def address(self):
+        nodes = [self.spared] if self.spared else self.healthy
+        return nodes[next(self.turns) % len(nodes)].address
+
+    def leader(self):
+        if self.ring.leader('db1') is self.spared: self.ring.order('MOVE', 'db1', self.ring.nodes[-1].name)
+        return until(lambda: (node := self.ring.leader('db1')) is not self.spared and node, 60, 'another node leads')
+
+    def follower(self):
+        leader = self.leader()
+        return next(node for node in self.ring.nodes if node not in (leader, self.spared))
+
+    def restart(self, node): node.start(next(other for other in self.ring.nodes if other is not node)).await_ready()
+
+    def replace(self, node):
+        self.ring.nodes.remove(node)
+        self.ring.await_led()
+        self.ring.order('FORGET', node.name, '-even-if-alive')
+        self.ring.add().await_ready(180)
+
+    def await_whole(self): self.ring.await_settled(180)
+
+    def close(self):
+        self.closed.set()
+        self.ring.close()

@@ -1,0 +1,20 @@
+"""BullMQ, whose scripts are those of its Node.js edition: plain, delayed and prioritized jobs."""
+from bullmq import Queue, Worker
+
+from . import job
+
+KINDS = [{}, {'delay': 100}, {'priority': 2}, {'removeOnComplete': True}]
+
+
+async def producer():
+    queue = Queue('jobs', {'connection': job.URL})
+    return lambda number: queue.add('job', {'number': number}, dict(KINDS[number % len(KINDS)]))
+
+
+async def task(taken, token): job.run(taken.data['number'])
+
+
+async def work():
+    # Its own `drainDelay` is as long as redis-py's timeout, so that idle workers would give their connections up.
+    await Worker('jobs', task, {'connection': job.URL, 'autorun': False, 'lockDuration': 1000 * job.REDELIVERY_SECONDS,
+                                'stalledInterval': 2000, 'maxStalledCount': 100, 'runRetryDelay': 1000, 'drainDelay': 2}).run()
