@@ -15,7 +15,7 @@ from applications.use import ALL
 from processes import Redis, until
 
 # By verdict, the databases in which a use works.
-DATABASES = {'works': (0, 1), 'works with `/1`': (1,), 'not yet': ()}
+DATABASES = {'works': (0, 1), 'works with `/1`': (1,)}
 
 
 def table():
@@ -48,7 +48,7 @@ class Table(unittest.TestCase):
                 with self.subTest(str(use), database=database):
                     if works(use, database): try_out(use, addresses, database)
                     else:
-                        why = re.compile('slot|database' if works(use, 1) else 'unknown (redis )?command', re.IGNORECASE)
+                        why = re.compile('slot|database', re.IGNORECASE)
                         with self.assertRaises(Exception) as caught: try_out(use, addresses, database)
                         self.assertRegex(f'{caught.exception} {caught.exception.__cause__}', why)
 

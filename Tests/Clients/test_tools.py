@@ -97,6 +97,17 @@ class Tools(unittest.TestCase):
                              'bench:__rand_int__', 'x')
         self.assertIn('bench:__rand_int__', said)
 
+    def test_benchmark_ends_its_default_run_without_an_error(self):
+        def tests(port, count, *extra):
+            said = run('redis-benchmark', '-h', HOST, '-p', port, '-n', count, '--csv', *extra, seconds=600)
+            return [line.split(',')[0] for line in said.splitlines()]
+        self.addCleanup(targets.oracle().ask, 'FLUSHALL')
+        self.addCleanup(cli, 'FLUSHALL')
+        expected = tests(targets.oracle().port, 100)
+        self.assertIn('"ZPOPMIN"', expected)
+        for extra in ([], ['-P', 16, '-r', 10_000]):
+            self.assertEqual(tests(targets.addresses()[0][1], settings.amount(1_600, 100_000), *extra), expected)
+
     def test_benchmark_spreads_over_a_cluster(self):
         said = cli_benchmark(redirecting()[0][1], settings.amount(20_000, 200_000), '--cluster')
         for test in ('SET', 'GET', 'INCR'): self.assertIn(f'"{test}', said)
