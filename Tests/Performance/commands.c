@@ -5,7 +5,7 @@
    Each connection sends the COMMANDs (in RESP) in turn, again and again; ######## in them is the number of a key that no other
    connection has, drawn anew for each round. With WAIT 1 a `WAIT 1 0` follows each batch. Subscribers listen to `news` at the
    ports of the list; a message is done when all of them have it. Prints commands a second. An error or a null ends the run:
-   what does not work is not fast. Replies must be no arrays, and their values one line of letters. */
+   what does not work is not fast. */
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
@@ -19,8 +19,8 @@ enum { DIGITS = 8, EVENTS = 1024, SILENCE_MS = 10000, FIRST_COMMAND = 11 };
 static const char WAIT[] = "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n";
 
 struct link {
-    int socket, awaited, next, column;
-    long key;
+    int socket, awaited, next;
+    long key, length, unread;
     char kind; /* of the line that is being read */
 };
 
@@ -86,20 +86,29 @@ static void send_batch(struct link *link)
         fail("a batch could not be sent");
 }
 
-/* Each line ends a reply, but the one that announces a value. */
+/* The elements of an array are awaited in its place; a value has come when its last byte has. */
 static void read_replies(struct link *link)
 {
     for (char *at = buffer, *end = buffer + receive(link); at < end; at++) {
-        if (link->column++ < 2) {
-            if (*at == '-' || *at == '_')
-                fail(at > buffer ? at - 1 : at);
-            if (link->column == 1)
-                link->kind = *at;
-        } else if ((at = memchr(at, '\n', end - at))) {
-            link->awaited -= link->kind != '$';
-            link->column = 0;
-        } else
-            return;
+        if (link->unread) {
+            long here = link->unread < end - at ? link->unread : end - at;
+            at += here - 1;
+            link->awaited -= !(link->unread -= here);
+        } else if (!link->kind) {
+            if (*at == '-')
+                fail(at);
+            link->kind = *at, link->length = 0;
+        } else if (*at == '\n') {
+            if (link->kind == '$')
+                link->unread = link->length + 2;
+            else
+                link->awaited += link->length - 1;
+            link->kind = 0;
+        } else if ((link->kind == '$' || link->kind == '*') && *at != '\r') {
+            if (*at == '-')
+                fail("a reply is null");
+            link->length = 10 * link->length + *at - '0';
+        }
     }
 }
 

@@ -14,7 +14,7 @@ EVERYSEC = {1: 1.1, 16: 1.8, 64: 2.0}
 ALWAYS = {1: 1.0, 16: 1.6, 64: 2.0}
 # The JSON protocol ÷ Redis's, both of Torc.
 JSON = {1: 0.95, 16: 0.8, 64: 0.6}
-# Database 1, scripts and PUBLISH: one node ÷ the faster of Redis and Valkey; three ÷ Redis with two replicas and WAIT 1.
+# Database 1, scripts, PUBLISH, collections: one node ÷ the faster of Redis and Valkey; three ÷ Redis with two replicas and WAIT 1.
 APPLICATIONS = {1: 1.0, 16: 1.2}
 APPLICATIONS_REPLICATED = 0.9
 REPLICATED_SET = 1.5      # ÷ Redis with two replicas and WAIT 1
@@ -24,7 +24,8 @@ QUORUM_GET_THROUGH_ANY = 0.5
 INCR = 0.9                # ÷ SET
 HTTP = 0.83               # ÷ nginx that returns a fixed answer: 1.2 times as long for a request
 ETCD = 5.0                # ÷ etcd of three members
-BYTES_A_KEY = 190         # key of 16 B, value of 100 B
+BYTES_A_KEY = 150         # key of 16 B, value of 100 B
+COLLECTION_BYTES = 1.0    # ÷ Valkey
 IDLE_MB = 20
 CONNECTIONS = 0.7         # requests a second, 10,000 connections ÷ 50
 KEYS = 1.5                # processor time of a request, 10⁷ keys ÷ 10³

@@ -1,5 +1,6 @@
 """What applications send to database 1, and its generator, commands.c."""
 import hashlib
+import itertools
 import os
 import resource
 from dataclasses import dataclass
@@ -37,16 +38,49 @@ ALL = [
 ]
 
 
+def lines(*texts): return [text.encode().replace(b'VALUE', VALUE).split() for text in texts]
+
+
+BACKLOG = 10_000
+QUEUES = [
+    Load('a job queue of a list, hashes and a sorted set', lines(
+        'HSET job:######## data VALUE state queued', 'LPUSH jobs ########', 'BRPOP jobs 1', 'ZADD started 1 ########',
+        'HGETALL job:########', 'ZREM started ########', 'DEL job:########'), writes=True),
+    Load('a job queue of a stream', lines(
+        f'XADD stream MAXLEN ~ {BACKLOG} * data VALUE', 'XREADGROUP GROUP workers one COUNT 1 NOACK STREAMS stream >'), writes=True),
+]
+# redis-benchmark cannot send WAIT. These are its commands but for PING, GET and SET, with each pop behind its push.
+BENCHMARK = [
+    Load('INCR', lines('INCR counter'), writes=True),
+    Load('LPUSH and LPOP', lines('LPUSH list xxx', 'LPOP list'), writes=True),
+    Load('RPUSH and RPOP', lines('RPUSH list xxx', 'RPOP list'), writes=True),
+    Load('SADD and SPOP', lines('SADD set element:########', 'SPOP set 1'), writes=True),
+    Load('HSET', lines('HSET hash element ########'), writes=True),
+    Load('ZADD and ZPOPMIN', lines('ZADD zset 0 element:########', 'ZPOPMIN zset'), writes=True),
+    *(Load(f'LRANGE_{count}', lines(f'LRANGE list 0 {count - 1}')) for count in (100, 600)),
+    Load('MSET', lines('MSET' + ' key xxx' * 10), writes=True),
+]
+
+
 def milliseconds(): return settings.amount(100, 400)
 
 
 def prepare(store):
     """Gives every key a value, and loads the script."""
-    commands = [[b'SELECT', b'1'], [b'SCRIPT', b'LOAD', LIMITER], *([b'SET', b'key:%012d' % key, VALUE] for key in range(KEYS))]
-    link = Link((processes.HOST, store.port))
-    replies, = exchange([Errand(link, [b''.join(map(encode, commands))], len(commands))], 60)
+    send(store, [[b'SCRIPT', b'LOAD', LIMITER], *([b'SET', b'key:%012d' % key, VALUE] for key in range(KEYS))])
+
+
+def prepare_collections(store):
+    send(store, lines('XGROUP CREATE stream workers $ MKSTREAM', 'RPUSH list' + ' xxx' * BACKLOG, 'RPUSH jobs' + ' 00000000' * BACKLOG))
+
+
+def send(store, commands, at_once=100):
+    """To database 1."""
+    link, commands = Link((processes.HOST, store.port)), itertools.chain(lines('SELECT 1'), commands)
+    while some := list(itertools.islice(commands, at_once)):
+        replies, = exchange([Errand(link, [b''.join(map(encode, some))], len(some))], 60)
+        if wrong := [reply for reply in replies if reply[:1] not in b'+$:']: raise tools.Failed(wrong[0].decode().strip())
     link.close()
-    if wrong := [reply for reply in replies if reply[:1] not in b'+$']: raise tools.Failed(wrong[0].decode().strip())
 
 
 class Generator:

@@ -7,6 +7,8 @@ import threading
 import time
 
 import cold_reads
+import default_run
+import fillings
 import goals
 import loads
 import settings
@@ -80,7 +82,7 @@ def redis_pair(table, verb, pipeline, torc, redis):
 
     def side(store):
         def run():
-            rate, cost = tools.redis_benchmark(store.port, store.pids, verb, pipeline, counts[store], keys())
+            rate, cost = tools.redis_benchmark(store.port, store.pids, pipeline, counts[store], '-d', '100', '-r', str(keys()), '-t', verb)
             counts[store] = max(10_000, int(rate * seconds()))
             return {'rate': rate, 'server_ns': cost}
         return run
@@ -185,15 +187,59 @@ def ring():
 
 def applications():
     """Database 1, scripts, and publish and subscribe."""
+    common = loads.Generator(), 'Database 1, scripts and PUBLISH', loads.ALL, loads.prepare
+    return [*loads_alone(*common), *loads_replicated(*common, through_another=True)]
+
+
+def collections():
     generator = loads.Generator()
-    return [*applications_alone(generator), *applications_replicated(generator)]
+    return [*benchmark_alone(), *loads_alone(generator, 'Job queues', loads.QUEUES, loads.prepare_collections),
+            *loads_replicated(generator, 'Collections', loads.BENCHMARK + loads.QUEUES, loads.prepare_collections),
+            *collections_space()]
 
 
-def applications_alone(generator):
-    table = f'Database 1, scripts and PUBLISH, one node ÷ the faster of Redis and Valkey (runs of {loads.milliseconds()} ms)'
-    torc, others = Torc(1, '-replicas', '1', storage='memory'), [Redis(), *([Valkey()] if Valkey.PROGRAM else [])]
-    for store in (torc, *others): loads.prepare(store)
-    for load, (pipeline, goal) in itertools.product(loads.ALL, goals.APPLICATIONS.items()):
+def single_servers(): return [Torc(1, '-replicas', '1', storage='memory'), Redis(), *([Valkey()] if Valkey.PROGRAM else [])]
+
+
+def benchmark_alone():
+    table, stores = "redis-benchmark's default run, one node ÷ the faster of Redis and Valkey", single_servers()
+    for pipeline, goal in goals.APPLICATIONS.items():
+        for store in stores: loads.send(store, [[b'FLUSHALL']])
+        for test in default_run.TESTS:
+            head = table, f'{test.name}, P{pipeline}', 'requests/s', AT_LEAST, goal if test.is_default else None
+            try: mine, *theirs = interleaved(*(test.side(store, pipeline) for store in stores))
+            except tools.Failed as error: yield Row(*head, [], [], str(error))
+            else:
+                store, faster = max(zip(stores[1:], theirs), key=lambda item: statistics.median(rates(item[1])))
+                cost = statistics.median(costs(mine)) / statistics.median(costs(faster))
+                yield Row(*head, rates(mine), rates(faster), f'{type(store).__name__}; CPU {cost:.2f}')
+    for store in stores: store.end()
+
+
+def collections_space():
+    def growth(store, commands):
+        server = (store.nodes if isinstance(store, Torc) else store.servers)[0]
+        try:
+            before = server.memory()
+            loads.send(store, commands, at_once=10)
+            return [(server.memory() - before) / 1e6]
+        finally: store.end()
+    for what, filling, count in (('{:,} hashes of five fields', fillings.small_hashes, amount(10_000, 100_000)),
+                                 ('a sorted set of {:,}', fillings.sorted_set, amount(50_000, 1_000_000)),
+                                 ('a list of {:,} jobs of 100 B', fillings.queue, amount(50_000, 1_000_000))):
+        head = 'Memory of collections, one node ÷ Valkey', what.format(count), 'MB', AT_MOST, goals.COLLECTION_BYTES
+        try:
+            if not Valkey.PROGRAM: raise tools.Failed('valkey-server is not installed')
+            commands = list(filling(range(count)))
+            yield Row(*head, growth(Torc(1, '-replicas', '1', storage='memory'), commands), growth(Valkey(), commands))
+        except tools.Failed as error: yield Row(*head, [], [], str(error))
+
+
+def loads_alone(generator, title, chosen, prepare):
+    table = f'{title}, one node ÷ the faster of Redis and Valkey (runs of {loads.milliseconds()} ms)'
+    torc, *others = single_servers()
+    for store in (torc, *others): prepare(store)
+    for load, (pipeline, goal) in itertools.product(chosen, goals.APPLICATIONS.items()):
         head = table, f'{load.name}, P{pipeline}', 'requests/s', AT_LEAST, goal
         try: mine, *theirs = interleaved(*(generator.side(load, pipeline, [store]) for store in (torc, *others)))
         except tools.Failed as error: yield Row(*head, [], [], str(error))
@@ -203,16 +249,16 @@ def applications_alone(generator):
     for store in (torc, *others): store.end()
 
 
-def applications_replicated(generator):
-    table = ('Database 1, scripts and PUBLISH, three nodes ÷ Redis with two replicas and WAIT 1 after writes '
+def loads_replicated(generator, title, chosen, prepare, through_another=False):
+    table = (f'{title}, three nodes ÷ Redis with two replicas and WAIT 1 after writes '
              f'(runs of {loads.milliseconds()} ms)')
     torc, redis = Torc(3, storage='memory'), Redis('--repl-diskless-sync-delay', '0', replicas=2)
-    for store in (torc, redis): loads.prepare(store)
+    for store in (torc, redis): prepare(store)
     leader = torc.ring.leader('db1')
     rest = [node for node in torc.nodes if node is not leader]
-    for load, pipeline in itertools.product(loads.ALL, goals.APPLICATIONS):
+    for load, pipeline in itertools.product(chosen, goals.APPLICATIONS):
         ways = [('', goals.APPLICATIONS_REPLICATED, [leader, *rest])]
-        if not load.subscribers: ways.append((', through another node', None, rest))
+        if through_another and not load.subscribers: ways.append((', through another node', None, rest))
         sides, note = [generator.side(load, pipeline, nodes) for _, _, nodes in ways], ''
         try: other, *ours = interleaved(generator.side(load, pipeline, redis.servers, wait=load.writes), *sides)
         except tools.Failed as error: other, ours, note = [], [[] for _ in ways], str(error)
@@ -427,4 +473,4 @@ def large_values(torc, size, count):
 
 
 ALL = {'memory': memory, 'valkey': valkey, 'http': http, 'durable': durable, 'ring': ring, 'etcd': etcd, 'space': space, 'scale': scale, 'cold': cold, 'start': start, 'members': members,
-       'tail': tail, 'pauses': pauses, 'applications': applications}
+       'tail': tail, 'pauses': pauses, 'applications': applications, 'collections': collections}

@@ -41,14 +41,13 @@ def torc_bench(address, pids=(), timeout=900, **flags):
     return run
 
 
-def redis_benchmark(port, pids, verb, pipeline, requests, keys):
-    """Requests a second, and nanoseconds of processor time for each."""
-    command = ['redis-benchmark', '-p', str(port), '-c', '50', '-d', '100', '-r', str(keys), '-P', str(pipeline),
-               '-n', str(requests), '-t', verb, '--csv']
+def redis_benchmark(port, pids, pipeline, requests, *words):
+    """Of the one test that the words name: requests a second, and nanoseconds of processor time for each."""
+    command = ['redis-benchmark', '-p', str(port), '-c', '50', '-P', str(pipeline), '-n', str(requests), '--csv', *words]
     before = schedstat(pids)
     code, output, errors = processes.run(command, 900)
     used = schedstat(pids) - before
-    lines = [line for line in csv.reader(output.splitlines()) if line and line[0].lower() == verb]
+    lines = [line for line in csv.reader(output.splitlines()) if len(line) > 1 and line[1][:1].isdigit()]
     if code or not lines: raise Failed(f'redis-benchmark: {(errors or output).strip()[-200:]}')
     return float(lines[-1][1]), used / requests
 

@@ -33,13 +33,18 @@ class Turns:
 
     def wait_ms(self):
         """p99.99 of what a PING waits."""
+        return tail(*self._noted()) / 1e6
+
+    def lengths_ms(self): return [turn / 1e6 for turn in self._noted()[1]]
+
+    def _noted(self):
         with open(self.path, 'rb') as file:
             file.seek(self.begin)
             data = file.read()
         numbers = array.array('I')
         numbers.frombytes(data[:len(data) // ROW_BYTES * ROW_BYTES])
         if not numbers: raise tools.Failed('no turn was noted')
-        return tail(numbers[0::2], numbers[1::2]) / 1e6
+        return numbers[0::2], numbers[1::2]
 
 
 def tail(idle, turns):
