@@ -1,3 +1,4 @@
+import CTorcDecimal
 import Glibc
 import TorcProtocol
 import TorcRedis
@@ -38,6 +39,11 @@ extension Context {
         let isOutOfRange = errno == ERANGE && (number.isInfinite || number == 0)
         guard UnsafePointer(end) == start + word.count, !number.isNaN, !isOutOfRange else { throw fault() }
         return number
+    }
+
+    /// Whether it is a `long double` to Redis.
+    func isDecimal(_ word: Bytes) -> Bool {
+        word.count < TORC_DECIMAL_BYTES_MAX && !word.contains(0) && torc_decimal_is_number(terminated(word)) != 0
     }
 
     /// As Redis reads the bound of a range: up to a zero byte, with blanks before it, empty for 0, of any magnitude.

@@ -3,7 +3,7 @@ import TorcRedis
 
 /// The values of three trees, one behind the other: front, middle, back. The outer ones are small leaves in the head, so that most
 /// pushes and pops change no page however long the list is. Any of them may be empty.
-struct List {
+struct List: Poppable {
     /// About so much goes between an end and the middle at a time.
     private static var endBytes: Int { 448 }
 
@@ -82,10 +82,15 @@ struct List {
 
     @inline(__always) func element(of item: Item) throws(RedisFault) -> Bytes { try middle.value(of: item) }
 
-    /// Reads no overflow of another length.
-    @inline(__always)
-    func isSame(_ item: Item, as word: Bytes) throws(RedisFault) -> Bool {
-        item.valueCount == word.count ? try element(of: item).isSame(as: word) : false
+    /// Gives the indices of equal elements as long as the body returns true. Reads no overflow of another length.
+    func search(_ word: Bytes, from side: Side, among length: Int = .max, _ body: (Int) -> Bool) throws(RedisFault) {
+        let count = try count
+        var seen = 0
+        try walk(from: side) { item throws(RedisFault) in
+            seen += 1
+            guard item.valueCount == word.count, try element(of: item).isSame(as: word) else { return seen < length }
+            return body(side == .front ? seen - 1 : count - seen) && seen < length
+        }
     }
 
     /// As long as the body returns true.

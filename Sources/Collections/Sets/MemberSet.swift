@@ -3,7 +3,7 @@ import TorcRedis
 
 /// A set. Its one field is its `Members.Order`, which only ever goes up: few integers, few short names, any.
 struct MemberSet {
-    private static var numericCountMax: Int { 512 }
+    static var numericCountMax: Int { 512 }
     private static var insertedCountMax: Int { 128 }
 
     let head: Head

@@ -5,7 +5,7 @@ import TorcRedis
 /// large the second has the members by hash, each with the bits of its score, the highest first, less zero bytes at their end.
 ///
 /// Invariants: no score is NaN or -0; the overflow of a long member belongs to the second tree, and the first borrows it.
-struct SortedSet {
+struct SortedSet: Poppable {
     typealias Element = (member: Bytes, score: Double)
 
     private static var smallCountMax: Int { 128 }
@@ -138,6 +138,20 @@ struct SortedSet {
         try byScore.remove(at: place)
         if head.isLarge, try !byMember.remove(element.member) { throw .damaged }
         return element
+    }
+
+    func remove(ranks: Range<Int>) throws(RedisFault) {
+        guard head.isLarge else { return try byScore.remove(ranks: ranks) }
+        let count = try count
+        if head.isCheaperAnew(keeping: count - ranks.count, of: count) {
+            let kept = try elements(in: 0..<ranks.lowerBound) + elements(in: ranks.upperBound..<count)
+            head.removeAll(roots: 2)
+            for (member, score) in kept { try set(member, to: score) }
+        } else {
+            let removed = try elements(in: ranks)
+            try byScore.remove(ranks: ranks)
+            for (member, _) in removed where try !byMember.remove(member) { throw .damaged }
+        }
     }
 
     /// The end of the commands that store: they take the place of what is there, and their count is the reply.

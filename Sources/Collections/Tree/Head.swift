@@ -80,6 +80,17 @@ struct Head {
     @inline(__always)
     func note(_ event: KeyEvent.Kind) { context.draft.note(event, of: entry) }
 
+    /// Whether to write what stays once more, and leave all pages to the background, instead of removing the rest.
+    func isCheaperAnew(keeping kept: Int, of count: Int) -> Bool {
+        count > 4_096 && kept < count / 8 && pageBytes / count < Limits.valueBytesMax / 4 / max(kept, 1)
+    }
+
+    /// Of a type without fields. Its pages become garbage; expiry and encoding stay.
+    func removeAll(roots: Int) {
+        let (first, count) = (entry.bytes[0] & 0x7F, 1 + roots * Node.emptySize)
+        edit(count: count).initializeMemory(as: UInt8.self, repeating: 0, count: count).pointee = first
+    }
+
     /// The last step of a command that took elements out. Nothing is to be asked of a collection that has none left.
     func didRemove(_ event: KeyEvent.Kind, leaving count: Int) {
         note(event)

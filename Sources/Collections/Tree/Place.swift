@@ -29,5 +29,3 @@ struct Place {
         return above.index == (side == .front ? 0 : above.node.count - 1) && above.isOutermost(side)
     }
 }
-
-enum Side { case front, back }
