@@ -17,7 +17,7 @@ extension Write.Action: WireFormat {
     package func write(to writer: inout ByteWriter) {
         switch self {
         case .set(let content):
-            writer.write(UInt8(1))
+            writer.write(UInt8(content.isCollection ? 11 : 1))
             writer.write(content.bytes)
         case .delete: writer.write(UInt8(2))
         case .keep: writer.write(UInt8(3))
@@ -60,6 +60,7 @@ extension Write.Action: WireFormat {
             self = .setBit(bit, to: try reader.readBool())
         case 9: self = .copy(of: try reader.readBytes(max: Limits.nameBytesMax))
         case 10: self = .read
+        case 11: self = .set(.collection(try reader.readBytes(max: Limits.largeValueBytes - 1)))
         default: throw .invalid("action")
         }
     }
