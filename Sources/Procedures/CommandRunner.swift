@@ -1,3 +1,4 @@
+import TorcCollections
 import TorcProtocol
 import TorcRedis
 
@@ -18,18 +19,26 @@ package final class CommandRunner: ProcedureRunner {
     /// What this thread has used, in milliseconds.
     package var processorTime: () -> UInt64 = { 0 }
 
+    /// Of a long reply, after which others are served.
+    package var pieceBytes = 128 << 10
+    /// That of the latest view.
+    private var run: ProcedureRun?
+    private lazy var probing = ProcedureRun(of: self, on: nil)
+
     package init() {}
 
     package var memoryBytes: Int { lua.memoryBytes }
 
     package func run(_ procedure: Procedure, on view: any SlotView) -> [UInt8]? {
-        ProcedureRun(of: self, in: procedure.database, on: view, at: view.now, seed: view.draw()).run(procedure)
+        if run?.view !== view { run = ProcedureRun(of: self, on: view) }
+        return run?.run(procedure, seed: view.draw())
     }
 
     /// Runs it up to the first key that it computes.
     package func probe(_ procedure: Procedure, at now: Timestamp, seed: UInt64) -> Probe {
-        let run = ProcedureRun(of: self, in: .zero, on: nil, at: now, seed: seed)
-        let reply = run.run(procedure)
-        return run.neededSlot.map { .needs($0) } ?? .answered(reply.map { .answer(.reply($0)) } ?? .refused(.procedureTooSlow))
+        probing.draft.begin(.zero, in: Slot(key: []), at: now)
+        let reply = probing.run(procedure, seed: seed)
+        return probing.neededSlot.map { .needs($0) }
+            ?? .answered(reply.map { .answer(.reply($0)) } ?? .refused(.procedureTooSlow))
     }
 }

@@ -1,9 +1,35 @@
+import TorcCollections
 import TorcProtocol
 import TorcRedis
 
 /// Commands on a view. They are read and answered by the code that does so for clients: SET in a script is the same SET.
 extension ProcedureRun {
-    func carryOut(_ command: RESPCommand, _ info: CommandInfo, _ writer: inout RESPWriter) throws(RedisFault) {
+    /// By the place of their commands.
+    private static let handlers = CommandTable.pages.map { Handlers.all[$0.name] }
+
+    func carryOut(_ words: Words, _ info: CommandInfo) throws(RedisFault) {
+        context.words = words
+        if case .collection = info.kind {
+            try handle(info)
+        } else if view == nil || !hasRoom || !context.takeShortcut(at: info.place) {
+            try carryOut(RESPCommand(words), info, &context.reply)
+        }
+        guard !context.isTooLarge else { throw RedisFault(.procedureTooLarge) }
+    }
+
+    private func handle(_ info: CommandInfo) throws(RedisFault) {
+        guard view != nil else { return neededSlot = try info.slot(of: context.command, in: database) ?? Slot(key: []) }
+        guard let handler = Self.handlers[info.place] else { throw CommandTable.unknown(context.command) }
+        if !hasRoom, info.addsData, let reason = view?.shortage(for: Write(.set([]), for: .forever)) {
+            throw RedisFault(.full(reason))
+        }
+        if info.mayWait { context.waiters = view?.waiters }
+        try handler(context)
+    }
+
+    private func entry(_ name: [UInt8]) -> Entry? { draft.copy(of: draft.entry(name)) }
+
+    private func carryOut(_ command: RESPCommand, _ info: CommandInfo, _ writer: inout RESPWriter) throws(RedisFault) {
         switch info.kind {
         case .call(let make):
             var call = try make(command)
@@ -25,13 +51,13 @@ extension ProcedureRun {
         guard !call.steps.isEmpty else { return call.reply.write([], at: now, to: &writer) }
         guard let slot = call.slot else { throw .crossSlot }
         guard let view else { return neededSlot = slot }
-        guard slot == view.slot else { throw .crossSlot }
+        guard slot == draft.slot else { throw .crossSlot }
         for case .write(let item) in call.steps {
             if let reason = view.shortage(for: item.write) { throw RedisFault(.full(reason)) }
         }
         guard call.steps.count == 1 else { return call.reply.write(try results(of: call, on: view)[...], at: now, to: &writer) }
         switch call.steps[0] {
-        case .read(let name): call.reply.write(only: .entry(view.entry(name)), at: now, to: &writer)
+        case .read(let name): call.reply.write(only: .entry(entry(name)), at: now, to: &writer)
         case .write(let item): call.reply.write(only: .answer(view.run(item)), at: now, to: &writer)
         }
     }
@@ -40,7 +66,7 @@ extension ProcedureRun {
         guard !call.isWrite else { return StepResult.of(view.run(call.steps.map(\.keyedWrite)), to: call.steps[...]) }
         var bytes = 0
         return try call.steps.map { step throws(RedisFault) in
-            let entry = view.entry(step.key)
+            let entry = entry(step.key)
             bytes += entry?.value.count ?? 0
             guard bytes <= Limits.batchBytesMax else { throw RedisFault(.batchTooLarge) }
             return .entry(entry)
@@ -63,7 +89,9 @@ extension ProcedureRun {
         case .scan:
             // All in one page: nothing changes between two of them anyway.
             let request = try ScanRequest(command)
-            let keys = try names(near: request.pattern ?? [], on: view).map(database.key).filter(request.matches)
+            let keys = try names(near: request.pattern ?? [], on: view).filter {
+                request.type == nil || request.type == draft.entry($0).head?.typeName ?? "string"
+            }.map(database.key).filter(request.matches)
             writer.array(2)
             writer.bulk("0")
             writer.bulks(keys)

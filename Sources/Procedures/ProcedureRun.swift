@@ -1,117 +1,186 @@
+import TorcCollections
 import TorcProtocol
 import TorcRedis
 
-/// One procedure while it runs.
+typealias Words = UnsafeBufferPointer<Bytes>
+
+/// Runs procedures on one view, one after the other.
 ///
-/// Invariant: a script that does not come to its end has written nothing and published nothing. Other commands of its transaction stay,
-/// as they do where any command fails.
+/// Invariant: a command that fails, or a script that does not come to its end, has written nothing and published nothing. Other commands of
+/// its procedure stay.
 final class ProcedureRun {
     private static let commandsBetweenLooks = 8
+    /// Of replies or changes, after which no further command that stands alone begins.
+    private static let seriesBytesMax = 256 << 10
+    /// Of the memory for replies so much is kept.
+    private static let keptBytesMax = 512 << 10
 
-    private let runner: CommandRunner
-    let database: Database
-    /// Nil: it is only to be found out which slot it needs.
+    /// Which keeps this.
+    unowned(unsafe) let runner: CommandRunner
+    /// Nil: it is only to be found out which slot a procedure needs.
     let view: (any SlotView)?
-    let now: Timestamp
-    private var seed: UInt64
-    private var reply = ProcedureReply()
-    /// Of the script that runs.
-    private var mayWrite = false
+    let draft: Draft
+    /// Its reply is that of the latest command.
+    let context: Context
+    var reply = ProcedureReply()
+    /// Of the script that runs: where it began, and whether it may write.
+    var script: (start: Draft.Mark, mayWrite: Bool)?
+    private(set) var hasRoom = true
     /// Where there is no view: that of the first key.
     var neededSlot: Slot?
+    /// In processor time. To ask for that takes a system call: not for one quick command.
+    private var deadline: UInt64?
 
-    init(of runner: CommandRunner, in database: Database, on view: (any SlotView)?, at now: Timestamp, seed: UInt64) {
+    init(of runner: CommandRunner, on view: (any SlotView)?) {
         self.runner = runner
-        self.database = database
         self.view = view
-        self.now = now
-        self.seed = seed
+        draft = view?.draft ?? Draft { _, _ in }
+        context = Context(on: draft)
+        context.isLate = { [unowned self] in isLate() }
     }
 
+    var database: Database { context.database }
+    var now: Timestamp { draft.now }
+
     /// - Returns: nil: it took too long.
-    func run(_ procedure: Procedure) -> [UInt8]? {
-        // To ask for the time takes a system call: not for one command, and seldom between quick ones.
-        let deadline = procedure.commands.count > 1 ? runner.processorTime() + UInt64(Limits.procedureMillisecondsMax) : .max
-        var untilLook = Self.commandsBetweenLooks
-        var scripts = procedure.scripts.makeIterator()
+    func run(_ procedure: Procedure, seed: UInt64) -> [UInt8]? {
+        (context.database, context.seed, context.attempt, context.pieces) = (procedure.database, seed, .only, Pieces())
+        (neededSlot, deadline, hasRoom) = (nil, nil, view?.hasRoom ?? true)
+        reply = ProcedureReply(capacity: 16 * procedure.commands.count)
+        defer {
+            reply = ProcedureReply()
+            beginReply(.two)
+        }
+        guard case .whole = procedure.manner else { return runAlone(procedure) ? reply.bytes : nil }
+        return runWhole(procedure) ? reply.bytes : nil
+    }
+
+    private func isLate() -> Bool {
+        let time = runner.processorTime()
+        guard let deadline else {
+            deadline = time + UInt64(Limits.procedureMillisecondsMax)
+            return false
+        }
+        return time >= deadline
+    }
+
+    private func runWhole(_ procedure: Procedure) -> Bool {
+        var (untilLook, scripts) = (procedure.commands.count > 1 ? 0 : 1, 0)
         // With too long a reply nothing of it will count.
         for command in procedure.commands where neededSlot == nil && reply.bytes.count <= Limits.valueBytesMax {
             if untilLook == 0 {
-                guard runner.processorTime() < deadline else { return nil }
+                guard !isLate() else { return false }
                 untilLook = Self.commandsBetweenLooks
             }
-            var writer = RESPWriter(procedure.version)
-            do throws(RedisFault) {
-                let info = try info(of: command)
-                if case .call = info.kind { untilLook -= 1 } else { untilLook = 0 }
-                if case .script(let kind) = info.kind {
-                    try run(scripts.next() ?? nil, command, kind, procedure.version)
-                    continue
-                }
-                try carryOut(command, info, &writer)
-            } catch {
-                writer.refuse(error)
-            }
-            writer.output.withWhole { reply.append(reply: $0) }
+            draft.settle()
+            untilLook = run(command, of: procedure, &scripts, from: draft.mark()).isQuick ? untilLook - 1 : 0
+            appendReply()
         }
-        return reply.bytes
+        return true
+    }
+
+    private func runAlone(_ procedure: Procedure) -> Bool {
+        let isOnly = procedure.commands.count == 1
+        var (scripts, wasQuick) = (0, true)
+        if case .piece(let rest) = procedure.manner { context.pieces.done = Int(clamping: rest.done) }
+        for (index, command) in procedure.commands.enumerated() {
+            guard max(reply.bytes.count, draft.changedBytes) < Self.seriesBytesMax, deadline == nil,
+                wasQuick || view?.isTurnLong != true
+            else { break }
+            context.pieces.bytesMax = procedure.manner == .woken ? .max : runner.pieceBytes
+            if isOnly { context.attempt = procedure.manner == .woken ? .again : .first }
+            draft.settle()
+            let start = (draft: draft.mark(), reply: reply.bytes.count)
+            let end = run(command, of: procedure, &scripts, from: start.draft)
+            // By itself it has pieces, and all the room that there is.
+            let isCramped =
+                end.hasFailed || context.isTooLarge || reply.bytes.count + context.reply.output.count > Limits.valueBytesMax / 2
+            if !isOnly, context.pieces.rest != nil || index > 0 && isCramped {
+                draft.undo(to: start.draft)
+                reply.truncate(to: start.reply)
+                break
+            }
+            if isOnly { return appendOnlyReply(to: procedure, hasFailed: end.hasFailed) }
+            appendReply()
+            wasQuick = end.isQuick
+        }
+        return true
+    }
+
+    /// - Returns: false: there is none, since an error cannot follow the pieces that have left.
+    private func appendOnlyReply(to procedure: Procedure, hasFailed: Bool) -> Bool {
+        if let wait = context.wait.take() {
+            reply.append(.wait(wait))
+            return true
+        }
+        var earlier: ProcedureReply.Rest?
+        if case .piece(let rest) = procedure.manner { earlier = rest }
+        guard earlier == nil || !hasFailed else { return false }
+        if let (key, done) = context.pieces.rest, let snapshot = earlier?.snapshot ?? view?.keep(key) {
+            reply.append(.rest(.init(snapshot: snapshot, done: UInt64(done))))
+        }
+        appendReply(from: earlier == nil ? 0 : context.pieces.start)
+        return true
+    }
+
+    private func appendReply(from start: Int = 0) {
+        context.reply.output.withWhole { reply.append(reply: Bytes(rebasing: $0.dropFirst(start))) }
+    }
+
+    func beginReply(_ version: RESPVersion) {
+        context.reply.output.removeAll(keptMax: Self.keptBytesMax)
+        context.reply.version = version
+    }
+
+    /// - Parameter scripts: how many the commands before it have run.
+    /// - Returns: whether it is of those that look at the time by themselves, if they take any.
+    private func run(_ command: RESPCommand, of procedure: Procedure, _ scripts: inout Int, from start: Draft.Mark) -> (
+        isQuick: Bool, hasFailed: Bool
+    ) {
+        var end = (isQuick: false, hasFailed: false)
+        beginReply(procedure.version)
+        command.withWords { words in
+            do throws(RedisFault) {
+                let info = try info(of: words)
+                switch info.kind {
+                case .script(let kind):
+                    let script = scripts < procedure.scripts.count ? procedure.scripts[scripts] : nil
+                    scripts += 1
+                    if procedure.manner != .whole { view?.beginBatch() }
+                    return try run(script, words, kind, from: start)
+                case .collection: end.isQuick = true
+                case .call:
+                    end.isQuick = procedure.manner == .whole
+                    if !end.isQuick { view?.beginBatch() }
+                case .node, .session: break
+                }
+                try carryOut(words, info)
+            } catch {
+                refuse(error, from: start)
+                end.hasFailed = true
+            }
+        }
+        return end
+    }
+
+    func refuse(_ fault: RedisFault, from start: Draft.Mark) {
+        draft.undo(to: start)
+        beginReply(context.reply.version)
+        context.reply.refuse(fault)
+        context.wait = nil
     }
 
     /// What a client sent has been checked before.
-    private func info(of command: RESPCommand) throws(RedisFault) -> CommandInfo {
-        guard let info = CommandTable.find(command.slice(0)) else { throw CommandTable.unknownInScript(command) }
-        guard
+    func info(of words: Words) throws(RedisFault) -> CommandInfo {
+        guard let info = CommandTable.find(words[0]),
             let fits = info.isContainer
-                ? info.page(of: command)?.accepts(count: command.count) : info.accepts(count: command.count)
-        else { throw CommandTable.unknownInScript(command) }
+                ? info.page(of: RESPCommand(words))?.accepts(count: words.count) : info.accepts(count: words.count)
+        else { throw CommandTable.unknownInScript(RESPCommand(words)) }
         guard fits else { throw RedisFault("ERR Wrong number of args calling Redis command from script") }
         return info
     }
-
-    private func run(_ known: Script?, _ command: RESPCommand, _ kind: ScriptCommand, _ version: RESPVersion) throws(RedisFault) {
-        let keyCount = try kind.keyCount(of: command)
-        guard known != nil || !kind.isBySHA else { throw .noScript }
-        // A text that came without its script does not compile, and this says why.
-        let script = if let known { known } else { try runner.lua.compile(command[1], sha: Lua.sha(of: command.slice(1))) }
-        if kind.isReadOnly, !script.isReadOnly, script.text.starts(with: "#!".utf8) {
-            throw RedisFault("ERR Can not execute a script with write flag using *_ro command.")
-        }
-        mayWrite = !kind.isReadOnly && !script.isReadOnly
-        seed &+= 1
-        let start = (reply: reply.bytes.count, view: view?.mark)
-        let end = try runner.lua.run(script, command, keyCount: keyCount, version, seed: seed, for: self)
-        if !end.hasReturned {
-            reply.truncate(to: start.reply)
-            if let mark = start.view { view?.undo(to: mark) }
-        }
-        reply.append(reply: end.reply)
-    }
 }
 
-extension ProcedureRun: Lua.Host {
-    func call(_ command: RESPCommand, _ writer: inout RESPWriter) -> Bool {
-        do throws(RedisFault) {
-            let info = try info(of: command)
-            guard info.isForScripts else { throw .notForScripts }
-            guard mayWrite || !info.isWrite && !info.publishes else {
-                throw RedisFault("ERR Write commands are not allowed from read-only scripts.")
-            }
-            if info.publishes {
-                guard reply.bytes.count + command.size <= Limits.valueBytesMax else { throw RedisFault(.procedureTooLarge) }
-                reply.append(publication: command)
-                writer.integer(runner.subscriberCount(command[1], info.name == "spublish"))
-            } else {
-                try carryOut(command, info, &writer)
-            }
-        } catch {
-            writer.refuse(error)
-        }
-        return neededSlot == nil
-    }
-
-    func log(_ line: String, level: Int) { runner.log(line, level) }
-}
-
-extension RedisFault {
-    static let notForScripts = RedisFault("ERR This Redis command is not allowed from script")
+extension RESPCommand {
+    init(_ words: Words) { self.init(count: words.count) { words[$0] } }
 }

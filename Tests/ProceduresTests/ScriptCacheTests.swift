@@ -8,9 +8,11 @@ final class ScriptCacheTests: XCTestCase {
 
     private func prepare(_ words: String..., in cache: ScriptCache) throws -> PreparedProcedure {
         var (session, writer) = (RedisSession(id: 1), RESPWriter(.two))
-        let step = session.take(RESPCommand(words.map { Array($0.utf8) }), at: Timestamp(milliseconds: 1), &writer)
-        guard case .procedure(let call) = step else { throw RedisFault(bytes: writer.output.whole) }
-        return try PreparedProcedure(call, .two, scripts: cache)
+        let command = RESPCommand(words.map { Array($0.utf8) })
+        guard case .script(let info, _) = session.take(command, at: Timestamp(milliseconds: 1), &writer) else {
+            throw RedisFault(bytes: writer.output.whole)
+        }
+        return try PreparedProcedure(ProcedureCall(command, info, in: .zero), .two, scripts: cache)
     }
 
     func test_cache_beyondItsBound_keepsWhatIsUsed() throws {

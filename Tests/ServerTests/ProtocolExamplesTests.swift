@@ -63,8 +63,8 @@ final class ProtocolExamplesTests: XCTestCase {
         case .query, .transaction, .procedure: return .unavailable("no form in JSON")
         case .write(let write): computation = write.computed(on: entries[key], at: time)
         case .batch(let items):
-            var batch = Batch(version: version, at: time)
-            computation = batch.compute(.batch(items), key: []) { self.entries[$0] }
+            var batch = Batch(version: version, at: time) { self.entries[$0] }
+            computation = batch.compute(.batch(items), key: [])
         }
         LogEntry(
             version: version, request: RequestID(origin: 1, number: sequence), timestamp: time, key: key,

@@ -29,6 +29,7 @@ package final class Coordinator {
     var gathering: [PeerConnection] = []
     var routes = Routes()
     var fetched = FetchedReplies()
+    var sequels = Sequels()
     /// For so long a request is tried, in microseconds.
     private let patience: UInt64
     /// Of each slot the requests that wait to be sent, and have a place in its order: those without a target.
@@ -51,6 +52,7 @@ package final class Coordinator {
         replicator.deliver = { [unowned self] response, node in self.onResponse(response, from: node) }
         // Not by the parameter: the replicator would keep itself.
         replicator.deliverRun = { [unowned self] in onResponses($0, from: self.replicator.me.node) }
+        replicator.deliverWake = { [unowned self] in onWake($0) }
         replicator.deliverGroup = { [unowned self] in onEnd(of: $0, $1) }
     }
 
@@ -87,7 +89,7 @@ package final class Coordinator {
         }
         let slot = slot ?? Slot(key: key)
         if operation.needsProcedures(key: key, in: slot), let reason = replicator.procedures.obstacle {
-            return replies.complete(token, with: .unavailable(reason), servedBy: replicator.me.node)
+            return conclude(token, operation, in: slot, consistency, with: .unavailable(reason), servedBy: replicator.me.node)
         }
         if case .get = operation, let outcome = readAtOnce(key, slot, consistency) {
             return replies.complete(token, with: outcome, servedBy: replicator.me.node)
@@ -95,12 +97,17 @@ package final class Coordinator {
         if request == nil, operation.isWrite, !hasWaiting(in: slot),
             let outcome = replicator.writeAtOnce(operation, key: key, in: slot)
         {
-            return replies.complete(token, with: outcome, servedBy: replicator.me.node)
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        }
+        if case .procedure(let procedure) = operation, !procedure.isWrite, !hasWaiting(in: slot),
+            let outcome = replicator.readAtOnce(procedure, in: slot)
+        {
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
         guard hasRoom else {
             // Of what an earlier sending did nothing is known here.
             let outcome: Outcome = isRetry ? .unknown(lackOfRoom) : .busy(lackOfRoom)
-            return replies.complete(token, with: outcome, servedBy: replicator.me.node)
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
         begin(operation, key: key, slot, consistency, token: token, as: request?.id, isRetry: isRetry)
     }
@@ -310,11 +317,13 @@ package final class Coordinator {
     /// To be called at the end of each turn: configurations may have changed in it.
     package func onTurn() {
         if !outcomes.isEmpty { tellOutcomes() }
+        if !sequels.due.isEmpty { sendDueSequels() }
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         let changed = replicator.configurations.changed
         guard !changed.isEmpty else { return }
         routes.remove(changed)
+        sequels.mayBeMisplaced = true
         replicator.forgetReconfigured()
         sendAgain(inFlight.numbers { changed.contains($0.slot) })
     }
@@ -328,11 +337,13 @@ package final class Coordinator {
     package func onSessionOpened(with node: NodeID) {
         replicator.peers[node]?.takesRuns = replicator.features(node).contains(.requestRuns)
         routes.removeAll()
+        sequels.mayBeMisplaced = true
         sendAgain(inFlight.waiting())
     }
 
     package func onSessionClosed(with node: NodeID) {
         routes.removeAll()
+        sequels.mayBeMisplaced = true
         let numbers = inFlight.numbers { $0.target == node }
         for number in numbers {
             inFlight[number]?.noteLoss()
@@ -357,6 +368,7 @@ package final class Coordinator {
     package func onTick() {
         let now = replicator.now
         if !replicator.peers.order.isEmpty { calls.onTick() }
+        watchWaiters()
         deleteFetchedReplies()
         // Of what came a moment ago nothing is hopeless (`isHopeless`).
         let due = now + replicator.settings.requestTimeout * 3 / 4
@@ -388,6 +400,7 @@ package final class Coordinator {
 
     private func complete(_ request: RequestInFlight, with outcome: Outcome, servedBy node: NodeID) {
         if let onEnd = request.onEnd { return onEnd(outcome) }
-        replies.complete(request.token, with: outcome, servedBy: node)
+        guard request.isProcedure else { return replies.complete(request.token, with: outcome, servedBy: node) }
+        conclude(request.token, request.operation, in: request.slot, request.consistency, with: outcome, servedBy: node)
     }
 }

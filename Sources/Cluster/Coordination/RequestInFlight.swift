@@ -104,6 +104,10 @@ final class RequestInFlight {
         }
     }
 
+    var isProcedure: Bool {
+        if case .submitted(_, .procedure) = contents { true } else { false }
+    }
+
     /// The copy that was asked lacks what the client has seen: only the primary has it for sure.
     func askPrimary() {
         consistency = .quorum

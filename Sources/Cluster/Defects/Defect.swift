@@ -77,6 +77,15 @@ package enum Defect: String, CaseIterable, Sendable {
     case copyPastTheLog = "copy-past-the-log"
     case compareWithoutDeletions = "compare-without-deletions"
 
+    // Collections
+    case replaceHeadsUnseen = "replace-heads-unseen"
+    case expireHeadsAlone = "expire-heads-alone"
+    case copyHeadsAlone = "copy-heads-alone"
+    case forgetGarbageEarly = "forget-garbage-early"
+    case readPiecesAsTheyCome = "read-pieces-as-they-come"
+    case wakeByWritesOnly = "wake-by-writes-only"
+    case leaveWaitersBehind = "leave-waiters-behind"
+
     // Disks
     case trustOldDisks = "trust-old-disks"
     case letClonesIn = "let-clones-in"

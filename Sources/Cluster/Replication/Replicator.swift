@@ -28,11 +28,14 @@ package final class Replicator {
     /// The same of GETs that were read together.
     var deliverGroup: (ReadGroup, ReadGroup.End) -> Void = { _, _ in }
 
+    /// The same of a waiter that is woken.
+    var deliverWake: (UInt64) -> Void = { _ in }
     /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
     package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
     private(set) var notesEvents = false
     var pendingEvents: [PendingEvents] = []
     package var procedures = Procedures()
+    private(set) lazy var view = ProcedureView(at: self)
     /// What another node understands.
     package var features: (NodeID) -> PeerFeatures = { _ in .own }
 
@@ -160,6 +163,8 @@ package final class Replicator {
         sweep()
         removeExpired()
         takeUpProcedures()
+        passOverSilentWaiters()
+        procedures.snapshots.removeUnused(for: settings.requestTimeout, now: now)
         if !pendingEvents.isEmpty { tellEvents() }
         unsaved.hurrySome()
         scrubSome()

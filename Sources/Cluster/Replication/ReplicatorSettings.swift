@@ -67,6 +67,9 @@ package struct ReplicatorSettings: Sendable {
         package var defect: Defect?
     #endif
 
+    /// Pages of one collection that one write removes.
+    package var garbagePagesMax = 256
+
     package init() {}
 
     /// Copies and changes of hands go as fast as they can, whatever clients wait for.

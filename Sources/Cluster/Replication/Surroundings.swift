@@ -20,9 +20,15 @@ package protocol Replies: AnyObject {
     /// What a GET, and those that were read with it, found holds (`Reception.unconfirmed`): instead of `complete` for each.
     /// - Parameter token: of the first of them.
     func confirm(_ token: UInt64)
+
+    /// The next piece of a long reply, in RESP; `complete` brings the last.
+    /// - Returns: false: it is to come with that.
+    func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> Bool
 }
 
 extension Replies {
+    package func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> Bool { false }
+
     package func answer(_ token: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
         complete(token, with: Outcome(answer), servedBy: server)
     }

@@ -64,3 +64,14 @@ package struct CollectionHead: Equatable, Sendable {
         }
     }
 }
+
+extension Content {
+    /// The same head with its pages under another id.
+    package func renumbered(_ id: CollectionID) -> Content {
+        guard var head, head.id != nil else { return self }
+        head.id = id
+        var bytes = bytes
+        head.write(to: &bytes)
+        return .collection(bytes)
+    }
+}

@@ -34,3 +34,10 @@ package struct CollectionID: Hashable, Sendable {
         withUnsafeBytes(of: (version.rawValue.bigEndian, number.bigEndian)) { space.name(of: $0, in: slot) }
     }
 }
+
+extension CollectionID {
+    /// The name that a page of another collection has in this one.
+    package func name(ofPage other: [UInt8], in slot: Slot) -> [UInt8] {
+        name(in: .pages, of: slot) + other.dropFirst(Space.prefixBytes + Self.bytes)
+    }
+}

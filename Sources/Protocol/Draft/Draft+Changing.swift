@@ -40,7 +40,7 @@ extension Draft {
     @inline(__always)
     private func willChange(_ entry: DraftEntry, toCount count: Int) {
         if entry.cell.pointee.savedAt != journal.marks { journal.save(entry) }
-        changedBytes += count + (entry.cell.pointee.state.isChanged ? -entry.bytes.count : entry.name.count)
+        changedBytes += count + (entry.cell.pointee.state.isChanged ? -entry.bytes.count : entry.name.count + 32)
         entry.cell.pointee.state.isChanged = true
     }
 
@@ -53,12 +53,15 @@ extension Draft {
     /// How far a write had come.
     package struct Mark {
         fileprivate let saved: UnsafeMutablePointer<Journal.Item>?
-        fileprivate let events, ids, changedBytes: Int
+        fileprivate let place: Arena.Place
+        fileprivate let number, events, ids, changedBytes: Int
     }
 
     package func mark() -> Mark {
         journal.marks += 1
-        return Mark(saved: journal.latest, events: events?.count ?? 0, ids: ids.count, changedBytes: changedBytes)
+        return Mark(
+            saved: journal.latest, place: journal.memory.place, number: journal.marks, events: events?.count ?? 0, ids: ids.count,
+            changedBytes: changedBytes)
     }
 
     /// Nothing of what was changed since has happened. Entries are to be asked for anew.
@@ -68,6 +71,9 @@ extension Draft {
         ids.removeSubrange(mark.ids...)
         changedBytes = mark.changedBytes
     }
+
+    /// The latest mark will not be gone back to, but the one before it may: a script changes one page thousands of times.
+    package func forget(_ mark: Mark, within outer: Mark) { journal.forget(to: mark.saved, at: mark.place, within: outer.number) }
 
     /// No mark so far will be gone back to.
     package func settle() { journal.removeAll() }

@@ -9,6 +9,9 @@ extension Draft {
         return id
     }
 
+    /// As a new one: garbage, unless a head has it in the end.
+    package func adopt(_ id: CollectionID) { ids.append((id, true)) }
+
     /// Its last page was removed, and no head has it any more: it leaves no garbage.
     package func release(_ id: CollectionID) { ids.append((id, false)) }
 
@@ -22,20 +25,26 @@ extension Draft {
         }
     }
 
-    package var makesPages: Bool { !ids.isEmpty }
+    package var makesPages: Bool {
+        var isAnyMade = !ids.isEmpty
+        forEachChanged { if $0.head?.id != nil { isAnyMade = true } }
+        return isAnyMade
+    }
 
     /// The last step of a write: names as garbage what has lost its head by it.
-    package func noteGarbage() {
+    /// - Returns: whether there is any.
+    @discardableResult
+    package func noteGarbage() -> Bool {
         var lost = ids.isEmpty ? [] : ids.filter(\.hasPages).map(\.id)
         forEachChanged { entry in
             if let id = pagesBefore(entry), id != entry.head?.id { lost.append(id) }
         }
-        guard !lost.isEmpty else { return }
+        guard !lost.isEmpty else { return false }
         var settled = Set(ids.filter { !$0.hasPages }.map(\.id))
         forEachChanged { if let id = $0.head?.id { settled.insert(id) } }
-        for id in lost where !settled.contains(id) {
-            put(.plain([]), expiry: nil, at: id.name(in: .garbage, of: slot).withUnsafeBytes(unread))
-        }
+        lost.removeAll(where: settled.contains)
+        for id in lost { put(.plain([]), expiry: nil, at: id.name(in: .garbage, of: slot).withUnsafeBytes(unread)) }
+        return !lost.isEmpty
     }
 
     private func pagesBefore(_ entry: DraftEntry) -> CollectionID? {

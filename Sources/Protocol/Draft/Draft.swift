@@ -25,7 +25,7 @@ package final class Draft {
     private var last: DraftEntry?
 
     var journal = Journal()
-    /// Of the names and values that are changed.
+    /// What its changes take in a frame, at the most.
     package internal(set) var changedBytes = 0
     /// Ids that it has given, and those of which no page is left.
     var ids: [(id: CollectionID, hasPages: Bool)] = []

@@ -33,6 +33,13 @@ package struct Arena: ~Copyable {
         bytes += count
     }
 
+    package typealias Place = (next: UnsafeMutableRawPointer, left: Int, bytes: Int)
+
+    package var place: Place { (next, left, bytes) }
+
+    /// What was taken since is used again, unless a block was added for it.
+    package mutating func rewind(to place: Place) { if place.bytes == bytes { (next, left) = (place.next, place.left) } }
+
     package mutating func removeAll() {
         (next, left) = (first, Self.blockBytes)
         guard bytes > 0 else { return }

@@ -108,6 +108,8 @@ package enum PeerMessage: Equatable, Sendable {
 
     /// Publish and subscribe; only to who has `PeerFeatures.channels`.
     case channels(ChannelMessage)
+    /// Blocking commands; only to who has `PeerFeatures.procedures`.
+    case waiter(WaiterMessage)
 }
 
 extension PeerMessage: WireFormat {
@@ -129,7 +131,7 @@ extension PeerMessage: WireFormat {
         case repairQuery = 60, repairReport = 61, repair = 62
         case clockQuestion = 70, clock = 71
         case question = 80, answer = 81
-        case channels = 90
+        case channels = 90, waiter = 91
     }
 
     package func write(to writer: inout ByteWriter) {
@@ -200,6 +202,7 @@ extension PeerMessage: WireFormat {
             Self.write(.repairReport, number, to: &writer)
             writer.write(report)
         case .repair(let orders): Self.write(.repair, orders, to: &writer)
+        case .waiter(let body): Self.write(.waiter, body, to: &writer)
         case .channels(let body): Self.write(.channels, body, to: &writer)
         }
     }
@@ -287,6 +290,7 @@ extension PeerMessage: WireFormat {
             let number = try reader.readUInt64()
             self = .repairReport(number: number, try reader.read())
         case .repair: self = .repair(try reader.readArray(elementBytesMin: RepairOrder.wireBytesMin))
+        case .waiter: self = .waiter(try reader.read())
         case .channels: self = .channels(try reader.read())
         }
     }

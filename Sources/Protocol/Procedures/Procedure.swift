@@ -1,9 +1,22 @@
 /// Commands that go to a slot's primary as they are, and are run there in one step. Only their effects are logged.
 package struct Procedure: Equatable, Sendable {
+    package enum Manner: Equatable, Sendable {
+        /// A transaction: all its commands, none of which waits.
+        case whole
+        /// Each command stands alone. The only one may wait, or be answered in pieces. Of several only the first ones may be run, or
+        /// none: those that have a reply.
+        case alone
+        /// A blocking command that has waited.
+        case woken
+        /// More of a long reply.
+        case piece(ProcedureReply.Rest)
+    }
+
+    package var manner = Manner.whole
     package let database: Database
     /// In which its replies are written.
     package let version: RESPVersion
-    package let commands: [RESPCommand]
+    package var commands: [RESPCommand]
     /// One for each command that runs a script, in their order; nil: nobody knows it.
     package var scripts: [Script?] = []
     /// All must be met, or nothing is done, as those of a `Transaction`.
@@ -28,6 +41,8 @@ package struct Procedure: Equatable, Sendable {
 
     package var isInquiry: Bool { commands.isEmpty }
 
+    package func isOf(_ slot: Slot) -> Bool { database.slot ?? slot == slot && expectations.allSatisfy { $0.isOf(slot) } }
+
     /// In a frame, at the most.
     package var size: Int {
         commands.reduce(0) { $0 + $1.size + 4 * $1.count + 4 } + scripts.reduce(0) { $0 + 64 + ($1?.text.count ?? 0) }
@@ -43,7 +58,20 @@ extension Procedure: WireFormat {
         writer.write(isWrite)
         writer.write(expectations)
         writer.write(UInt32(scripts.count))
-        for script in scripts { writer.write(script) }
+        // A pipeline runs one script many times.
+        for (index, script) in scripts.enumerated() {
+            let isRepeated = index > 0 && script === scripts[index - 1]
+            writer.write(isRepeated)
+            if !isRepeated { writer.write(script) }
+        }
+        switch manner {
+        case .whole: writer.write(UInt8(0))
+        case .alone: writer.write(UInt8(1))
+        case .woken: writer.write(UInt8(2))
+        case .piece(let rest):
+            writer.write(UInt8(3))
+            writer.write(rest)
+        }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -52,22 +80,32 @@ extension Procedure: WireFormat {
         version = try reader.readBool() ? .three : .two
         isWrite = try reader.readBool()
         expectations = try reader.readArray(elementBytesMin: 9)
-        for _ in 0..<(try reader.readCount(elementBytesMin: 1)) { scripts.append(try reader.readOptional()) }
+        for _ in 0..<(try reader.readCount(elementBytesMin: 1)) {
+            scripts.append(try reader.readBool() ? scripts.last ?? nil : try reader.readOptional())
+        }
+        switch try reader.readUInt8() {
+        case 0: manner = .whole
+        case 1: manner = .alone
+        case 2: manner = .woken
+        case 3: manner = .piece(try reader.read())
+        default: throw .invalid("procedure")
+        }
     }
 }
 
 extension RESPCommand: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(UInt32(count))
-        for index in 0..<count { writer.write(self[index]) }
+        withWords { for word in $0 { writer.write(word) } }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        var words: [[UInt8]] = []
+        var words: [Range<Int>] = []
         for _ in 0..<(try reader.readCount(elementBytesMin: 4)) {
-            words.append(try reader.readBytes(max: Limits.procedureBytesMax))
+            words.append(try reader.readRange(max: Limits.procedureBytesMax))
         }
         guard !words.isEmpty else { throw .invalid("command") }
-        self.init(words)
+        self = reader.withBytes { bytes in RESPCommand(count: words.count) { UnsafeRawBufferPointer(rebasing: bytes[words[$0]]) }
+        }
     }
 }

@@ -3,7 +3,26 @@
 ///
 /// Pieces are a kind, four bytes of length and the bytes. They are on disk: do not change them.
 package struct ProcedureReply {
-    private enum Kind: UInt8 { case reply, publication }
+    /// Where a long reply goes on.
+    package struct Rest: Equatable, Sendable {
+        /// What its primary keeps for it.
+        package let snapshot: UInt64
+        /// Elements.
+        package let done: UInt64
+
+        package init(snapshot: UInt64, done: UInt64) {
+            self.snapshot = snapshot
+            self.done = done
+        }
+    }
+
+    /// What its coordinator has to do before the client hears anything. It is the first piece.
+    package enum Sequel {
+        case wait(Wait)
+        case rest(Rest)
+    }
+
+    private enum Kind: UInt8 { case reply, publication, wait, rest }
     private static let headBytes = 5
 
     package private(set) var bytes: [UInt8]
@@ -11,13 +30,34 @@ package struct ProcedureReply {
 
     package init(_ bytes: [UInt8] = []) { self.bytes = bytes }
 
+    package init(capacity: Int) {
+        self.init()
+        bytes.reserveCapacity(capacity)
+    }
+
     /// - Parameter reply: in RESP.
     package mutating func append(reply: UnsafeRawBufferPointer) { append(.reply, reply) }
 
-    package mutating func append(publication command: RESPCommand) {
+    package mutating func append(publication command: RESPCommand) { append(.publication, command) }
+
+    package mutating func append(_ sequel: Sequel) {
+        switch sequel {
+        case .wait(let wait): append(.wait, wait)
+        case .rest(let rest): append(.rest, rest)
+        }
+    }
+
+    private mutating func append(_ kind: Kind, _ body: some WireFormat) {
         var writer = ByteWriter()
-        writer.write(command)
-        writer.bytes.withUnsafeBytes { append(.publication, $0) }
+        writer.write(body)
+        writer.bytes.withUnsafeBytes { append(kind, $0) }
+    }
+
+    package var sequel: Sequel? {
+        guard let kind = bytes.first.flatMap(Kind.init), kind == .wait || kind == .rest else { return nil }
+        var reader = ByteReader(bytes)
+        guard (try? (reader.readUInt8(), reader.readUInt32())) != nil else { return nil }
+        return try? kind == .wait ? .wait(reader.read()) : .rest(reader.read())
     }
 
     /// Takes back what was appended since it had so many bytes.
@@ -39,11 +79,34 @@ package struct ProcedureReply {
             let count = Int(bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: head + 1, as: UInt32.self) }.littleEndian)
             guard count <= bytes.count - start else { return nil }
             place = start + count
-            guard bytes[head] == Kind.publication.rawValue else { return bytes[start..<place] }
+            if bytes[head] == Kind.reply.rawValue { return bytes[start..<place] }
+            guard bytes[head] == Kind.publication.rawValue else { continue }
             var reader = ByteReader(Array(bytes[start..<place]))
             if let command = try? RESPCommand(from: &reader) { publish(command) }
         }
         return nil
+    }
+}
+
+extension ProcedureReply.Rest: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(snapshot)
+        writer.write(done)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        snapshot = try reader.readUInt64()
+        done = try reader.readUInt64()
+    }
+}
+
+extension Outcome {
+    /// Of a procedure that was run.
+    package var procedureReply: ProcedureReply? {
+        switch self {
+        case .written(_, _, .reply(let bytes?)), .answer(.reply(let bytes)): ProcedureReply(bytes)
+        default: nil
+        }
     }
 }
 

@@ -24,3 +24,29 @@ package struct Wait: Equatable, Sendable {
         self.command = command
     }
 }
+
+extension Wait: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(lines)
+        writer.write(milliseconds)
+        writer.write(command)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        lines = try reader.readArray(elementBytesMin: 8)
+        milliseconds = try reader.readUInt64()
+        command = try reader.read()
+    }
+}
+
+extension Wait.Line: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(name)
+        writer.write(purpose)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        name = try reader.readBytes(max: Limits.nameBytesMax)
+        purpose = try reader.readBytes(max: Limits.procedureBytesMax)
+    }
+}

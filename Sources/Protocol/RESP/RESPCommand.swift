@@ -68,10 +68,16 @@ package struct RESPCommand: Equatable, Sendable {
     package func slice(_ index: Int) -> ArraySlice<UInt8> { large(index).map { $0.bytes[...] } ?? storage[range(index)] }
 
     /// Shows all words at once.
-    @inline(__always)
-    package func withWords<R>(_ body: (_ word: (Int) -> UnsafeRawBufferPointer) -> R) -> R {
-        let whole = large == nil ? self : RESPCommand(count: count, copying: slice)
-        return whole.storage.withUnsafeBytes { bytes in body { UnsafeRawBufferPointer(rebasing: bytes[whole.range($0)]) } }
+    package func withWords(_ body: (UnsafeBufferPointer<UnsafeRawBufferPointer>) -> Void) {
+        guard large == nil else { return RESPCommand(count: count, copying: slice).withWords(body) }
+        storage.withUnsafeBytes { bytes in
+            withUnsafeTemporaryAllocation(of: UnsafeRawBufferPointer.self, capacity: count) { words in
+                for index in 0..<count {
+                    words.initializeElement(at: index, to: UnsafeRawBufferPointer(rebasing: bytes[range(index)]))
+                }
+                body(UnsafeBufferPointer(rebasing: words[..<count]))
+            }
+        }
     }
 
     /// Of a large word; nil: it is not known.

@@ -160,8 +160,21 @@ package final class RESPReader: PlainCommandReader {
 
     /// A command of a few short words that has come whole, as most have.
     private func readWhole() -> RESPCommand? {
-        let start = input.start
-        let found: (command: RESPCommand, size: Int)? = withBytes { all in
+        guard let (command, size) = peek(behind: 0) else { return nil }
+        skip(bytes: size)
+        return command
+    }
+
+    /// Goes on behind commands that `peek` has shown.
+    package func skip(bytes: Int) {
+        input.start += bytes
+        position = input.start
+    }
+
+    /// Such a command, so many bytes behind the last one that was handed out, and how many bytes it has.
+    package func peek(behind offset: Int) -> (command: RESPCommand, size: Int)? {
+        guard let start = nextStart.map({ $0 + offset }) else { return nil }
+        return withBytes { all in
             var scanner = RESPScanner(bytes: UnsafeRawBufferPointer(rebasing: all[start...].prefix(commandBytesMax)), position: 0)
             guard let count = scanner.count() else { return nil }
             return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: count) { words in
@@ -173,9 +186,7 @@ package final class RESPReader: PlainCommandReader {
                 return (RESPCommand(bytes, words: words[..<count]), bytes.count)
             }
         }
-        position = start + (found?.size ?? 0)
-        input.start = position
-        return found?.command
+
     }
 
     /// - Returns: whether all its words are there.

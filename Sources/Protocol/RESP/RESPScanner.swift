@@ -60,13 +60,14 @@ struct RESPScanner {
         return Range(uncheckedBounds: (index + 2, index + 2 + length))
     }
 
-    /// `*` and a count from 2 to 9, with their line's end.
+    /// `*` and a count from 2 to 99, with their line's end.
     mutating func count() -> Int? {
-        guard bytes.count - position >= 4, bytes[position] == UInt8(ascii: "*"), endsLine(at: position + 2),
-            case let digit = bytes[position + 1] &- UInt8(ascii: "0"), (2...9).contains(digit)
-        else { return nil }
-        position += 4
-        return Int(digit)
+        guard bytes.count - position >= 5, bytes[position] == UInt8(ascii: "*") else { return nil }
+        let (first, second) = (Int(bytes[position + 1] &- UInt8(ascii: "0")), Int(bytes[position + 2] &- UInt8(ascii: "0")))
+        let (count, digits) = second <= 9 ? (10 * first + second, 2) : (first, 1)
+        guard (1...9).contains(first), count >= 2, endsLine(at: position + 1 + digits) else { return nil }
+        position += digits + 3
+        return count
     }
 
     /// - Precondition: there are two bytes at `index`.

@@ -2,7 +2,7 @@
 /// doubles and texts as bulk strings, booleans as numbers.
 package struct RESPWriter: Sendable {
     package var output: Output
-    package let version: RESPVersion
+    package var version: RESPVersion
 
     package init(_ version: RESPVersion, output: Output = Output()) {
         self.version = version
@@ -62,8 +62,12 @@ package struct RESPWriter: Sendable {
     }
 
     package mutating func value(of entry: EntryView) {
+        guard !entry.isCollection else { return wrongType() }
         if let shared = entry.shared { bulk(shared) } else { bulk(entry.value) }
     }
+
+    @inline(never)
+    package mutating func wrongType() { literal("-WRONGTYPE Operation against a key holding the wrong kind of value\r\n") }
 
     package mutating func bulk(_ text: String) { bulk(text.utf8) }
 

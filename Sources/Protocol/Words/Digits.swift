@@ -1,11 +1,11 @@
 /// The decimal digits of a number, as every text protocol writes them.
-enum Digits {
+package enum Digits {
     /// Of the largest number.
-    static let countMax = 20
+    package static let countMax = 20
 
     /// - Parameter start: there is room for `countMax` bytes.
     /// - Returns: how many it wrote.
-    static func write(_ number: UInt64, to start: UnsafeMutablePointer<UInt8>) -> Int {
+    package static func write(_ number: UInt64, to start: UnsafeMutablePointer<UInt8>) -> Int {
         var count = 1
         var bound: UInt64 = 10
         while number >= bound, count < countMax {

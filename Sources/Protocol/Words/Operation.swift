@@ -24,7 +24,7 @@ package enum Operation: Equatable, Sendable {
         case .query(.entries(let keys)): keys.allSatisfy(slot.mayHold)
         case .query: true
         case .procedure(let procedure):
-            procedure.database.slot ?? slot == slot && procedure.expectations.allSatisfy { $0.isOf(slot) }
+            procedure.isOf(slot)
         case .write(let write): write.source.map(slot.mayHold) ?? true
         case .batch(let items): items.allSatisfy { $0.isOf(slot) }
         case .transaction(let transaction):
@@ -60,8 +60,9 @@ extension Operation {
     package func needsProcedures(key: [UInt8], in slot: Slot) -> Bool {
         switch self {
         case .procedure: true
-        case .get, .write: Space(of: key, in: slot) != nil
-        case .batch(let items): items.contains { Space(of: $0.key, in: slot) != nil }
+        case .get: Space(of: key, in: slot) != nil
+        case .write(let write): Space(of: key, in: slot) != nil || write.setsCollection
+        case .batch(let items): items.contains { Space(of: $0.key, in: slot) != nil || $0.write.setsCollection }
         case .query, .transaction: false
         }
     }

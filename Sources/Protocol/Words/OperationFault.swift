@@ -23,9 +23,9 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
         case .otherSlot: "keys of one write must be of one slot: give them one {tag}"
         case .interrupted: "the node that was to run the script went away; nothing was done"
         case .procedureTooLarge:
-            "a script or transaction may answer with 16 MiB, and take 24 MiB with what it writes; nothing was done"
+            "a command, script or transaction may answer with 16 MiB, and take 24 MiB with what it writes; nothing was done"
         case .procedureTooSlow:
-            "the transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
+            "the command or transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
         case .wrongType: "the key holds a collection, not a string"
         case .notFinite: "increment would produce NaN or Infinity"
         }

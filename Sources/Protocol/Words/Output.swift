@@ -19,6 +19,13 @@ package struct Output {
     @inlinable package var count: Int { bytes.count + sharedBytes }
     @inlinable package var isEmpty: Bool { count == 0 }
 
+    package mutating func append(_ piece: UnsafeRawBufferPointer) {
+        bytes.append(upTo: piece.count) { start in
+            UnsafeMutableRawBufferPointer(start: start, count: piece.count).copyMemory(from: piece)
+            return piece.count
+        }
+    }
+
     package mutating func append(shared value: [UInt8]) {
         append(Shared(place: bytes.count, value: value))
         sharedBytes += value.count

@@ -53,6 +53,10 @@ package struct Write: Equatable, Sendable {
         self.answersOld = answersOld
     }
 
+    var setsCollection: Bool {
+        if case .set(let content) = action { content.isCollection } else { false }
+    }
+
     /// The other key that it reads.
     package var source: [UInt8]? {
         if case .copy(let source) = action { source } else { nil }

@@ -16,6 +16,13 @@ package struct ProcedureCall: Equatable, Sendable {
     /// Why they cannot be one step.
     private(set) var fault: RedisFault?
 
+    init() {}
+
+    /// - Parameter command: its keys are of one slot.
+    package init(_ command: RESPCommand, _ info: CommandInfo, in database: Database) {
+        add(command, info, in: database, keys: info.keys(of: command))
+    }
+
     /// - Parameter keys: those that it names; they count in database 0 only.
     mutating func add(_ command: RESPCommand, _ info: CommandInfo, in database: Database, keys: @autoclosure () -> [[UInt8]]) {
         note(database, keys())
@@ -46,14 +53,8 @@ package struct ProcedureCall: Equatable, Sendable {
     package func write(
         _ outcome: Outcome, at now: Timestamp, to writer: inout RESPWriter, serve: (RESPCommand, inout RESPWriter) -> Void
     ) {
-        var reply: ProcedureReply
-        switch outcome {
-        case .written(_, _, .reply(let bytes?)), .answer(.reply(let bytes)): reply = ProcedureReply(bytes)
-        case .written: return writer.refuse(.notKept)
-        case .aborted: return writer.nullArray()
-        case .refused(let fault): return writer.refuse(RedisFault(fault))
-        default: return writer.refuse(RedisFault(outcome))
-        }
+        if case .aborted = outcome { return writer.nullArray() }
+        guard var reply = outcome.procedureReply else { return writer.refuse(RedisFault(ofProcedure: outcome)) }
         guard let transaction else { return Self.writeNext(of: &reply, to: &writer, serve) }
         writer.array(transaction.count)
         for call in transaction {
@@ -73,6 +74,17 @@ package struct ProcedureCall: Equatable, Sendable {
             serve(command, &unheard)
         }
         if let bytes { writer.output.bytes += bytes } else { writer.refuse(.unexpected) }
+    }
+}
+
+extension RedisFault {
+    /// Why it has no reply.
+    package init(ofProcedure outcome: Outcome) {
+        switch outcome {
+        case .written: self = .notKept
+        case .refused(let fault): self.init(fault)
+        default: self.init(outcome)
+        }
     }
 }
 

@@ -5,6 +5,8 @@ package final class CommandInfo: Sendable {
     package enum Kind: Sendable {
         /// It asks keys.
         case call(@Sendable (RESPCommand) throws(RedisFault) -> Call)
+        /// It is carried out at its slot's primary, by its `Handler`.
+        case collection
         /// EVAL and its kin.
         case script(ScriptCommand)
         /// Of the connection.
@@ -23,6 +25,13 @@ package final class CommandInfo: Sendable {
     /// Whether what it does is said by its first argument.
     package let isContainer: Bool
     package let isWrite: Bool
+    /// Whether it is refused where a member has no room.
+    package let addsData: Bool
+    package let mayWait: Bool
+    /// Whether it is the same among other commands of a procedure as by itself.
+    package let isForSeries: Bool
+    /// Whether its only key is its first argument.
+    private let hasOneKey: Bool
     package let isForScripts: Bool
     package let publishes: Bool
     /// Of its page in `CommandTable.pages`; behind it come those beneath it.
@@ -34,10 +43,19 @@ package final class CommandInfo: Sendable {
         self.place = place
         name = page.name
         arity = page.arity
-        isWrite = page.flags.contains("write")
+        isWrite = page.has("write")
+        addsData = page.flags.contains("denyoom")
+        mayWait = page.flags.contains("blocking")
+        hasOneKey =
+            !page.flags.contains("movablekeys") && page.keys.count == 1 && page.keys[0].first == 1 && page.keys[0].last == 0
         isForScripts = !page.flags.contains("noscript")
         publishes = ["publish", "spublish"].contains(page.name)
         isContainer = !page.beneath.isEmpty
+        switch kind {
+        case .collection, .script, .call:
+            isForSeries = !mayWait && !isContainer && !["copy", "move", "swapdb"].contains(page.name)
+        case .node, .session: isForSeries = false
+        }
         needsOneSlot = ["copy", "rename", "renamenx", "msetnx"].contains(page.name)
     }
 
@@ -72,8 +90,30 @@ package final class CommandInfo: Sendable {
         isContainer && command.count > 1 ? page(beneath: command.slice(1)) : page
     }
 
+    /// The slot of the keys of a command that has enough words; nil: it names none.
+    /// - Throws: where they are of several.
+    package func slot(of command: RESPCommand, in database: Database) throws(RedisFault) -> Slot? {
+        if let slot = database.slot { return slot }
+        if hasOneKey { return command.slice(1).withUnsafeBytes { Slot(key: $0) } }
+        if case .script = kind, command.count > ScriptCommand.firstKey, command.slice(2).means("1") {
+            return command.slice(ScriptCommand.firstKey).withUnsafeBytes { Slot(key: $0) }
+        }
+        let slots = keys(of: command).map { Slot(key: $0) }
+        guard slots.allSatisfy({ $0 == slots.first }) else { throw .crossSlot }
+        return slots.first
+    }
+
     /// The keys of a command.
     package func keys(of command: RESPCommand) -> [[UInt8]] {
         page(of: command)?.keys.flatMap { $0.keys(of: command) } ?? []
     }
+}
+
+extension CommandPage {
+    /// It, or one beneath it.
+    fileprivate func has(_ flag: String) -> Bool { flags.contains(flag) || beneath.contains { $0.has(flag) } }
+}
+
+extension CommandInfo: Equatable {
+    package static func == (left: CommandInfo, right: CommandInfo) -> Bool { left === right }
 }

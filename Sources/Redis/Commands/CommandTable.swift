@@ -6,6 +6,7 @@ package enum CommandTable {
         let tables = [
             StringCommands.table, NumberCommands.table, BitCommands.table, KeyCommands.table, ExpiryCommands.table,
             SessionCommand.table, ScriptCommand.table, NodeCommand.table,
+            Dictionary(uniqueKeysWithValues: CommandPage.collections.map { ($0.name, CommandInfo.Kind.collection) }),
         ]
         var all: [CommandInfo] = []
         var place = 0
@@ -29,7 +30,7 @@ package enum CommandTable {
     private static let byName: [(name: CommandName, place: Int)?] = {
         var table = [(name: CommandName, place: Int)?](repeating: nil, count: buckets)
         for (place, info) in all.enumerated() {
-            guard let name = CommandName(Array(info.name.utf8)[...]) else { continue }
+            guard let name = Array(info.name.utf8).withUnsafeBytes(CommandName.init) else { continue }
             var index = name.hash % buckets
             while table[index] != nil { index = (index + 1) % buckets }
             table[index] = (name, place)
@@ -37,7 +38,9 @@ package enum CommandTable {
         return table
     }()
 
-    package static func find(_ word: ArraySlice<UInt8>) -> CommandInfo? {
+    package static func find(_ word: ArraySlice<UInt8>) -> CommandInfo? { word.withUnsafeBytes { find($0) } }
+
+    package static func find(_ word: UnsafeRawBufferPointer) -> CommandInfo? {
         guard let name = CommandName(word) else { return nil }
         var index = name.hash % buckets
         while let item = byName[index] {

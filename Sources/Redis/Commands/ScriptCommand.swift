@@ -16,9 +16,14 @@ package struct ScriptCommand: Equatable, Sendable {
     ]
 
     package func keyCount(of command: RESPCommand) throws(RedisFault) -> Int {
-        guard !isBySHA || command.slice(1).count == Script.shaBytes else { throw .noScript }
-        let count = try command.integer(2)
-        guard count <= command.count - Self.firstKey else {
+        try keyCount(command.slice(2).integer, scriptBytes: command.slice(1).count, wordCount: command.count)
+    }
+
+    /// - Parameter count: as its word says.
+    package func keyCount(_ count: Int64?, scriptBytes: Int, wordCount: Int) throws(RedisFault) -> Int {
+        guard !isBySHA || scriptBytes == Script.shaBytes else { throw .noScript }
+        guard let count else { throw .notAnInteger }
+        guard count <= wordCount - Self.firstKey else {
             throw RedisFault("ERR Number of keys can't be greater than number of args")
         }
         guard count >= 0 else { throw RedisFault("ERR Number of keys can't be negative") }

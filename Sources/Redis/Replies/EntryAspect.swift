@@ -22,13 +22,15 @@ package enum EntryAspect: Equatable, Sendable {
     case fault(RedisFault)
 
     package func write(_ entry: Entry?, at now: Timestamp, to writer: inout RESPWriter) {
+        let head = entry?.content.head
+        guard entry?.isCollection != true || !needsString else { return writer.wrongType() }
         switch self {
         case .length: writer.integer(entry?.value.count ?? 0)
         case .range(let first, let last): writer.bulk(entry?.value.part(first, last) ?? [])
         case .bit(let offset): writer.integer(entry?.value.bit(offset) == true ? 1 : 0)
         case .bitCount(let range): range.writeCount(in: entry?.value, to: &writer)
         case .bitPosition(let bit, let range): range.writePosition(of: bit, in: entry?.value, to: &writer)
-        case .type: if entry == nil { writer.simple("none") } else { writer.simple("string") }
+        case .type: if entry == nil { writer.simple("none") } else { writer.simple(head?.typeName ?? "string") }
         case .isThere: writer.integer(entry == nil ? 0 : 1)
         case .renamedToItself: if entry == nil { writer.refuse(RedisFault.noSuchKey) } else { writer.ok() }
         case .copiedToItself:
@@ -36,10 +38,22 @@ package enum EntryAspect: Equatable, Sendable {
         case .timeToLive(let inSeconds):
             writeTime(entry, inSeconds, to: &writer) { $0.milliseconds - min(now.milliseconds, $0.milliseconds) }
         case .expiry(let inSeconds): writeTime(entry, inSeconds, to: &writer) { $0.milliseconds }
-        case .encoding: if let entry { writer.bulk(entry.value.redisEncoding) } else { writer.null() }
-        case .memory: if let entry { writer.integer(entry.value.count + 64) } else { writer.null() }
+        case .encoding: if let entry { writer.bulk(head?.encodingName ?? entry.value.redisEncoding) } else { writer.null() }
+        case .memory:
+            if let entry {
+                writer.integer(entry.value.count + 64 + Int(min(head?.pageBytes ?? 0, 1 << 60)))
+            } else {
+                writer.null()
+            }
         case .number(let number): if entry == nil { writer.null() } else { writer.integer(number) }
         case .fault(let fault): if entry == nil { writer.null() } else { writer.refuse(fault) }
+        }
+    }
+
+    private var needsString: Bool {
+        switch self {
+        case .length, .range, .bit, .bitCount, .bitPosition: true
+        default: false
         }
     }
 

@@ -61,7 +61,7 @@ package enum Reply: Equatable, Sendable {
     /// The reply to a GET.
     package static func writeGet(_ outcome: Outcome, at now: Timestamp, to writer: inout RESPWriter) {
         switch outcome {
-        case .found(let entry): writer.bulk(entry.value)
+        case .found(let entry): writer.string(of: entry)
         case .notFound: writer.null()
         default: value.write(StepResult.of(outcome, to: [.read([])])[...], at: now, to: &writer)
         }
@@ -88,7 +88,7 @@ package enum Reply: Equatable, Sendable {
         switch self {
         case .values:
             writer.array(results.count)
-            for result in results { writer.bulk(result.entry?.value) }
+            for result in results { writer.bulk(result.entry?.isCollection == true ? nil : result.entry?.value) }
         case .count: writer.integer(results.count { $0.entry != nil || $0.tookEffect })
         case .ok: writer.ok()
         case .allOrNone: writer.integer(results.allSatisfy(\.tookEffect) ? 1 : 0)
@@ -110,7 +110,7 @@ package enum Reply: Equatable, Sendable {
 
     private func writeOne(_ result: StepResult, at now: Timestamp, to writer: inout RESPWriter) {
         switch self {
-        case .value: writer.bulk(result.entry?.value)
+        case .value: writer.string(of: result.entry)
         case .view(let view): view.write(result.entry, at: now, to: &writer)
         case .okOrNull: if result.tookEffect { writer.ok() } else { writer.null() }
         case .flag: writer.integer(result.tookEffect ? 1 : 0)
@@ -154,6 +154,12 @@ package enum Reply: Equatable, Sendable {
         case .answer(.refused(let fault)): RedisFault(fault)
         default: nil
         }
+    }
+}
+
+extension RESPWriter {
+    fileprivate mutating func string(of entry: Entry?) {
+        if entry?.isCollection == true { wrongType() } else { bulk(entry?.value) }
     }
 }
 

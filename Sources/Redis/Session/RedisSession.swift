@@ -15,6 +15,10 @@ package struct RedisSession {
         /// What was queued, where the watched keys are as they were.
         case transaction([Call], watched: [Watched])
         indirect case procedure(ProcedureCall)
+        /// A command on collections, as it is.
+        case collection(CommandInfo, Slot)
+        /// EVAL or its kin; nil: it names no key.
+        case script(CommandInfo, Slot?)
         indirect case transfer(Transfer)
         case watch([[UInt8]])
         /// - Parameter patience: nil: without end.
@@ -131,11 +135,13 @@ package struct RedisSession {
             switch info.kind {
             case .call(let make):
                 return try take(call: make, command, info, at: now, &writer)
+            // Where no key can be told any primary says what is wrong.
+            case .collection: return .collection(info, try info.slot(of: command, in: database) ?? Slot(key: []))
             case .script(let kind):
                 _ = try kind.keyCount(of: command)
-                return try procedure(of: command, info)
+                return .script(info, try info.slot(of: command, in: database))
             case .node(.databaseSize) where database != .zero, .node(.randomKey) where database != .zero:
-                return try procedure(of: command, info)
+                return .procedure(ProcedureCall(command, info, in: database))
             case .session(let kind): return try take(kind, command, at: now, &writer)
             case .node(let kind): return .node(kind)
             }
@@ -164,13 +170,6 @@ package struct RedisSession {
         guard call.steps.isEmpty else { return .call(call) }
         call.reply.write([], at: now, to: &writer)
         return .answered
-    }
-
-    private func procedure(of command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> Step {
-        var call = ProcedureCall()
-        call.add(command, info, in: database, keys: info.keys(of: command))
-        if let fault = call.fault { throw fault }
-        return .procedure(call)
     }
 
     /// Of a wrong number of words. EXEC ends its transaction with it.

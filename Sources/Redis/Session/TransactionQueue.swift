@@ -32,7 +32,7 @@ package struct TransactionQueue: Equatable {
 
     /// Else it is a `Transaction`, which nodes of the first release know too.
     var isProcedure: Bool {
-        procedure.database != .zero || procedure.scripts.contains { $0 != nil }
+        procedure.database != .zero || calls.contains { $0.reply == .constant(.ofProcedure) }
     }
 
     /// - Throws: where it cannot be part of a transaction.
@@ -67,7 +67,7 @@ package struct TransactionQueue: Equatable {
             } catch {
                 return Call([], reply: .constant(.fault(error)))
             }
-        case .script: return Call([], reply: .constant(.ofProcedure))
+        case .script, .collection: return Call([], reply: .constant(.ofProcedure))
         case .node(let kind) where kind.isOfDatabase && database != .zero: return Call([], reply: .constant(.ofProcedure))
         case .session(.command): return Call([], reply: .constant(.command(command)))
         case .node(let kind) where kind.isKnownAtOnce(command): return Call([], reply: .constant(.command(command)))

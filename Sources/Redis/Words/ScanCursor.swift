@@ -51,7 +51,8 @@ package struct ScanRequest: Equatable, Sendable {
     /// About how many keys to look at.
     package private(set) var count = 10
     package private(set) var pattern: [UInt8]?
-    private var hasOtherType = false
+    /// As TYPE says it; nil: any.
+    package private(set) var type: String?
 
     private static let countMax = 100_000
 
@@ -69,7 +70,7 @@ package struct ScanRequest: Equatable, Sendable {
             } else if word.means("match") {
                 pattern = command[index + 1]
             } else if word.means("type") {
-                hasOtherType = !command.slice(index + 1).means("string")
+                type = command.slice(index + 1).text.lowercased()
             } else {
                 throw .syntax
             }
@@ -78,6 +79,6 @@ package struct ScanRequest: Equatable, Sendable {
     }
 
     package func matches(_ key: [UInt8]) -> Bool {
-        !hasOtherType && pattern.map { Glob.matches($0, key) } ?? true
+        pattern.map { Glob.matches($0, key) } ?? true
     }
 }

@@ -162,6 +162,9 @@ final class ClientConnection {
             conversation.hurry()
         // What has come before is taken up first.
         case .paused, .late: hasEnded = true
+        case .serving where conversation.isBlocked:
+            hasEnded = true
+            wait()
         case .serving:
             conversation.endInput()
             end()
@@ -379,6 +382,9 @@ final class ClientConnection {
         boundInput()
         clients.goOnNextTurn(self)
     }
+
+    /// The conversation has something to take up, although nothing may have come.
+    func goOnSoon() { if phase == .serving { phase = .waiting } }
 
     private func boundInput() {
         if conversation.pendingBytes > Self.readAheadMax { stream.pauseReading() }

@@ -14,6 +14,11 @@ extension Clients: Replies {
         connection(of: token)?.answer(token.sequence, answer, servedBy: server)
     }
 
+    func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> Bool {
+        let token = ClientToken(rawValue: token)
+        return (connection(of: token)?.conversation as? RedisConversation)?.take(piece, ofReplyTo: token.sequence) ?? false
+    }
+
     func confirm(_ token: UInt64) {
         let token = ClientToken(rawValue: token)
         connection(of: token)?.confirm(token.sequence)

@@ -188,6 +188,12 @@ final class Clients {
             operation, key: key, slot: slot, consistency: consistency, token: token, request: name.map(ClientRequest.init))
     }
 
+    /// A blocking command is to wait no longer; it may be answered before this returns.
+    func endWaiting(_ token: UInt64) {
+        willHandOver()
+        requests?.endWaiting(token)
+    }
+
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { self.requests?.prefetch(requests) }
 
     /// - Parameter ask: is to see to it that `token` is answered.

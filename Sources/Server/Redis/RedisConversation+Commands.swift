@@ -33,6 +33,8 @@ extension RedisConversation {
         case .procedure(let call) where call.transaction?.contains(where: \.publishes) == true && !mayPublish:
             awaitPublishing { [unowned self] in carryOut(call) }
         case .procedure(let call): carryOut(call)
+        case .collection(let info, let slot): carryOut(command, info, nil, in: slot)
+        case .script(let info, let slot): carryOut(script: command, info, in: slot)
         case .transfer(let transfer): schedule(TransferJob(transfer))
         case .watch(let keys): schedule(WatchJob(keys, in: session.database))
         case .wait(let replicas, let patience): schedule(WaitJob(replicas, patience))

@@ -18,7 +18,7 @@ extension RedisConversation: SlotAsker {
         var level: Consistency = session.isReadOnly && !operation.isWrite ? .one : session.consistency
         // Nobody but the primary knows who has what.
         switch operation {
-        case .query(.holders), .query(.randomKey): level = .quorum
+        case .query(.holders), .query(.randomKey), .procedure: level = .quorum
         default: break
         }
         // A copy may lack it.
@@ -81,7 +81,7 @@ extension RedisConversation: SlotAsker {
     }
 
     /// Whether a command of it waits for something other than slots: more writes, or the end of a pause.
-    var isWaiting: Bool { (job is WaitJob || job is HeldCommand) && isBlocked }
+    var isWaiting: Bool { (job is WaitJob || job is HeldCommand || job?.series?.isWaiting == true) && isBlocked }
 
     /// The job has found out what WATCH wants to know.
     func watch(_ keys: [RedisSession.Watched]) { session.watch(keys) }

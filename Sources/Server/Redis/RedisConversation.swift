@@ -17,6 +17,7 @@ final class RedisConversation: Conversation {
         indirect case part(PartGatherer, Int, Slot)
         indirect case transaction(TransactionCall, RESPVersion)
         indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
+        case series(CommandSeries)
         /// Its reply is not written: CLIENT REPLY. The commands of a transaction are carried out all the same.
         indirect case muted(Slot, TransactionCall?)
         /// A question of the job.
@@ -27,9 +28,9 @@ final class RedisConversation: Conversation {
     unowned(unsafe) let clients: Clients
     let place: Int
     var session: RedisSession
-    private let reader = RESPReader()
+    let reader = RESPReader()
     var ahead = LookAhead()
-    private var foresight = KeyForesight()
+    var foresight = KeyForesight()
     var answers: AnswerQueue<Open>
     var job: (any RedisJob)?
     /// It waits until all before it is answered.
@@ -116,7 +117,9 @@ final class RedisConversation: Conversation {
         if session.database == .zero { foresight.look(into: reader, by: clients) }
         do throws(RESPFault) {
             guard let command = try reader.next() else { return .needsBytes }
-            return take(command)
+            let step = take(command)
+            return step == .taken && reader.pendingBytes == 0 && nextJob == nil && (job == nil || job?.series != nil)
+                ? .takenAll : step
         } catch {
             if error.consequence == .closesAtOnce { return .isHTTP }
             if error.consequence == .none { session.refuseCommand() }
@@ -264,6 +267,9 @@ final class RedisConversation: Conversation {
             if !prepared.procedure.isWrite { seen?.seeUnknown(in: slot) }
             let reply = reply(to: prepared, outcome)
             answers.answer(sequence) { _, output in if !isMuted { output += reply } }
+        case .series(let series):
+            note(outcome, series.slot)
+            complete(sequence, of: series, with: outcome)
         case .muted(let slot, let transaction):
             note(outcome, slot)
             var unheard = RESPWriter(session.version)

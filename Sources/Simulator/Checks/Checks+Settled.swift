@@ -4,7 +4,7 @@ import TorcProtocol
 /// What must be so some time after the last fault.
 extension Checks {
     /// What is not yet as it should be, in words; nil: all is.
-    func unsettled(in world: World) -> String? { misplaced(in: world) ?? expiring(in: world) }
+    func unsettled(in world: World) -> String? { misplaced(in: world) ?? expiring(in: world) ?? world.collections?.unsettled }
 
     /// Where the workload has ttls of days, they are some seconds longer than this.
     static let longTTL = Duration.seconds(2 * 86_400)
@@ -16,7 +16,8 @@ extension Checks {
         let days = world.settings.missetsClock ? (now + day)...(now + 3 * day) : 0...0
         for node in world.nodes where node.isUp {
             for slot in world.slots {
-                let table = node.disk.live.tables[slot] ?? [:]
+                // A reply that nobody has fetched is kept for longer than a ring may take to settle.
+                let table = (node.disk.live.tables[slot] ?? [:]).filter { Space(of: $0.key, in: slot) != .replies }
                 if table.values.contains(where: { $0.expiry.map { !days.contains($0.milliseconds) } ?? false }) {
                     return "\(node) has entries in slot \(slot) that expire"
                 }

@@ -387,6 +387,9 @@ final class Checks {
 
     func rotted(_ entry: Entry, key: [UInt8], in slot: Slot, at node: SimulatedNode) {
         rot.rot(entry, key: key, in: slot, at: node)
+        if entry.isCollection || Space(of: key, in: slot) == .pages, let index = models.firstIndex(where: { $0.slot == slot }) {
+            models[index].hasRotted = true
+        }
     }
 
     // MARK: Limits

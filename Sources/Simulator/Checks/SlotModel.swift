@@ -20,6 +20,9 @@ struct SlotModel {
     private(set) var committedEnd = Version.zero
     /// What each key held after each committed write of it; nil: nothing.
     private(set) var states: [[UInt8]: [(version: Version, entry: Entry?)]] = [:]
+    private var owners = PageOwners()
+    /// What has rotted may have been computed with.
+    var hasRotted = false
     private var requests: [RequestID: Version] = [:]
     /// The latest epoch of which a majority was seen to hold everything.
     var wholeEpoch: Epoch = 0
@@ -143,20 +146,28 @@ struct SlotModel {
         committedEnd = version
         var changesKey = false
         entry.forEachChange { key, new in
+            owners.change(key, in: slot, from: states[key]?.last?.entry, to: new)
             states[key, default: []].append((version, new))
             if key == entry.key { changesKey = true }
         }
         if !changesKey { states[entry.key, default: []].append((version, states[entry.key]?.last?.entry)) }
         committed[version] = Committed(entry: entry, keyIndex: states[entry.key]?.count ?? 0)
-        return nil
+        guard let problem = owners.takeProblem(), !hasLost, !hasRotted else { return nil }
+        return (.pages, "after \(entry.words) slot \(slot) has \(problem)")
     }
 
-    /// What a primary removes by itself has expired.
+    /// What a primary removes by itself has expired, or is garbage (`PageOwners`).
     private func removalProblem(_ entry: LogEntry) -> (Failure.Law, String)? {
         guard entry.request.isOwn else { return nil }
-        let present = states[entry.key]?.last?.entry
-        guard entry.change != .delete || present?.isExpired(at: entry.timestamp) != true else { return nil }
-        return (.expiry, "\(entry.words) of slot \(slot) removes \(present?.version.description ?? "nothing")")
+        var problem: (Failure.Law, String)?
+        entry.forEachChange { key, new in
+            let (space, present) = (Space(of: key, in: slot), states[key]?.last?.entry)
+            guard space != .pages, space != .garbage, new != nil || present?.isExpired(at: entry.timestamp) != true else {
+                return
+            }
+            problem = (.expiry, "\(entry.words) of slot \(slot) removes \(present?.version.description ?? "nothing")")
+        }
+        return problem
     }
 
     /// What the table adds up to once everything up to `version` is applied.

@@ -43,4 +43,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case reader
     /// Clients do most of their work by scripts, some of which fail halfway, and have keys in database 1.
     case script
+    /// No fault: clients use queues and hashes too.
+    case collection
 }

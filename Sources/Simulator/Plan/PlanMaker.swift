@@ -44,13 +44,14 @@ struct PlanMaker {
         // In one world in four everything happens; in the others some of it.
         let permille = random.chance(permille: 250) ? 1_000 : Int.random(in: 150...600, using: &random)
         // Folders are put back and copied, disks filled, settings changed and readers there where that is asked for.
-        let apart: [FaultKind] = [.maim, .misset, .restore, .clone, .fill, .settings, .reader, .script]
+        let apart: [FaultKind] = [.maim, .misset, .restore, .clone, .fill, .settings, .reader, .script, .collection]
         var kinds = FaultKind.allCases.filter { !apart.contains($0) && random.chance(permille: permille) }
         // Once in a while: what comes after it says less.
         var other = Random(seed: request.seed, purpose: 3)
         if other.chance(permille: 100) { kinds.append(.maim) }
         if other.chance(permille: 150) { kinds.append(.misset) }
         if other.chance(permille: 200) { kinds.append(.script) }
+        if other.chance(permille: 200) { kinds.append(.collection) }
         return possible(kinds)
     }
 
@@ -78,6 +79,8 @@ struct PlanMaker {
         let isFast = settings.latency.upperBound < .milliseconds(5) && settings.syncTime.upperBound < .milliseconds(6)
         if isFast, random.chance(permille: 500) { shortenPatience(&settings.replication) }
         settings.hasScripts = kinds.contains(.script)
+        settings.hasCollections = kinds.contains(.collection)
+        settings.replication.garbagePagesMax = 2
         settings.hasSettings = kinds.contains(.settings)
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }
         settings.replication.antiEntropyInterval = .seconds(1)

@@ -11,6 +11,7 @@ package struct WorldSettings: Sendable {
     package var hasSettings = false
     /// Whether clients send scripts, and the first slot is that of database 1.
     package var hasScripts = false
+    package var hasCollections = false
     /// The number of the node that is a reader; nil: none is.
     package var reader: Int?
     package var replication = ReplicatorSettings()

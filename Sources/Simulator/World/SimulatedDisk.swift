@@ -187,7 +187,9 @@ package final class SimulatedDisk: Store {
         var value = entry.value
         if !value.isEmpty { value[0] ^= 1 << bit }
         let time = Timestamp(milliseconds: entry.timestamp.milliseconds ^ (value.isEmpty ? 1 : 0))
-        let rotten = Entry(value: value, version: entry.version, timestamp: time, expiry: entry.expiry)
+        let rotten = Entry(
+            entry.isCollection ? .collection(value) : .plain(value), version: entry.version, timestamp: time, expiry: entry.expiry
+        )
         live.apply(.put(slot, key, rotten))
         safe.apply(.put(slot, key, rotten))
         return rotten

@@ -170,7 +170,9 @@ package final class SimulatedNode {
         let process = RingNode(
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
-        process.replicator.procedures.runner = CommandRunner()
+        let runner = CommandRunner()
+        runner.pieceBytes = 1_000
+        process.replicator.procedures.runner = runner
         // A real ring knows that by its history, which most worlds have not.
         process.replicator.procedures.olderNode = { nil }
         return process

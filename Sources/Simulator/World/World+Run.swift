@@ -11,6 +11,7 @@ extension World {
         guard failure == nil else { return failure }
         watchWhatIsStuck()
         workload.start()
+        collections?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {
             schedule(after: step.at) { [unowned self] in perform(step.fault) }
@@ -20,8 +21,10 @@ extension World {
         // Under load first: what is left over shall not need silence to be mended.
         run(for: .seconds(5))
         workload.stop()
+        collections?.stop()
         settle()
         if failure == nil { workload.checkHistories() }
+        if failure == nil { collections?.checkJobs() }
         return failure
     }
 

@@ -20,6 +20,7 @@ package final class World {
     private(set) lazy var network = SimulatedNetwork(self, seed: plan.seed)
     private(set) lazy var checks = Checks(self)
     private(set) lazy var workload = Workload(self)
+    private(set) lazy var collections = settings.hasCollections ? CollectionWorkload(self) : nil
     let targets = TargetTables()
     /// The slots that exist, and the keys that clients use, by slot.
     let slots: [Slot]
@@ -140,6 +141,7 @@ package final class World {
         trace.add(1, now.microseconds, UInt64(node.number))
         checks.processEnded(node)
         workload.processEnded(node)
+        collections?.processEnded(node)
     }
 
     func nodeExited(_ node: SimulatedNode, code: Int32) { checks.exited(node, code: code) }
@@ -184,6 +186,7 @@ package final class World {
         let words = Trace.fingerprint(Array(outcome.words.utf8))
         trace.add(4, now.microseconds, UInt64(node.number), token, words)
         workload.answered(token, with: outcome, by: server, at: node)
+        collections?.answered(token, with: outcome)
     }
 }
 

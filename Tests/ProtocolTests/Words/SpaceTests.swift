@@ -2,7 +2,7 @@ import TorcProtocol
 import XCTest
 
 final class SpaceTests: XCTestCase {
-    private let spaces: [Space] = [.database, .scripts, .replies]
+    private let spaces: [Space] = [.database, .scripts, .replies, .pages, .garbage]
 
     func test_name_inEverySlot_isNoKeyOfThatSlot() {
         for slot in Slot.all {

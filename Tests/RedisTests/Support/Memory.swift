@@ -19,8 +19,8 @@ struct Memory {
         case .query(.entries(let keys)): return .answer(.entries(keys.map { entry($0) }))
         case .query, .procedure: return .unavailable("not of one key")
         case .write, .batch, .transaction:
-            var batch = Batch(version: version, at: now)
-            return take(batch.compute(operation, key: key) { present.entry($0) }, version, key)
+            var batch = Batch(version: version, at: now) { present.entry($0) }
+            return take(batch.compute(operation, key: key), version, key)
         }
     }
 

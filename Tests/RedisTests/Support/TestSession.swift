@@ -35,6 +35,8 @@ final class TestSession {
             writer.ok()
         case .wait(let replicas, let patience):
             writer.simple("wait for \(replicas), \(patience.map { "\($0.components.seconds) s" } ?? "without end")")
+        case .collection(_, let slot): writer.simple("procedure of 1 in \(slot)")
+        case .script(_, let slot): writer.simple("procedure of 1 in \(slot?.description ?? "no slot")")
         case .procedure(let call): writer.simple("procedure of \(call.commands.count) in \(call.slot?.description ?? "no slot")")
         case .transfer(let transfer): writer.simple("transfer to \(transfer.target.slot)")
         case .node(let kind): writer.simple("node \(kind)")

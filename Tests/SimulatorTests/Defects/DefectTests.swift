@@ -24,6 +24,10 @@ final class DefectTests: XCTestCase {
         case .changeSettingsBlindly: [.settings, .partition]
         case .runOnTheTable, .keepHalfAScript, .forgetLongReplies, .forgetIdleProcedures, .interruptUnasked:
             [.script, .crash, .breaks]
+        case .replaceHeadsUnseen, .expireHeadsAlone, .copyHeadsAlone, .forgetGarbageEarly, .readPiecesAsTheyCome,
+            .wakeByWritesOnly:
+            [.collection]
+        case .leaveWaitersBehind: [.collection, .crash]
         case .freshenUnconfirmed: [.reader]
         case .skipTheScrub, .mendOverNewer: [.rot, .pause, .partition]
         case .trustOldDisks: [.restore]

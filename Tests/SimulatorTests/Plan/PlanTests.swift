@@ -57,8 +57,11 @@ final class PlanTests: XCTestCase {
     func test_plan_ofOneKindOfFault_hasThatKind() {
         for kind in FaultKind.allCases {
             let plans = (UInt64(0)..<8).map { plan($0, faults: [kind]) }
-            if kind == .script {
-                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasScripts })
+            if kind == .script || kind == .collection {
+                XCTAssertTrue(
+                    plans.allSatisfy {
+                        $0.steps.isEmpty && (kind == .script ? $0.settings.hasScripts : $0.settings.hasCollections)
+                    })
                 continue
             }
             if kind == .loss {
@@ -83,7 +86,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss, .script: []
+        case .loss, .script, .collection: []
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]
         case .misset: ["missetClock"]

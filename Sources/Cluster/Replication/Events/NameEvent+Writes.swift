@@ -22,7 +22,7 @@ extension [NameEvent] {
 
     /// A copy and the deletion of its source, in one batch, are a renaming.
     mutating func noteRenaming(by items: [KeyedWrite]) {
-        guard items.count == 2, items[0].write.source == items[1].key, suffix(2).map(\.kind) == [.copyTo, .del] else { return }
+        guard suffix(2).map(\.kind) == [.copyTo, .del] else { return }
         removeLast(2)
         self += [NameEvent(kind: .renameFrom, name: items[1].key), NameEvent(kind: .renameTo, name: items[0].key)]
     }

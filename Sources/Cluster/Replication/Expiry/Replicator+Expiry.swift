@@ -22,6 +22,7 @@ extension Replicator {
     func removeExpired() {
         for slot in expiries.next(tick: Self.tick) where configurations.slots.contains(slot) {
             noteUrgency(of: replica(slot))
+            noticeGarbage(in: replica(slot))
             noticeExpired(in: replica(slot))
         }
         for slot in expiries.urgent where census.expiries.mayHaveExpired(slot, at: wallTime) { noticeExpired(in: replica(slot)) }
@@ -54,7 +55,7 @@ extension Replicator {
     }
 
     /// Removals leave most of the room to clients.
-    private func maySurelyWrite(_ replica: Replica) -> Bool {
+    func maySurelyWrite(_ replica: Replica) -> Bool {
         replica.leadership?.phase == .open && !replica.isSealed && replica.isComplete && failure == nil
             && replica.log.pendingCount < Limits.pendingWritesPerSlotMax / 4
     }
@@ -87,13 +88,17 @@ extension Replicator {
             return store.setExpiry(expiry, in: replica.slot, isThere: false)
         }
         guard failure == nil, let version = replica.log.position.next(in: replica.epoch) else { return }
-        let removal = LogEntry(
-            version: version, request: RequestID(own: version), timestamp: wallTime, key: expiry.key,
-            change: .delete)
+        var change = LogEntry.Change.delete
+        if let id = present?.content.head?.id, !has(.expireHeadsAlone) {
+            let garbage = LogEntry.KeyedChange(key: id.name(in: .garbage, of: replica.slot), change: .set(value: [], expiry: nil))
+            change = .several([LogEntry.KeyedChange(key: expiry.key, change: .delete), garbage])
+        }
         noteExpiry(of: expiry.key, version, in: replica)
-        append(CollectionOfOne(removal), to: replica)
+        if present?.isCollection == true {
+            expiry.key.withUnsafeBytes { procedures.waiters.noteChange(of: $0, in: replica.slot) }
+        }
+        enterOwn(change, key: expiry.key, version, in: replica)
         expiries.noteRemoval()
-        untold.insert(replica.slot)
     }
 
     /// Entries that this node has removed because their time was over.

@@ -1,35 +1,46 @@
 import TorcProtocol
 
-/// A slot at its primary, for one procedure. Nothing but its batch is changed.
+/// A slot at its primary, for one write after the other. Nothing but its draft is changed.
 final class ProcedureView: SlotView {
-    private let replicator: Replicator
-    private let replica: Replica
+    /// Which keeps this.
+    private unowned(unsafe) let replicator: Replicator
+    let draft: Draft
     var batch: Batch
+    /// Shown in the place of what the slot has now.
+    var snapshot: Snapshots.Snapshot?
 
-    init(of replica: Replica, at replicator: Replicator, version: Version) {
+    init(at replicator: Replicator) {
         self.replicator = replicator
-        self.replica = replica
-        batch = Batch(version: version, at: replicator.wallTime, notesEvents: replicator.notesEvents)
+        draft = Draft { [unowned(unsafe) replicator] in replicator.read($0, into: $1) }
+        batch = Batch(draft: draft)
+        batch.names = { [unowned self] in names(withPrefix: $0) }
     }
 
-    var slot: Slot { replica.slot }
-    var now: Timestamp { replicator.wallTime }
+    private var slot: Slot { draft.slot }
+    private var replica: Replica { replicator.replica(slot) }
+    private func has(_ name: [UInt8]) -> Bool { draft.entry(name).isThere }
+
     func draw() -> UInt64 { replicator.random.next() }
+    var isTurnLong: Bool { replicator.procedures.isTurnLong() }
+    var hasRoom: Bool { replicator.takesAtOnce }
+    func shortage(for write: Write) -> String? { hasRoom ? nil : replicator.shortage(in: replica, for: .write(write)) }
+    func run(_ item: KeyedWrite) -> WriteAnswer { batch.run(item, isMove: replicator.has(.copyHeadsAlone)) }
+    func run(_ items: [KeyedWrite]) -> WriteAnswer { batch.run(items) }
+    func beginBatch() { batch.bytes = 0 }
+    func undo(to mark: Draft.Mark) { if !replicator.has(.keepHalfAScript) { draft.undo(to: mark) } }
 
-    private func before(_ name: [UInt8]) -> Entry? {
-        replicator.has(.runOnTheTable) ? replicator.visibleEntry(name, in: slot) : replicator.latestEntry(name, of: replica)
+    var waiters: ((Wait.Line) -> Int)? {
+        guard replicator.procedures.waiters.areAny(in: slot) else { return nil }
+        return { [unowned self] in replicator.procedures.waiters.count(in: $0, of: slot) }
     }
 
-    func entry(_ name: [UInt8]) -> Entry? { batch.entry(name, on: before) }
-    func unmet(_ expectations: [KeyedWrite]) -> WriteAnswer? { batch.unmet(expectations, on: before) }
-    func shortage(for write: Write) -> String? {
-        replicator.takesAtOnce ? nil : replicator.shortage(in: replica, for: .write(write))
+    func keep(_ head: DraftEntry) -> UInt64 {
+        let number = draw()
+        if let entry = draft.copy(of: head) {
+            replicator.procedures.snapshots.add(number, of: entry, named: Array(head.name), in: replica, now: replicator.now)
+        }
+        return number
     }
-    func run(_ item: KeyedWrite) -> WriteAnswer { batch.run(item, on: before) }
-    func run(_ items: [KeyedWrite]) -> WriteAnswer { batch.run(items, on: before) }
-
-    var mark: WriteMark { batch.mark }
-    func undo(to mark: WriteMark) { if !replicator.has(.keepHalfAScript) { batch.undo(to: mark) } }
 
     // MARK: Many keys
 
@@ -37,7 +48,8 @@ final class ProcedureView: SlotView {
 
     /// Those of which the table may not have the latest.
     private func changedNames(withPrefix prefix: [UInt8]) -> Set<[UInt8]> {
-        var names = Set(batch.effects.keys)
+        var names = Set<[UInt8]>()
+        draft.forEachChanged { names.insert(Array($0.name)) }
         for entry in replica.log.entries(after: replica.log.commit) { entry.forEachChange { name, _ in names.insert(name) } }
         return names.filter { $0.starts(with: prefix) }
     }
@@ -50,13 +62,13 @@ final class ProcedureView: SlotView {
     private func names(withPrefix prefix: [UInt8], countMax: Int) -> (names: [[UInt8]], areAll: Bool) {
         // A walk begins behind the prefix, which may be a name itself.
         let changed = changedNames(withPrefix: prefix).union([prefix])
-        var names = Array(changed.filter { entry($0) != nil })
+        var names = Array(changed.filter(has))
         var (next, left, isBeyond) = (Optional(prefix), countMax + changed.count, false)
         while next != nil, left > 0, !isBeyond {
             next = replicator.walkNames(in: slot, after: next, countMax: left) { view in
                 isBeyond = !view.key.starts(with: prefix)
                 left -= 1
-                if !isBeyond, !view.isExpired(at: now), case let name = Array(view.key), !changed.contains(name) {
+                if !isBeyond, !view.isExpired(at: draft.now), case let name = Array(view.key), !changed.contains(name) {
                     names.append(name)
                 }
                 return !isBeyond
@@ -67,14 +79,14 @@ final class ProcedureView: SlotView {
 
     func keyCount() -> Int {
         changedNames(withPrefix: prefixOfKeys).reduce(Int(replicator.keyCounts(of: replica).database.keys)) {
-            $0 + (entry($1) == nil ? 0 : 1) - (replicator.visibleEntry($1, in: slot) == nil ? 0 : 1)
+            $0 + (has($1) ? 1 : 0) - (replicator.visibleEntry($1, in: slot) == nil ? 0 : 1)
         }
     }
 
     func randomName() -> [UInt8]? {
         for _ in 0..<Replicator.drawsMax {
             guard let name = replicator.drawName(of: replica) else { break }
-            if Space(of: name, in: slot) == .database, entry(name) != nil { return name }
+            if Space(of: name, in: slot) == .database, has(name) { return name }
         }
         return names(withPrefix: prefixOfKeys, countMax: 1_000).names.randomElement(using: &replicator.random)
     }

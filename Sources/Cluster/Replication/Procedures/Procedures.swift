@@ -1,7 +1,7 @@
 import TorcProtocol
 
 /// What a node needs to run procedures.
-package struct Procedures {
+package struct Procedures: ~Copyable {
     /// Nil: it runs none.
     package var runner: (any ProcedureRunner)?
     /// Whether this turn has taken so long that peers have to be heard before another one runs.
@@ -10,6 +10,9 @@ package struct Procedures {
     package var olderNode: () -> NodeID? = { nil }
     /// Slots that hold some.
     var holding = SlotSet()
+    let waiters = WaiterTable()
+    let snapshots = Snapshots()
+    var garbage = GarbageRound()
     /// Of slots in which writes have waited long.
     private var commits: [Slot: (version: Version, seenAt: Instant)] = [:]
 

@@ -13,32 +13,60 @@ extension Replicator {
 
     /// - Parameter request: under which it may come again; nil: it will not.
     func compute(_ procedure: Procedure, as request: RequestID?, _ version: Version, _ replica: Replica) -> Computation {
-        guard let runner = procedures.runner, !procedure.isInquiry else {
-            return Computation(change: .nothing, answer: .refused(.interrupted))
-        }
-        let view = ProcedureView(of: replica, at: self, version: version)
-        if let answer = view.unmet(procedure.expectations) { return Computation(change: .nothing, answer: answer) }
-        guard let reply = runner.run(procedure, on: view) else {
-            return Computation(change: .nothing, answer: .refused(.procedureTooSlow))
-        }
+        defer { view.draft.end() }
+        let answer = run(procedure, as: request, version, replica)
+        guard case .written = answer else { return Computation(change: .nothing, answer: answer) }
+        finishDraft(of: replica)
+        return Computation(change: view.draft.change, answer: answer)
+    }
+
+    /// Leaves its effects in the draft; they count only where the answer is `written`.
+    func run(
+        _ procedure: Procedure, as request: RequestID?, _ version: Version, _ replica: Replica,
+        on snapshot: Snapshots.Snapshot? = nil
+    ) -> WriteAnswer {
+        guard let runner = procedures.runner, !procedure.isInquiry else { return .refused(.interrupted) }
+        let view = beginDraft(version, of: replica)
+        let draft = view.draft
+        view.snapshot = snapshot
+        if !procedure.expectations.isEmpty, let answer = view.batch.unmet(procedure.expectations) { return answer }
+        guard let reply = runner.run(procedure, on: view) else { return .refused(.procedureTooSlow) }
         if let request, reply.count > Limits.rememberedReplyBytesMax, !has(.forgetLongReplies) {
-            let keeping = Write(.set(reply), for: .milliseconds(Self.replyLifetime.wholeMilliseconds))
-            view.batch.effects.append(keeping.computed(on: nil, at: wallTime).change, of: request.nameOfReply(in: replica.slot))
+            let expiry = Timestamp(milliseconds: wallTime.milliseconds &+ Self.replyLifetime.wholeMilliseconds)
+            let content = Content(reply, digest: reply.count >= Limits.largeValueBytes ? ContentDigest(of: reply) : nil)
+            draft.put(content, expiry: expiry, at: request.nameOfReply(in: replica.slot).withUnsafeBytes(draft.unread))
         }
-        let change = view.batch.effects.change
-        guard reply.count <= Limits.valueBytesMax, change.size <= Limits.procedureEntryBytesMax else {
-            return Computation(change: .nothing, answer: .refused(.procedureTooLarge))
+        guard reply.count <= Limits.valueBytesMax, draft.changedBytes <= Limits.procedureEntryBytesMax else {
+            return .refused(.procedureTooLarge)
         }
-        if procedure.isWrite { note(view.batch.events, version, in: replica) }
-        return Computation(change: change, answer: .written(.reply(reply)))
+        return .written(.reply(reply))
     }
 
     /// What one that only reads comes to, behind all writes in the log.
     func read(_ procedure: Procedure, of replica: Replica) -> Outcome {
-        let answer = compute(procedure, as: nil, replica.log.position, replica).answer
+        defer { view.draft.end() }
+        var snapshot: Snapshots.Snapshot?
+        if case .piece(let rest) = procedure.manner {
+            snapshot = procedures.snapshots.use(rest.snapshot, of: replica, now: now)
+            guard snapshot != nil else {
+                return .busy(
+                    "the collection changed too much, or slot \(replica.slot) changed hands, while this long reply was made")
+            }
+        }
+        let answer = run(procedure, as: nil, replica.log.position, replica, on: snapshot)
+        view.snapshot = nil
         guard failure == nil else { return .unavailable(failureReason) }
-        if case .written(.reply(let reply?)) = answer { return .answer(.reply(reply)) }
-        return Outcome(answer, version: replica.log.position, timestamp: wallTime)
+        guard case .written(.reply(let reply?)) = answer else {
+            return Outcome(answer, version: replica.log.position, timestamp: wallTime)
+        }
+        if let snapshot, ProcedureReply(reply).sequel == nil { procedures.snapshots.remove(snapshot) }
+        return .answer(.reply(reply))
+    }
+
+    /// The same where nobody has to be asked; nil: somebody has.
+    func readAtOnce(_ procedure: Procedure, in slot: Slot) -> Outcome? {
+        guard mayReadAtOnce(slot, .quorum), procedure.isOf(slot), !procedures.isTurnLong() else { return nil }
+        return read(procedure, of: replica(slot))
     }
 
     // MARK: Holding

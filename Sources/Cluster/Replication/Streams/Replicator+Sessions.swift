@@ -28,6 +28,7 @@ extension Replicator {
         peers.disconnect(peer)
         note(nil, of: node)
         supplies.removeAll(of: node)
+        forgetWaiters(of: node)
         for replica in configuredReplicas {
             if let leadership = replica.leadership {
                 for flow in leadership.flows where flow.member.node == node {
@@ -157,6 +158,7 @@ extension Replicator {
         case .dropDelayed(let delay): onDropDelayed(delay, from: member)
         case .request(let request): onForwarded(request, from: node)
         case .requests(let run): onRequests(run, from: node)
+        case .waiter(let word): onWaiter(word, from: node)
         case .repair(let orders): onRepair(orders)
         case .keepAlive, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question, .answer,
             .repairQuery,

@@ -3,7 +3,8 @@ extension Replicator {
     /// When this node wants a turn though nothing happens; nil: it wants none.
     package var nextTurnAt: Instant? {
         if agenda.isReviewing || spreading.isAnyLagging { return now }
-        return earliest(outgoing.settledDueAt, earliest(closings.nextAt, copies.nextAt)).map { max(now, $0) }
+        return earliest(earliest(outgoing.settledDueAt, procedures.garbage.nextStepAt), earliest(closings.nextAt, copies.nextAt))
+            .map { max(now, $0) }
     }
 
     private func earliest(_ one: Instant?, _ other: Instant?) -> Instant? {

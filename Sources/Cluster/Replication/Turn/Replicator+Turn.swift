@@ -5,6 +5,7 @@ extension Replicator {
     /// Closes the turn: streams what is new, commits the batch, and lets out what is durable.
     package func endTurn() {
         if rounds.subject != nil { endRoundIfCommitted() }
+        if let time = procedures.garbage.nextStepAt, time <= now { collectGarbage() }
         guard !isIdle else { return }
         proposals.beginTurn()
         if suspicions.isLookDue { watchPrimaries() }
@@ -22,6 +23,7 @@ extension Replicator {
         repeat {
             if !acknowledged.isEmpty { answerAcknowledged() }
             drainLoopback()
+            if procedures.waiters.isAnyDue { wakeWaiters() }
             if reads.areDue { answerReads() }
             fillFreePlaces()
             if agenda.isAnyDue { for slot in agenda.takeDue() { step(replica(slot)) } }
@@ -65,7 +67,7 @@ extension Replicator {
 
     private var hasWork: Bool {
         !acknowledged.isEmpty || reads.areDue || !loopback.isEmpty || agenda.isAnyDue || !outgoing.answering.isEmpty
-            || untold.isAnyDue
+            || untold.isAnyDue || procedures.waiters.isAnyDue
             || !outgoing.streaming.isEmpty || readRounds.isDue || !batch.isEmpty || !unsaved.areNone || spreading.isDue
     }
 

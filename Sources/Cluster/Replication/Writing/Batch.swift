@@ -5,105 +5,121 @@ import TorcProtocol
 /// Invariant: what it comes to is what the writes would come to one after another, or, where a required one does
 /// not take effect, nothing at all. In a transaction that holds for each of its batches.
 struct Batch {
-    /// What is under a key after all writes before this one; nil: nothing, or it has expired.
-    typealias Before = (_ key: [UInt8]) -> Entry?
-
-    private let version: Version
-    private let now: Timestamp
-    var effects = Effects()
-    /// Nil: nobody wants to know.
-    private(set) var events: [NameEvent]?
-    private var bytes = 0
-
-    /// - Parameter version: that of the whole.
-    init(version: Version, at now: Timestamp, notesEvents: Bool = false) {
-        self.version = version
-        self.now = now
-        events = notesEvents ? [] : nil
-    }
+    let draft: Draft
+    /// Those that begin so; nil: they are too many.
+    var names: (_ prefix: [UInt8]) -> [[UInt8]]? = { _ in nil }
+    /// Of all that it has written and answered.
+    var bytes = 0
 
     /// What the operation comes to. Reads and procedures come to nothing here.
-    mutating func compute(_ operation: Operation, key: [UInt8], on before: Before) -> Computation {
+    mutating func compute(_ operation: Operation, key: [UInt8]) -> Computation {
         let answer: WriteAnswer
         switch operation {
         case .get, .query, .procedure: answer = .written()
-        case .write(let write): return take(KeyedWrite(key: key, write: write, isRequired: false), before)
-        case .batch(let items): answer = run(items, on: before)
+        case .write(let write):
+            let computation = take(KeyedWrite(key: key, write: write, isRequired: false))
+            guard draft.makesPages else { return computation }
+            answer = computation.answer
+        case .batch(let items): answer = run(items)
         case .transaction(let transaction):
-            answer = unmet(transaction.expectations, on: before) ?? .batch(transaction.batches.map { run($0, on: before) })
+            answer = unmet(transaction.expectations) ?? .batch(transaction.batches.map { run($0) })
         }
-        return Computation(change: effects.change, answer: answer)
+        return Computation(change: draft.change, answer: answer)
     }
 
     /// The answer for the first that is not met.
-    func unmet(_ expectations: [KeyedWrite], on before: Before) -> WriteAnswer? {
+    func unmet(_ expectations: [KeyedWrite]) -> WriteAnswer? {
         for (index, item) in expectations.enumerated() {
-            let answer = compute(item, before).answer
+            let answer = compute(item).answer
             guard answer.tookEffect else { return .aborted(at: UInt32(index), answer) }
         }
         return nil
     }
 
     /// All of it or, where a required one does not take effect, nothing.
-    mutating func run(_ items: [KeyedWrite], on before: Before) -> WriteAnswer {
-        let start = mark
+    mutating func run(_ items: [KeyedWrite]) -> WriteAnswer {
+        let start = (mark: draft.mark(), bytes: bytes)
         var answers: [WriteAnswer] = []
         for (index, item) in items.enumerated() {
-            let answer = run(item, on: before)
+            let answer = run(item, isMove: items.areRenaming)
             guard answer.tookEffect || !item.isRequired && answer != .refused(.batchTooLarge) else {
-                undo(to: start)
+                draft.undo(to: start.mark)
+                bytes = start.bytes
                 return .aborted(at: UInt32(index), answer)
             }
             answers.append(answer)
         }
-        events?.noteRenaming(by: items)
+        if items.areRenaming { draft.events?.noteRenaming(by: items) }
         return .batch(answers)
     }
 
-    mutating func run(_ item: KeyedWrite, on before: Before) -> WriteAnswer {
-        let start = mark
-        let answer = take(item, before).answer
-        guard bytes > Limits.batchBytesMax else { return answer }
-        undo(to: start)
-        return .refused(.batchTooLarge)
+    /// - Parameter isMove: what it copies is deleted in the same write, and so gives up its pages.
+    mutating func run(_ item: KeyedWrite, isMove: Bool = false) -> WriteAnswer {
+        take(item, isMove: isMove, isBounded: true).answer
     }
 
-    var mark: WriteMark { (effects.count, events?.count ?? 0, bytes) }
+    private func entry(_ key: [UInt8]) -> Entry? { draft.copy(of: draft.entry(key)) }
 
-    mutating func undo(to mark: WriteMark) {
-        effects.truncate(to: mark.effects)
-        events?.removeSubrange(mark.events...)
-        bytes = mark.bytes
+    private func compute(_ item: KeyedWrite) -> Computation {
+        guard let write = item.write.resolved(entry) else { return Computation(change: .nothing, answer: .conflict(.nothing)) }
+        return write.computed(on: write.needsPresent ? entry(item.key) : nil, at: draft.now)
     }
 
-    func entry(_ key: [UInt8], on before: Before) -> Entry? {
-        switch effects[key] {
-        case nil: before(key)
-        case .set(let content, let expiry): Entry(content, version: version, timestamp: now, expiry: expiry)
-        default: nil
-        }
-    }
-
-    private func compute(_ item: KeyedWrite, _ before: Before) -> Computation {
-        guard let write = item.write.resolved({ entry($0, on: before) }) else {
-            return Computation(change: .nothing, answer: .conflict(.nothing))
-        }
-        return write.computed(on: write.needsPresent ? entry(item.key, on: before) : nil, at: now)
-    }
-
-    private mutating func take(_ item: KeyedWrite, _ before: Before) -> Computation {
-        let computation = compute(item, before)
-        bytes += computation.answer.bytes
+    private mutating func take(_ item: KeyedWrite, isMove: Bool = false, isBounded: Bool = false) -> Computation {
+        let computation = compute(item)
+        let size = computation.answer.bytes + (computation.change == .nothing ? 0 : item.key.count + computation.change.size)
+        guard !isBounded || bytes + size <= Limits.batchBytesMax else { return .tooLarge }
+        let entry = item.key.withUnsafeBytes { draft.events == nil ? draft.unread($0) : draft.entry($0) }
+        let wasThere = entry.isThere
         switch computation.change {
-        case .set(let content, _): bytes += item.key.count + content.bytes.count
-        case .delete: bytes += item.key.count
-        case .nothing, .several: return computation
+        case .set(let content, let expiry):
+            guard let own = item.write.source == nil || isMove ? content : withOwnPages(content) else { return .tooLarge }
+            draft.put(own, expiry: expiry, at: entry)
+        case .delete:
+            draft.remove(entry)
+            // A head that comes from outside may have expired on its way.
+            if case .set(let content) = item.write.action, let id = content.head?.id { draft.adopt(id) }
+        case .nothing, .several: break
         }
-        if events != nil, case let wasThere = entry(item.key, on: before) != nil {
-            events?.note(item, computation.change, wasThere: wasThere)
-        }
-        effects.append(computation.change, of: item.key)
+        bytes += size
+        if computation.change != .nothing { draft.events?.note(item, computation.change, wasThere: wasThere) }
         return computation
+    }
+
+    /// A copy of a collection shares no page with it.
+    /// - Returns: nil: it is too large.
+    private mutating func withOwnPages(_ content: Content) -> Content? {
+        guard let head = content.head, let old = head.id else { return content }
+        guard head.pageBytes <= Limits.batchBytesMax - bytes, let pages = names(old.name(in: .pages, of: draft.slot)) else {
+            return nil
+        }
+        bytes += Int(head.pageBytes)
+        let id = draft.newCollectionID()
+        for name in pages {
+            guard let page = entry(name) else { continue }
+            draft.put(page.content, expiry: nil, at: id.name(ofPage: name, in: draft.slot).withUnsafeBytes(draft.unread))
+        }
+        return content.renumbered(id)
+    }
+}
+
+extension Batch {
+    /// With a draft of its own.
+    /// - Parameter before: what is under a key.
+    init(version: Version, at now: Timestamp, on before: @escaping (_ key: [UInt8]) -> Entry?) {
+        self.init(draft: Draft { entry, draft in if let found = before(Array(entry.name)) { draft.fill(entry, with: found) } })
+        draft.begin(version, in: Slot(key: []), at: now)
+    }
+}
+
+extension Computation {
+    fileprivate static var tooLarge: Self { Computation(change: .nothing, answer: .refused(.batchTooLarge)) }
+}
+
+extension [KeyedWrite] {
+    /// A copy, and the deletion of its source.
+    fileprivate var areRenaming: Bool {
+        count == 2 && self[0].write.source == self[1].key && self[1].write == Write(.delete, for: .forever)
     }
 }
 

@@ -31,7 +31,7 @@ extension Replicator {
         switch request.kind {
         case .get, .other: return nil
         case .set(let value):
-            guard value.count <= LogEntry.smallValueBytesMax else { return nil }
+            guard value.count <= LogEntry.smallValueBytesMax, mayReplaceUnseen(request.key, in: replica) else { return nil }
             return LogEntry(
                 version: version, request: id, timestamp: wallTime, key: request.key, smallValue: value,
                 answer: BriefAnswer())

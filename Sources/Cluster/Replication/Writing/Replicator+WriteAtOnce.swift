@@ -35,6 +35,7 @@ extension Replicator {
         if case .procedure = operation, procedures.isTurnLong() { return nil }
         let replica = replica(slot)
         guard takesData(replica), let version = replica.log.position.next(in: replica.epoch) else { return nil }
+        if case .procedure(let procedure) = operation { return runAtOnce(procedure, version, replica) }
         let computation = compute(operation, key, version, replica)
         guard failure == nil else { return .unavailable(failureReason) }
         let entry = LogEntry(
@@ -44,6 +45,19 @@ extension Replicator {
         guard failure == nil else { return .unknown(failureReason) }
         if case .set = computation.change { pass(replica, to: version, leavesEntry: true) } else { pass(replica, to: version) }
         return Outcome(computation.answer, version: version, timestamp: wallTime)
+    }
+
+    private func runAtOnce(_ procedure: Procedure, _ version: Version, _ replica: Replica) -> Outcome {
+        defer { view.draft.end() }
+        let answer = run(procedure, as: nil, version, replica)
+        guard failure == nil else { return .unavailable(failureReason) }
+        if case .written = answer {
+            finishDraft(of: replica)
+            applyDraft(to: replica)
+        }
+        guard failure == nil else { return .unknown(failureReason) }
+        pass(replica, to: version)
+        return Outcome(answer, version: version, timestamp: wallTime)
     }
 
     /// Carries a request out, without a copy of it or of what is there, where nobody has to be asked or waited for.
@@ -82,6 +96,7 @@ extension Replicator {
         _ value: UnsafeRawBufferPointer, at key: UnsafeRawBufferPointer, in slot: Slot
     ) -> Version? {
         guard mayPassLog, !notesEvents, isSole(slot), let replica = replicasBySlot[slot.index], takesData(replica),
+            mayReplaceUnseen(key, in: replica),
             let version = replica.log.position.next(in: replica.epoch)
         else { return nil }
         var expiry: Timestamp?

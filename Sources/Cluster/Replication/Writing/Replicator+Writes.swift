@@ -40,16 +40,19 @@ extension Replicator {
         -> Computation
     {
         switch operation {
-        case .write(let write) where write.source == nil && !notesEvents:
+        case .write(let write)
+        where write.source == nil && !notesEvents && !procedures.waiters.areAny(in: replica.slot)
+            && key.withUnsafeBytes({ mayReplaceUnseen($0, in: replica) }):
             let present = write.needsPresent ? latestEntry(key, of: replica) : nil
             return write.computed(on: present, at: wallTime)
         case .procedure(let procedure): return compute(procedure, as: request, version, replica)
         case .transaction(let given) where has(.ignoreExpectations) && !given.expectations.isEmpty:
             return compute(.transaction(Transaction(batches: given.batches)), key, version, replica)
         default:
-            var batch = Batch(version: version, at: wallTime, notesEvents: notesEvents)
-            defer { note(batch.events, version, in: replica) }
-            return batch.compute(operation, key: key) { latestEntry($0, of: replica) }
+            let view = beginDraft(version, of: replica)
+            defer { view.draft.end() }
+            let computation = view.batch.compute(operation, key: key)
+            return finishDraft(of: replica) ? Computation(change: view.draft.change, answer: computation.answer) : computation
         }
     }
 
@@ -82,13 +85,12 @@ extension Replicator {
 
     /// What is under the key after all writes in the log, committed or not.
     func latestEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
-        let entry: Entry?
-        if let pending = replica.log.lastPending(of: key) {
-            entry = pending.entry(of: key)
-        } else {
-            entry = tableEntry(key, of: replica)
-        }
-        return entry.flatMap { $0.isExpired(at: wallTime) ? nil : $0 }
+        latestEntryOrExpired(key, of: replica).flatMap { $0.isExpired(at: wallTime) ? nil : $0 }
+    }
+
+    func latestEntryOrExpired(_ key: [UInt8], of replica: Replica) -> Entry? {
+        guard let pending = replica.log.lastPending(of: key) else { return tableEntry(key, of: replica) }
+        return pending.entry(of: key)
     }
 
     /// The first answer of a write that came again.

@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcProtocol
+import TorcRedis
 
 /// Times some of the requests of clients, so that it costs the others nothing.
 ///
@@ -153,9 +154,18 @@ final class RequestSampler: RequestTaker {
         _ operation: Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64, request: ClientRequest?
     ) {
         begin()
-        note(token, RequestClass(operation))
+        if !Self.mayWait(operation) { note(token, RequestClass(operation)) }
         taker?.submit(operation, key: key, slot: slot, consistency: consistency, token: token, request: request)
     }
 
+    /// That is meant to take long.
+    private static func mayWait(_ operation: Operation) -> Bool {
+        guard case .procedure(let procedure) = operation else { return false }
+        return procedure.commands.first.flatMap { CommandTable.find($0.slice(0)) }?.mayWait == true
+    }
+
+    func submitUnheard(_ procedure: Procedure, in slot: Slot) { taker?.submitUnheard(procedure, in: slot) }
+    func endWaiting(_ token: UInt64) { taker?.endWaiting(token) }
+    func isWaiting(_ token: UInt64) -> Bool { taker?.isWaiting(token) ?? false }
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { taker?.prefetch(requests) }
 }

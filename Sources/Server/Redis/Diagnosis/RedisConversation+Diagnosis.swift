@@ -24,8 +24,9 @@ extension RedisConversation {
     func didTake(_ command: RESPCommand, since: UInt64?) {
         guard !session.hasRejected else { return }
         if !diagnosis.monitors.members.isEmpty { show(command) }
-        // What is only queued is not done yet, and WAIT is meant to take long.
-        guard let since, session.queuedCommands <= 0, !(hasJob && command.slice(0).means("wait")) else { return }
+        // What is only queued is not done yet, and what waits is meant to take long.
+        guard let since, session.queuedCommands <= 0, !(hasJob && command.slice(0).means("wait")), job?.series?.mayWait != true
+        else { return }
         guard hasJob || !answers.isEmpty else { return note(command, nanoseconds: clients.loop.now - since) }
         timed.items.append(.init(command: command, since: since, end: answers.tail, hasJob: hasJob))
         guard !timed.isListed else { return }

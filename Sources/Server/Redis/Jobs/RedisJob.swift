@@ -6,6 +6,8 @@ protocol RedisJob: AnyObject {
     func begin(_ conversation: RedisConversation)
     /// Whether the conversation may go on although it has not finished: with what it held.
     var isOver: Bool { get }
+    /// Quicker than a cast.
+    var series: CommandSeries? { get }
     func take(_ outcome: Outcome, of tag: Int)
     /// The client sends nothing more, and may be gone.
     func hurry()
@@ -15,6 +17,7 @@ protocol RedisJob: AnyObject {
 
 extension RedisJob {
     var isOver: Bool { false }
+    var series: CommandSeries? { nil }
     func hurry() {}
     func cancel() {}
 }

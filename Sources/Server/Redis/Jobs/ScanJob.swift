@@ -88,11 +88,16 @@ final class ScanJob: RedisJob {
             guard conversation.clients.redis.places.keep(key, in: slot) else { return false }
             cursor = ScanCursor(slot: next.slot, mark: KeyMark(of: key))
         }
-        let keys = keys
-        conversation.finish { writer in
+        let write = { (keys: [[UInt8]], writer: inout RESPWriter) in
             writer.array(2)
             writer.bulk(String(cursor.rawValue))
             writer.bulks(keys)
+        }
+        // A ring with a node of an earlier release has strings only.
+        if let type = request.type, !keys.isEmpty, conversation.clients.redis.obstacle() == nil {
+            conversation.begin(TypeFilterJob(keys, in: conversation.session.database, type: type, write: write))
+        } else {
+            conversation.finish { write(request.type ?? "string" == "string" ? keys : [], &$0) }
         }
         return true
     }

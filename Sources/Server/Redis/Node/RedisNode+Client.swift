@@ -26,6 +26,7 @@ extension RedisNode {
         case ("pause", 3...):
             begin(try Pause(command))
             writer.ok()
+        case ("unblock", 3...4): writer.integer(try unblock(command) ? 1 : 0)
         case ("unpause", 2):
             endPause()
             writer.ok()
@@ -39,6 +40,21 @@ extension RedisNode {
         default: throw .unknownForm(command.slice(1), of: "CLIENT")
         }
         return .answered
+    }
+
+    /// - Returns: whether that client was waiting.
+    private func unblock(_ command: RESPCommand) throws(RedisFault) -> Bool {
+        let isError = command.count == 4 && !command.slice(3).means("timeout")
+        guard !isError || command.slice(3).means("error") else {
+            throw RedisFault("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR")
+        }
+        let id = try command.integer(2)
+        guard let series = conversations.first(where: { $0.session.id == id })?.job?.series, series.isWaiting else {
+            return false
+        }
+        if isError { series.timeoutFault = RedisFault("UNBLOCKED client unblocked via CLIENT UNBLOCK") }
+        clients?.endWaiting(series.token)
+        return true
     }
 
     private func setInformation(

@@ -16,8 +16,8 @@ final class BatchTests: XCTestCase {
     }
 
     private func computed(_ items: [KeyedWrite], on table: [[UInt8]: Entry]) -> Computation {
-        var batch = Batch(version: version, at: now)
-        return batch.compute(.batch(items), key: []) { table[$0] }
+        var batch = Batch(version: version, at: now) { table[$0] }
+        return batch.compute(.batch(items), key: [])
     }
 
     private func applied(_ computation: Computation, to table: [[UInt8]: Entry]) -> [[UInt8]: Entry] {

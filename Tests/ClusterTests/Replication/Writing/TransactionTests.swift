@@ -15,8 +15,8 @@ final class TransactionTests: XCTestCase {
     }
 
     private func computed(_ transaction: Transaction, on table: [[UInt8]: Entry]) -> Computation {
-        var batch = Batch(version: version, at: now)
-        return batch.compute(.transaction(transaction), key: []) { table[$0] }
+        var batch = Batch(version: version, at: now) { table[$0] }
+        return batch.compute(.transaction(transaction), key: [])
     }
 
     private func applied(_ change: LogEntry.Change, to table: [[UInt8]: Entry]) -> [[UInt8]: Entry] {
@@ -64,8 +64,8 @@ final class TransactionTests: XCTestCase {
             var wanted = table
             let answers = batches.map { items in
                 let before = wanted
-                var batch = Batch(version: version, at: now)
-                let computation = batch.compute(.batch(items), key: []) { before[$0] }
+                var batch = Batch(version: version, at: now) { before[$0] }
+                let computation = batch.compute(.batch(items), key: [])
                 wanted = applied(computation.change, to: before)
                 if case .aborted = computation.answer {
                     aborted += 1

@@ -32,9 +32,11 @@ extension RedisConversation {
 
     func submit(_ prepared: PreparedProcedure, to slot: Slot) {
         let sequence = answers.append(.procedure(prepared, slot, isMuted: session.muting != .none))
-        // Never at `one`: a procedure sees what is pending, and what it publishes cannot be taken back.
-        submit(.procedure(prepared.procedure), [], slot, session.consistency == .all ? .all : .quorum, sequence)
+        submit(.procedure(prepared.procedure), [], slot, levelOfProcedures, sequence)
     }
+
+    /// Never `one`: a procedure sees what is pending, and what it publishes cannot be taken back.
+    var levelOfProcedures: Consistency { session.consistency == .all ? .all : .quorum }
 
     func reply(to prepared: PreparedProcedure, _ outcome: Outcome) -> Output {
         prepared.note(outcome)

@@ -9,10 +9,30 @@ extension RedisNode {
         let now = Timestamp(milliseconds: 0)
         switch orphans.removeValue(forKey: token) {
         case .procedure(let prepared, _, _): prepared.call.write(outcome, at: now, to: &unheard, serve: publishOnly)
+        case .series(let series):
+            var reply = outcome.procedureReply
+            while reply?.next(publish: publishUnheard) != nil {}
+            _ = giveBack(outcome, of: series)
         case .transaction(let transaction, _), .muted(_, let transaction?):
             transaction.write(outcome, at: now, to: &unheard, serve: publishOnly)
         default: break
         }
+    }
+
+    /// Puts back where it was what a blocking command has popped for a client that is gone.
+    /// - Returns: whether there was anything.
+    func giveBack(_ outcome: Outcome, of series: CommandSeries) -> Bool {
+        var reply = outcome.procedureReply
+        guard series.mayWait, let popped = reply?.next(publish: { _ in }),
+            let push = series.procedure.commands.first?.undoing(popped)
+        else { return false }
+        clients?.requests?.submitUnheard(Procedure([push], in: series.procedure.database, .two, isWrite: true), in: series.slot)
+        return true
+    }
+
+    func publishUnheard(_ command: RESPCommand) {
+        var unheard = RESPWriter(.two)
+        publishOnly(command, &unheard)
     }
 
     private func publishOnly(_ command: RESPCommand, _ writer: inout RESPWriter) {
@@ -25,7 +45,7 @@ extension RedisConversation {
         for sequence in (answers.tail - UInt64(answers.count))..<answers.tail {
             let open = answers.waiting(sequence)
             switch open {
-            case .procedure, .transaction, .muted(_, .some):
+            case .procedure, .series, .transaction, .muted(_, .some):
                 clients.redis.orphans[ClientToken(place: place, sequence: sequence).rawValue] = open
             default: break
             }

@@ -1,0 +1,73 @@
+import TorcProtocol
+
+/// Commands of this node's clients that take more than one request: those that wait, and those whose replies come in pieces.
+///
+/// Invariant: each has a request under way, is due for one, or waits at a primary or for one.
+struct Sequels: ~Copyable {
+    /// Where a waiter was left.
+    struct Place: Equatable {
+        let node: NodeID
+        let session: UInt64?
+        let epoch: Epoch
+    }
+
+    final class Item {
+        let token: UInt64
+        let slot: Slot
+        let consistency: Consistency
+        /// What is sent next.
+        var procedure: Procedure
+        /// Nil: it is not waiting now.
+        var lines: [Wait.Line]?
+        var since = Version.zero
+        var place: Place?
+        /// Since when it has none.
+        var placelessSince: Instant?
+        /// It waits no more once the request that is under way has ended.
+        var isOver = false
+        var pieces: [UInt8] = []
+        fileprivate var bucket: UInt64?
+
+        init(_ token: UInt64, _ procedure: Procedure, in slot: Slot, _ consistency: Consistency) {
+            (self.token, self.procedure, self.slot, self.consistency) = (token, procedure, slot, consistency)
+        }
+    }
+
+    private static let bucketMicroseconds: UInt64 = 10_000
+
+    private(set) var items: [UInt64: Item] = [:]
+    /// For their next request.
+    var due = Deque<Item>()
+    /// Whether a waiter may be elsewhere than at its primary.
+    var mayBeMisplaced = false
+    /// Tokens whose clients went before it was known whether they would wait.
+    var abandoned: [UInt64: Instant] = [:]
+    /// Tokens by their deadlines, so that a tick looks at no other.
+    private var buckets: [UInt64: Set<UInt64>] = [:]
+    private var nextBucket: UInt64 = 0
+
+    mutating func add(_ item: Item) { items[item.token] = item }
+
+    mutating func remove(_ item: Item) {
+        items[item.token] = nil
+        guard let bucket = item.bucket else { return }
+        buckets[bucket]?.remove(item.token)
+        if buckets[bucket]?.isEmpty == true { buckets[bucket] = nil }
+    }
+
+    mutating func end(_ item: Item, after milliseconds: UInt64, now: Instant) {
+        if buckets.isEmpty { nextBucket = now.microseconds / Self.bucketMicroseconds }
+        let bucket = (now.microseconds + min(milliseconds, Limits.ttlSecondsMax * 1_000) * 1_000) / Self.bucketMicroseconds + 1
+        item.bucket = bucket
+        buckets[bucket, default: []].insert(item.token)
+    }
+
+    mutating func takeOverdue(now: Instant) -> [UInt64] {
+        var tokens: [UInt64] = []
+        while !buckets.isEmpty, nextBucket <= now.microseconds / Self.bucketMicroseconds {
+            tokens += buckets.removeValue(forKey: nextBucket)?.sorted() ?? []
+            nextBucket += 1
+        }
+        return tokens
+    }
+}

@@ -1,0 +1,64 @@
+import TorcProtocol
+
+/// Writes of more than one step are computed in the node's one `Draft`.
+extension Replicator {
+    func beginDraft(_ version: Version, of replica: Replica) -> ProcedureView {
+        let view = view
+        view.draft.begin(version, in: replica.slot, at: wallTime, notesEvents: notesEvents)
+        view.beginBatch()
+        view.snapshot = nil
+        return view
+    }
+
+    /// What is under its name after all writes in the log.
+    func read(_ entry: DraftEntry, into draft: Draft) {
+        let replica = replica(draft.slot)
+        if let earlier = view.snapshot?.entries[Array(entry.name)] {
+            if let earlier { draft.fill(entry, with: earlier) }
+        } else if replica.log.pendingCount > 0, !has(.runOnTheTable), case let name = Array(entry.name),
+            let pending = replica.log.lastPending(of: name)
+        {
+            if let found = pending.entry(of: name) { draft.fill(entry, with: found) }
+        } else if !store.look(in: draft.slot, at: entry.name, { if let found = $0 { draft.fill(entry, with: found) } }) {
+            if let found = tableEntry(Array(entry.name), of: replica) { draft.fill(entry, with: found) }
+        }
+    }
+
+    /// The draft is to be the slot's next write.
+    /// - Returns: whether this has added to its changes.
+    @discardableResult
+    func finishDraft(of replica: Replica) -> Bool {
+        let draft = view.draft
+        note(draft.events, draft.version, in: replica)
+        if procedures.waiters.areAny(in: replica.slot) {
+            draft.forEachChanged { procedures.waiters.noteChange(of: $0.name, in: replica.slot) }
+        }
+        if draft.makesPages { procedures.garbage.paged.insert(replica.slot) }
+        guard mayHavePages(replica) else { return false }
+        if !procedures.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
+            procedures.snapshots.keepPages(changedBy: draft) { latestEntry($0, of: replica) }
+        }
+        guard draft.noteGarbage() else { return false }
+        procedures.garbage.note(replica.slot, behind: draft.version)
+        return true
+    }
+
+    /// As `apply` of its entry of the log, for who needs none.
+    func applyDraft(to replica: Replica) {
+        let draft = view.draft
+        draft.forEachChanged { entry in
+            guard entry.isThere else { return remove(key: Array(entry.name), in: replica) }
+            var plain = PlainEntry(value: entry.bytes, version: draft.version, timestamp: draft.now)
+            (plain.expiry, plain.isCollection) = (entry.expiry, entry.kind == .collection)
+            if entry.bytes.count < Limits.largeValueBytes, putInPlace(plain, key: entry.name, in: replica) { return }
+            if let copy = draft.copy(of: entry) { put(copy, key: Array(entry.name), in: replica) }
+        }
+    }
+
+    /// A write that no client has asked for.
+    func enterOwn(_ change: LogEntry.Change, key: [UInt8] = [], _ version: Version, in replica: Replica) {
+        let entry = LogEntry(version: version, request: RequestID(own: version), timestamp: wallTime, key: key, change: change)
+        append(CollectionOfOne(entry), to: replica)
+        untold.insert(replica.slot)
+    }
+}

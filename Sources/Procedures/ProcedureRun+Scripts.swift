@@ -1,0 +1,59 @@
+import TorcCollections
+import TorcProtocol
+import TorcRedis
+
+extension ProcedureRun {
+    func run(_ known: Script?, _ words: Words, _ kind: ScriptCommand, from start: Draft.Mark) throws(RedisFault) {
+        let keyCount = try kind.keyCount(words[2].integer, scriptBytes: words[1].count, wordCount: words.count)
+        guard known != nil || !kind.isBySHA else { throw .noScript }
+        // A text that came without its script does not compile, and this says why.
+        let text = if let known { known } else { try runner.lua.compile(Array(words[1]), sha: Lua.sha(of: ArraySlice(words[1]))) }
+        if kind.isReadOnly, !text.isReadOnly, text.text.starts(with: "#!".utf8) {
+            throw RedisFault("ERR Can not execute a script with write flag using *_ro command.")
+        }
+        script = (start, !kind.isReadOnly && !text.isReadOnly)
+        defer { script = nil }
+        (context.attempt, context.pieces.bytesMax) = (.only, .max)
+        let (version, published) = (context.reply.version, reply.bytes.count)
+        let end = try runner.lua.run(text, words, keyCount: keyCount, version, seed: UInt64(context.draw(below: .max)), for: self)
+        if !end.hasReturned {
+            reply.truncate(to: published)
+            view?.undo(to: start)
+        }
+        beginReply(version)
+        context.reply.output.append(end.reply)
+    }
+
+    /// `redis.call`.
+    /// - Returns: the reply, valid until the next command; nil: the script is to end here.
+    func call(_ words: Words, _ version: RESPVersion) -> Bytes? {
+        guard let script else { return nil }
+        beginReply(version)
+        let start = draft.mark()
+        do throws(RedisFault) {
+            // A script may name one long string thousands of times.
+            guard !words.isEmpty, words.reduce(0, { $0 + $1.count }) <= Limits.procedureBytesMax else { throw .tooLong }
+            let info = try info(of: words)
+            guard info.isForScripts else { throw .notForScripts }
+            guard script.mayWrite || !info.isWrite && !info.publishes else {
+                throw RedisFault("ERR Write commands are not allowed from read-only scripts.")
+            }
+            if info.publishes { try publish(RESPCommand(words), info) } else { try carryOut(words, info) }
+            draft.forget(start, within: script.start)
+        } catch {
+            refuse(error, from: start)
+        }
+        if context.reply.output.hasShared { context.reply.output = Output(context.reply.output.whole) }
+        return neededSlot == nil ? context.reply.output.bytes.withUnsafeBytes { $0 } : nil
+    }
+
+    private func publish(_ command: RESPCommand, _ info: CommandInfo) throws(RedisFault) {
+        guard reply.bytes.count + command.size <= Limits.valueBytesMax else { throw RedisFault(.procedureTooLarge) }
+        reply.append(publication: command)
+        context.reply.integer(runner.subscriberCount(command[1], info.name == "spublish"))
+    }
+}
+
+extension RedisFault {
+    static let notForScripts = RedisFault("ERR This Redis command is not allowed from script")
+}

@@ -1,0 +1,90 @@
+import TorcProtocol
+import TorcRedis
+
+/// Commands on collections and scripts of one client that go to one slot as they are. Those of a pipeline go together: they are one entry of
+/// the log then, and a page that they all change is hashed and sent once.
+///
+/// Invariant: while it has several, of which the primary may leave some, or one that may wait, it is its conversation's job: nothing
+/// overtakes them.
+final class CommandSeries: RedisJob {
+    let slot: Slot
+    var procedure: Procedure
+    let mayWait: Bool
+    let isMuted: Bool
+    /// To be sent once `procedure` is answered.
+    private var later: Procedure?
+    /// Of a long reply, what has come so far.
+    var pieces = Output()
+    /// Of the request that is under way.
+    private(set) var token: UInt64 = 0
+    /// Its client will hardly hear the reply.
+    private(set) var isAbandoned = false
+    /// In the place of a null array: CLIENT UNBLOCK.
+    var timeoutFault: RedisFault?
+    private unowned(unsafe) let clients: Clients
+
+    init(_ command: RESPCommand, _ info: CommandInfo, _ script: Script?, in slot: Slot, of conversation: RedisConversation) {
+        procedure = Procedure([command], in: conversation.session.database, conversation.session.version, isWrite: false)
+        procedure.manner = .alone
+        procedure.note(info, script)
+        (self.slot, mayWait, isMuted, clients) = (slot, info.mayWait, conversation.session.muting != .none, conversation.clients)
+    }
+
+    var series: CommandSeries? { self }
+    var isJob: Bool { mayWait || procedure.commands.count > 1 }
+    var isWaiting: Bool { mayWait && clients.requests?.isWaiting(token) == true }
+
+    func begin(_ conversation: RedisConversation) {
+        let sequence = conversation.answers.append(.series(self))
+        token = ClientToken(place: conversation.place, sequence: sequence).rawValue
+        conversation.submit(.procedure(procedure), [], slot, conversation.levelOfProcedures, sequence)
+    }
+
+    /// So many of the commands under way have their replies.
+    /// - Returns: whether others are to be sent now.
+    func pass(_ count: Int) -> Bool {
+        if count < procedure.commands.count {
+            // Where the first was not run it has to go by itself.
+            let (first, rest) = procedure.split(at: max(count, 1))
+            (procedure, later) = count == 0 ? (first, rest) : (rest, nil)
+            return true
+        }
+        guard let next = later.take() else { return false }
+        procedure = next
+        return true
+    }
+
+    func take(_ outcome: Outcome, of tag: Int) {}
+    func hurry() { cancel() }
+
+    func cancel() {
+        guard mayWait, !isAbandoned else { return }
+        isAbandoned = true
+        clients.endWaiting(token)
+    }
+}
+
+extension Procedure {
+    /// What its latest command is.
+    mutating func note(_ info: CommandInfo, _ script: Script?) {
+
+        guard case .script(let kind) = info.kind else { return isWrite = isWrite || info.isWrite }
+        scripts.append(script)
+        // As for any script that has run before (`PreparedProcedure`).
+        lossesMax = 2
+        isWrite = isWrite || !kind.isReadOnly && script?.isReadOnly == false
+    }
+
+    fileprivate func split(at place: Int) -> (Procedure, Procedure) {
+        var empty = Procedure([], in: database, version, isWrite: false)
+        empty.manner = manner
+        var (parts, scripts) = ([empty, empty], scripts[...])
+        for (index, command) in commands.enumerated() {
+            guard let info = CommandTable.find(command.slice(0)) else { continue }
+            let script: Script? = if case .script = info.kind { scripts.popFirst() ?? nil } else { nil }
+            parts[index < place ? 0 : 1].commands.append(command)
+            parts[index < place ? 0 : 1].note(info, script)
+        }
+        return (parts[0], parts[1])
+    }
+}

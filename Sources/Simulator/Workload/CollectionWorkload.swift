@@ -1,0 +1,176 @@
+import TorcCluster
+import TorcProtocol
+
+/// Clients of collections, in the first slot of their world.
+///
+/// Queues: a job is pushed only when the one before it is gone, so a waiter that is not woken stays beside its job to the end. Hashes: all
+/// fields are set to one value in one command, so a reply of two moments shows two values.
+final class CollectionWorkload {
+    private static let fields = 40
+    private static let queues = ["q0", "q1"]
+    private static let hashes = ["h0", "h1", "h2"]
+
+    private unowned let world: World
+    private let database: Database
+    private let prefix: String
+    private let slot: Slot
+    private var random: Random
+    /// Beyond those of `Workload`.
+    private var token: UInt64 = 1 << 40
+    /// `hear` gets the lines of the reply; nil: nobody knows what was done.
+    private var pending: [UInt64: (node: Int, hear: ([Substring]?) -> Void)] = [:]
+    private var isStopped = false
+
+    private var pushed = Set<String>()
+    private var popped = Set<String>()
+    /// Each may have taken a job.
+    private var unansweredPops = 0
+
+    init(_ world: World) {
+        self.world = world
+        random = Random(seed: world.plan.seed, purpose: 11)
+        database = Database(ofSimulated: world.keys[0])
+        prefix = String(decoding: database.key(of: world.keys[0]), as: UTF8.self)
+        slot = Slot(ofSimulated: world.keys[0])
+    }
+
+    func start() {
+        for queue in Self.queues { push(to: queue) }
+        for queue in Self.queues + Self.queues.prefix(1) { pop(from: queue) }
+        changeHash()
+        readHash()
+    }
+
+    /// Who pops goes on.
+    func stop() { isStopped = true }
+
+    // MARK: Queues
+
+    private func push(to queue: String) {
+        guard !isStopped else { return }
+        ask(["llen", prefix + queue], isWrite: false) { [unowned self] length in
+            guard length == [":0"], !isStopped else { return push(to: queue) }
+            // Some have replies that are too long to be remembered.
+            let job = String(repeating: "job\(token)", count: [1, 1, 20, 100][Int(token % 4)])
+            ask(["rpush", prefix + queue, job], pause: .milliseconds(1)) { [unowned self] in
+                if $0?.first?.first == ":" { pushed.insert(job) }
+                push(to: queue)
+            }
+        }
+    }
+
+    private func pop(from queue: String) {
+        ask(["blpop", prefix + queue, !isStopped && random.chance(permille: 200) ? "0.05" : "0"]) { [unowned self] reply in
+            if reply == nil { unansweredPops += 1 }
+            if let reply, reply.count == 5, !popped.insert(String(reply[4])).inserted, isIntact {
+                world.fail(.jobs, "\(reply[4].prefix(16)) was popped twice")
+            }
+            if isIntact { pop(from: queue) }
+        }
+    }
+
+    func checkJobs() {
+        guard isIntact, case let lost = pushed.subtracting(popped).count, lost > unansweredPops else { return }
+        world.fail(.jobs, "\(lost) jobs are gone, and only \(unansweredPops) pops have no answer")
+    }
+
+    // MARK: Hashes
+
+    private func anyHash() -> String { prefix + Self.hashes[Int.random(in: Self.hashes.indices, using: &random)] }
+
+    private func changeHash() {
+        guard !isStopped else { return }
+        let (key, value) = (anyHash(), String(repeating: "\(token),", count: 5))
+        let words: [String]
+        switch Int.random(in: 0..<12, using: &random) {
+        case 0: words = ["del", key]
+        case 1: words = ["pexpire", key, "20"]
+        case 2: words = ["rename", key, anyHash()]
+        case 3: words = ["copy", key, anyHash(), "replace"]
+        case 4:
+            let name = database.name(of: Array(key.utf8))
+            return send(pause: .milliseconds(200)) {
+                _ = $0.take(.set(value: [1], ttlMilliseconds: nil), name, .quorum, token: $1)
+            } hear: {
+                [unowned self] _ in
+                ask(["del", key]) { [unowned self] _ in changeHash() }
+            }
+        default: words = ["hset", key] + (0..<Self.fields).flatMap { ["f\($0)", value] }
+        }
+        ask(words) { [unowned self] _ in changeHash() }
+    }
+
+    private func readHash() {
+        guard !isStopped else { return }
+        ask(["hvals", anyHash()], isWrite: false) { [unowned self] reply in
+            // The number of values, their one length, the one value.
+            if let reply, reply != ["*0"], reply.first?.hasPrefix("-WRONGTYPE") != true, isIntact,
+                reply.count != 1 + 2 * Self.fields || Set(reply).count != 3
+            {
+                world.fail(.moment, "a hash was shown as \(Set(reply).sorted())")
+            }
+            readHash()
+        }
+    }
+
+    // MARK: Asking
+
+    private func ask(
+        _ words: [String], isWrite: Bool = true, pause: Duration = .milliseconds(200), _ hear: @escaping ([Substring]?) -> Void
+    ) {
+        var procedure = Procedure([RESPCommand(words.map { Array($0.utf8) })], in: database, .two, isWrite: isWrite)
+        procedure.manner = .alone
+        let submit = { [unowned self] (node: SimulatedNode, token: UInt64) -> Void in
+            world.note("\(node) is asked \(words.prefix(2).joined(separator: " ")) (\(token))", node: node.number)
+            node.process?.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token)
+        }
+        send(pause: pause, isForEver: words[0] == "blpop", submit, hear: hear)
+    }
+
+    private func send(
+        pause: Duration, isForEver: Bool = false, _ submit: @escaping (SimulatedNode, UInt64) -> Void,
+        hear: @escaping ([Substring]?) -> Void
+    ) {
+        token += 1
+        world.schedule(after: random.duration(in: .zero...pause)) { [unowned self, token] in
+            guard isForEver || !isStopped else { return }
+            guard let node = world.nodes.filter({ $0.isRunning && $0.process?.membership != nil }).randomElement(using: &random)
+            else {
+                return send(pause: .milliseconds(200), isForEver: isForEver, submit, hear: hear)
+            }
+            pending[token] = (node.number, hear)
+            node.receive { _ in submit(node, token) }
+        }
+    }
+
+    func answered(_ token: UInt64, with outcome: Outcome) {
+        guard let item = pending.removeValue(forKey: token) else { return }
+        var reply = outcome.procedureReply
+        item.hear(
+            reply?.next { _ in }.map { $0.split { $0 == 0x0D || $0 == 0x0A }.map { Substring(decoding: $0, as: UTF8.self) } })
+    }
+
+    func processEnded(_ node: SimulatedNode) {
+        for token in pending.filter({ $1.node == node.number }).keys.sorted() { pending.removeValue(forKey: token)?.hear(nil) }
+    }
+
+    // MARK: At rest
+
+    private var isIntact: Bool { world.checks.model(of: slot).map { !$0.hasLost && !$0.hasRotted } ?? false }
+
+    /// What is not yet as it should be; nil: all is.
+    var unsettled: String? {
+        guard isStopped, isIntact else { return nil }
+        let waiters = Self.queues.count + 1
+
+        for node in world.nodes where node.isUp {
+            let table = node.disk.live.tables[slot] ?? [:]
+            if table.keys.contains(where: { Space(of: $0, in: slot) == .garbage }) { return "\(node) has garbage" }
+            if Self.queues.contains(where: { table[database.name(of: Array((prefix + $0).utf8))] != nil }) {
+                return "\(node) has a job for which somebody waits"
+            }
+        }
+        let left = world.nodes.reduce(0) { $0 + ($1.process?.replicator.waiterCount ?? 0) }
+        return left == waiters && pending.count == waiters ? nil : "\(left) waiters are known, of \(pending.count) who wait"
+    }
+}
