@@ -1,15 +1,21 @@
 import TorcProtocol
 
-/// A store that Prometheus is told of.
+/// A store that says what it takes: to Prometheus, and to who asks for large pages.
 package protocol MeasuredStore {
     func measure(_ text: inout MetricsText)
+    /// The addresses of what it has of memory beside `malloc`'s.
+    var ownMemory: [Range<UInt>] { get }
 }
 
 extension MemoryStore: MeasuredStore {
+    package var ownMemory: [Range<UInt>] { table.slabs.ranges }
+
     package func measure(_ text: inout MetricsText) { table.measure(limit: bytesMax == .max ? 0 : bytesMax, &text) }
 }
 
 extension DiskStore: MeasuredStore {
+    package var ownMemory: [Range<UInt>] { table.slabs.ranges }
+
     package func measure(_ text: inout MetricsText) {
         table.measure(limit: memoryBytesMax, &text)
         text.add(

@@ -67,7 +67,7 @@ package final class MemoryStore: Store {
 
     package func remove(key: [UInt8], in slot: Slot) { table.remove(key: key, in: slot) }
     package func putAll(_ run: EntryRun, in slot: Slot) { table.putAll(run, in: slot) }
-    package func freeRemoved() { table.freeDropped() }
+    package func freeRemoved() { table.tidy() }
 
     package func removeAll(in slot: Slot) { table.removeAll(in: slot) }
 

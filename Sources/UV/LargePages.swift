@@ -19,15 +19,21 @@ package struct LargePages {
     package init() { torc_allow_large_pages(0) }
 
     /// To be called some twenty times a second.
-    package mutating func look(_ loop: Loop) {
+    /// - Parameter others: addresses beside the heap that are to be moved, too.
+    package mutating func look(_ loop: Loop, others: () -> [Range<UInt>] = { [] }) {
         guard !isLarge else { return }
         looks += 1
         var bytes = 0
         guard looks % Self.looksEvery == 0, uv_resident_set_memory(&bytes) == 0, bytes >= Self.processBytesMin else { return }
         isLarge = true
         torc_allow_large_pages(1)
-        let first = (start + Self.pageBytes - 1) & ~(Self.pageBytes - 1)
-        let end = torc_heap_end() & ~(Self.pageBytes - 1)
-        if first < end { Work(loop).run({ torc_make_large_pages(first, end - first) }) { _ in } }
+        let ranges = [start..<max(start, torc_heap_end())] + others()
+        Work(loop).run({ ranges.forEach(Self.move) }) { _ in }
+    }
+
+    private static func move(_ range: Range<UInt>) {
+        let first = (range.lowerBound + pageBytes - 1) & ~(pageBytes - 1)
+        let end = range.upperBound & ~(pageBytes - 1)
+        if first < end { torc_make_large_pages(first, end - first) }
     }
 }

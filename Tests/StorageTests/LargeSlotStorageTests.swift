@@ -8,24 +8,26 @@ final class LargeSlotStorageTests: XCTestCase {
     private func key(_ number: Int) -> [UInt8] { Array("key\(100_000 + number)".utf8) }
 
     func test_scattered_comesToEveryBucketOnce() {
-        for capacity in (3...14).map({ 1 << $0 }) {
-            let buckets = Buckets(capacity: capacity)
+        var heap = Heap()
+        for capacity in (3...14).map({ 1 << $0 }) + [24, 504] {
+            let buckets = Buckets(capacity: capacity, slot: 0, &heap)
             XCTAssertEqual((0..<capacity).map(buckets.scattered).sorted(), Array(0..<capacity))
-            buckets.free()
+            buckets.free(&heap)
         }
     }
 
     func test_evict_whileNewKeysCome_leavesRunsOfBucketsShort() {
         var table = SlotTable()
-        table.setSeed(1)
+        var heap = Heap()
+        table.prepare(slot(0), seed: 1)
         var (hand, longest) = (0, 0)
         for number in 0..<24_000 {
-            key(number).withUnsafeBytes { _ = table.put(entry(1), key: $0, changed: 0) }
-            while table.count > 10_500 { hand = table.evict(from: hand, countMax: 64, stored: 0) ?? 0 }
+            key(number).withUnsafeBytes { entry(1).withView(key: $0) { table.put($0, changed: 0, &heap) } }
+            while table.count > 10_500 { hand = table.evict(from: hand, countMax: 64, stored: 0, &heap) ?? 0 }
             if number % 1_000 == 0 { longest = max(longest, table.longestRun) }
         }
         XCTAssertLessThan(longest, 500)
-        XCTAssertTrue(table.free(countMax: .max))
+        XCTAssertTrue(table.free(countMax: .max, &heap))
     }
 
     func test_evict_whereSomethingIsRemovedInEveryBatch_makesRoomAndHidesWhatTheDatabaseStillHas() {

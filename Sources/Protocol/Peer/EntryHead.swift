@@ -12,6 +12,7 @@ package struct EntryHead {
     private static var flagsMax: UInt8 { collectionFlag | expiryFlag }
     @inlinable static var flagsPlace: Int { 16 }
     @inlinable static var expiryStart: Int { 17 }
+    static var digestToValueBytes: Int { 20 }
 
     /// Of one that neither expires nor has a digest.
     @inlinable package static var bytesMin: Int { 21 }
@@ -20,21 +21,21 @@ package struct EntryHead {
 
     init(flags: UInt8) { self.flags = flags }
 
-    /// - Parameter record: at least 17 bytes of it are there.
-    package init(ofRecord record: UnsafeRawPointer) {
-        self.init(flags: record.load(fromByteOffset: Self.flagsPlace, as: UInt8.self))
+    package init(expires: Bool, hasDigest: Bool, isCollection: Bool = false) {
+        flags = Self.flags(expires: expires, hasDigest: hasDigest, isCollection: isCollection)
     }
 
-    package init(expires: Bool, hasDigest: Bool, isCollection: Bool = false) {
-        flags = (expires ? Self.expiryFlag : 0) | (hasDigest ? Self.digestFlag : 0) | (isCollection ? Self.collectionFlag : 0)
+    @inlinable static func flags(expires: Bool, hasDigest: Bool, isCollection: Bool) -> UInt8 {
+        (expires ? expiryFlag : 0) | (hasDigest ? digestFlag : 0) | (isCollection ? collectionFlag : 0)
     }
 
     var expires: Bool { flags & Self.expiryFlag != 0 }
     var hasDigest: Bool { flags & Self.digestFlag != 0 }
     var isCollection: Bool { flags & Self.collectionFlag != 0 }
-    var digestStart: Int { Self.expiryStart + (expires ? 8 : 0) }
     /// All of them.
-    package var bytes: Int {
+    package var bytes: Int { Self.bytes(flags: flags) }
+
+    @inlinable static func bytes(flags: UInt8) -> Int {
         // 8 for the one, 16 for the other: the second flag is 2.
         Self.bytesMin + 8 * Int(flags & (Self.expiryFlag | Self.digestFlag))
     }
@@ -47,7 +48,7 @@ package struct EntryHead {
     ) {
         start.storeBytes(of: version.rawValue.littleEndian, as: UInt64.self)
         start.storeBytes(of: timestamp.milliseconds.littleEndian, toByteOffset: 8, as: UInt64.self)
-        let flags = (expiry == nil ? 0 : expiryFlag) | (digest == nil ? 0 : digestFlag) | (isCollection ? collectionFlag : 0)
+        let flags = flags(expires: expiry != nil, hasDigest: digest != nil, isCollection: isCollection)
         start.storeBytes(of: flags, toByteOffset: flagsPlace, as: UInt8.self)
         var offset = expiryStart
         if let expiry {

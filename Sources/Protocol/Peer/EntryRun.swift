@@ -1,5 +1,5 @@
-/// Entries of a slot in key order, in the form that frames and tables have in common: they go from a table to a
-/// frame and from a frame to a table as they are, without a value of its own for each.
+/// Entries of a slot in key order, in the form that frames and the disk have in common: they go from a table to a
+/// frame and from a frame to a table without a value of its own for each.
 package struct EntryRun: Equatable, Sendable {
     /// More than there is beside key and value where it has one entry.
     static let headBytesMax = 64

@@ -1,86 +1,122 @@
 /// One entry of an `EntryRun` or of a table, where it lies: valid only while that is.
+///
+/// Invariants: the key has less than 64 KiB; a digest is that of `sharedValue`, or else lies before the value as it is written.
 package struct EntryView {
-    package let key: UnsafeRawBufferPointer
-    /// Version, time stamp, expiry, digest and value, as `Entry` is written; of a shared value no more than its length.
-    @usableFromInline let record: UnsafeRawBufferPointer
-    private let sharedValue: UnsafePointer<Content>?
+    @usableFromInline let keyStart: UnsafeRawPointer
+    @usableFromInline let valueStart: UnsafeRawPointer
+    /// Bits 0-7 the flags of `EntryHead`, 16-31 the length of the key, 32-63 that of the value: every request copies a view a few times.
+    @usableFromInline let shape: UInt64
+    package let version: Version
+    package let timestamp: Timestamp
+    @usableFromInline let expiryMilliseconds: UInt64
+    @usableFromInline let sharedValue: UnsafePointer<Content>?
+
+    @inlinable @inline(__always)
+    init(
+        _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ version: Version, _ timestamp: Timestamp,
+        _ expiry: Timestamp?, hasDigest: Bool, isCollection: Bool, shared: UnsafePointer<Content>?
+    ) {
+        // No bytes are read there. With an address for all nobody has to ask whether there is one.
+        let nowhere = UnsafeRawPointer(bitPattern: 1 << 12).unsafelyUnwrapped
+        keyStart = key.baseAddress ?? nowhere
+        valueStart = value.baseAddress ?? nowhere
+        let flags = EntryHead.flags(expires: expiry != nil, hasDigest: hasDigest, isCollection: isCollection)
+        shape = UInt64(flags) | UInt64(UInt16(key.count)) << 16 | UInt64(truncatingIfNeeded: value.count) << 32
+        self.version = version
+        self.timestamp = timestamp
+        expiryMilliseconds = expiry?.milliseconds ?? 0
+        sharedValue = shared
+    }
+
+    /// Of a value without a digest.
+    @inlinable @inline(__always)
+    package init(
+        key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer, version: Version, timestamp: Timestamp, expiry: Timestamp?,
+        isCollection: Bool
+    ) {
+        self.init(key, value, version, timestamp, expiry, hasDigest: false, isCollection: isCollection, shared: nil)
+    }
+
+    package init(
+        key: UnsafeRawBufferPointer, sharing content: UnsafePointer<Content>, version: Version, timestamp: Timestamp,
+        expiry: Timestamp?
+    ) {
+        self.init(
+            key, content.pointee.bytes.withUnsafeBytes { $0 }, version, timestamp, expiry,
+            hasDigest: content.pointee.digest != nil,
+            isCollection: content.pointee.isCollection, shared: content)
+    }
 
     /// - Parameter record: of the form of an entry; nil where it is not exactly one.
     package init?(key: UnsafeRawBufferPointer, record: UnsafeRawBufferPointer) {
-        guard EntryHead.recordBytes(record) == record.count else { return nil }
+        guard key.count <= UInt16.max, EntryHead.recordBytes(record) == record.count else { return nil }
         self.init(key: key, wellFormed: record)
     }
 
     /// - Parameter record: known to be exactly an entry.
+    @inline(__always)
     package init(key: UnsafeRawBufferPointer, wellFormed record: UnsafeRawBufferPointer) {
-        self.key = key
-        self.record = record
-        sharedValue = nil
-    }
-
-    /// - Parameter head: of an entry, as it is written, up to the length of the value.
-    package init(key: UnsafeRawBufferPointer, head: UnsafeRawBufferPointer, value: UnsafePointer<Content>) {
-        self.key = key
-        record = head
-        sharedValue = value
+        let head = EntryHead(flags: record[EntryHead.flagsPlace])
+        self.init(
+            key, UnsafeRawBufferPointer(rebasing: record[head.bytes...]), Version(rawValue: record.littleEndian(at: 0)),
+            Timestamp(milliseconds: record.littleEndian(at: 8)),
+            head.expires ? Timestamp(milliseconds: record.littleEndian(at: EntryHead.expiryStart)) : nil,
+            hasDigest: head.hasDigest, isCollection: head.isCollection, shared: nil)
     }
 
     /// The bytes of the shortest.
     static let bytesMin = 25
 
-    package var version: Version { Version(rawValue: record.littleEndian(at: 0)) }
-    package var timestamp: Timestamp { Timestamp(milliseconds: record.littleEndian(at: 8)) }
-    package var expiry: Timestamp? {
-        head.expires ? Timestamp(milliseconds: record.littleEndian(at: EntryHead.expiryStart)) : nil
+    @inlinable var flags: UInt8 { UInt8(truncatingIfNeeded: shape) }
+    @inlinable package var key: UnsafeRawBufferPointer {
+        UnsafeRawBufferPointer(start: keyStart, count: Int(shape >> 16 & 0xFFFF))
     }
-    @inlinable package var digest: ContentDigest? {
-        record[EntryHead.flagsPlace] & EntryHead.digestFlag == 0 ? nil : digestThere
+    @inlinable package var value: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: valueStart, count: Int(shape >> 32)) }
+    @inlinable package var expiry: Timestamp? {
+        flags & EntryHead.expiryFlag == 0 ? nil : Timestamp(milliseconds: expiryMilliseconds)
     }
-    @usableFromInline var digestThere: ContentDigest {
-        ContentDigest(high: record.littleEndian(at: head.digestStart), low: record.littleEndian(at: head.digestStart + 8))
+    @inlinable package var isCollection: Bool { flags & EntryHead.collectionFlag != 0 }
+    @inlinable package var hasDigest: Bool { flags & EntryHead.digestFlag != 0 }
+    @inlinable package var digest: ContentDigest? { hasDigest ? Self.digest(of: sharedValue, orBefore: valueStart) : nil }
+
+    @usableFromInline @inline(never)
+    static func digest(of shared: UnsafePointer<Content>?, orBefore value: UnsafeRawPointer) -> ContentDigest? {
+        if let shared { return shared.pointee.digest }
+        let bytes = UnsafeRawBufferPointer(start: value - EntryHead.digestToValueBytes, count: 16)
+        return ContentDigest(high: bytes.littleEndian(at: 0), low: bytes.littleEndian(at: 8))
     }
-    package var value: UnsafeRawBufferPointer {
-        if let sharedValue { return Self.bytes(of: sharedValue) }
-        return UnsafeRawBufferPointer(rebasing: record[head.bytes...])
-    }
-    @inline(never)
-    private static func bytes(of value: UnsafePointer<Content>) -> UnsafeRawBufferPointer {
-        value.pointee.bytes.withUnsafeBytes { $0 }
-    }
+
     /// The value, where others may have it too; nil: to have it is to copy it.
     package var shared: [UInt8]? { sharedValue?.pointee.bytes }
     package var content: Content {
         sharedValue?.pointee ?? (isCollection ? .collection(Array(value)) : Content(Array(value), digest: digest))
     }
 
-    @inlinable package var isCollection: Bool { record[EntryHead.flagsPlace] & EntryHead.collectionFlag != 0 }
     package var entry: Entry { Entry(content, version: version, timestamp: timestamp, expiry: expiry) }
-
-    private var head: EntryHead { EntryHead(flags: record[EntryHead.flagsPlace]) }
-
-    // MARK: As it is written
-
-    package var recordBytes: Int { record.count + (sharedValue?.pointee.bytes.count ?? 0) }
-    /// What of it comes before the value.
-    package var headBytes: Int { head.bytes }
-
-    /// Writes exactly `headBytes` bytes.
-    package func writeHead(to start: UnsafeMutableRawPointer) {
-        if let base = record.baseAddress { start.copyMemory(from: base, byteCount: headBytes) }
-    }
 
     package func isExpired(at now: Timestamp) -> Bool { expiry.map { $0 <= now } ?? false }
 
+    // MARK: As it is written
+
+    @inlinable package var recordBytes: Int { headBytes + value.count }
+    /// What of it comes before the value.
+    @inlinable package var headBytes: Int { EntryHead.bytes(flags: flags) }
+
+    /// Writes exactly `headBytes` bytes.
+    @inlinable @inline(__always)
+    package func writeHead(to start: UnsafeMutableRawPointer) {
+        EntryHead.write(version, timestamp, expiry, digest, valueBytes: value.count, isCollection: isCollection, to: start)
+    }
+
     /// Writes exactly `recordBytes` bytes.
+    @inlinable @inline(__always)
     package func writeRecord(to start: UnsafeMutableRawPointer) {
-        if let base = record.baseAddress { start.copyMemory(from: base, byteCount: record.count) }
-        guard let value = shared else { return }
-        value.withUnsafeBytes { UnsafeMutableRawBufferPointer(start: start + record.count, count: $0.count).copyMemory(from: $0) }
+        writeHead(to: start)
+        (start + headBytes).copyMemory(from: valueStart, byteCount: value.count)
     }
 
     /// Calls `body` with the record in one piece.
     package func withRecord(_ body: (UnsafeRawBufferPointer) -> Void) {
-        guard sharedValue != nil else { return body(record) }
         withUnsafeTemporaryAllocation(byteCount: recordBytes, alignment: 1) { whole in
             if let base = whole.baseAddress { writeRecord(to: base) }
             body(UnsafeRawBufferPointer(whole))

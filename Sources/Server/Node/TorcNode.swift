@@ -144,7 +144,7 @@ final class TorcNode {
         guard ringNode.phase != .over else { return }
         if ringNode.mayFound { foundRing() }
         links.onTick()
-        largePages.look(loop)
+        largePages.look(loop) { (store as? any MeasuredStore)?.ownMemory ?? [] }
         (store as? DiskStore)?.lend(bytes: clients.room.unreadBytes)
         // Each member that comes takes some from the clients.
         clients.clientsMax = descriptors.clientsMax(nodes: ringNode.ring.records.count)

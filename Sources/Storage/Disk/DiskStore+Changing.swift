@@ -13,8 +13,10 @@ extension DiskStore {
         before: (EntryView) -> Void, after: (EntryView) -> Void
     ) -> Bool {
         if !table.isWhole(slot), case .absent = table.find(key, in: slot) { return false }
-        table.exchange(entry, key: key, in: slot, batch: sequence, before: before, after: after)
-        batch.put(entry, key: key, in: slot)
+        table.exchange(entry, key: key, in: slot, batch: sequence, before: before) { view in
+            after(view)
+            batch.put(view, in: slot)
+        }
         return true
     }
 
@@ -48,7 +50,7 @@ extension DiskStore {
         if let value { batch.put(.meta, key: key, value: value) } else { batch.delete(.meta, key: key) }
     }
 
-    package func freeRemoved() { table.freeDropped() }
+    package func freeRemoved() { table.tidy() }
 
     package func removeAll(in slot: Slot) {
         table.removeAll(in: slot, batch: sequence)

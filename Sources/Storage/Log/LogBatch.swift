@@ -25,7 +25,8 @@ struct LogBatch {
     // MARK: Changes
 
     /// - Parameter record: goes into the buffer without a value of its own.
-    mutating func put(_ record: some TableRecord, key: UnsafeRawBufferPointer, in slot: Slot) {
+    mutating func put(_ record: EntryView, in slot: Slot) {
+        let key = record.key
         let keyBytes = StorageKey.dataPrefixBytes + key.count
         let recordBytes = record.recordBytes
         let count = 2 + 4 + keyBytes + 4 + recordBytes
@@ -44,8 +45,8 @@ struct LogBatch {
         }
     }
 
-    mutating func put(_ record: some TableRecord, key: [UInt8], in slot: Slot) {
-        key.withUnsafeBytes { put(record, key: $0, in: slot) }
+    mutating func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
+        key.withUnsafeBytes { entry.withView(key: $0) { put($0, in: slot) } }
     }
 
     mutating func put(_ family: RocksFamily, key: [UInt8], value: [UInt8]) {

@@ -4,10 +4,15 @@ import Glibc
 /// The buckets of an open-addressing hash table with linear probing. A bucket is 0 (empty), 1 (its entry was
 /// removed) or an entry: its address in the lower 48 bits, the upper 16 bits of its hash above.
 ///
-/// Invariants: `capacity` is 0 or a power of two, `base` has so many buckets; `used` of them are not empty, and
+/// Small ones are a block of the `Heap`, behind a word for its owner, and place an entry by those 16 bits alone. So they are made over
+/// without a look at any entry, which is cheap enough to grow by a fifth at a time.
+///
+/// Invariants: `capacity` is a multiple of 8, and from `largeMin` on a power of two;
+/// `base` has so many buckets; `used` of them are not empty, and
 /// while entries are added at least one is empty, so that probing ends; addresses have no more than 48 bits, as on
 /// every system that this runs on.
 struct Buckets {
+    static var largeMin: Int { 512 }
     private static let removed: UInt64 = 1
     private static let addressBits: UInt64 = 48
     /// From this size on the pages come from the system and go back to it one by one: neither to clear nor to free
@@ -15,7 +20,7 @@ struct Buckets {
     private static let mappedBytesMin = 256 << 10
     private static let releasedBytes = 64 << 10
 
-    private let base: UnsafeMutablePointer<UInt64>?
+    private var base: UnsafeMutablePointer<UInt64>?
     let capacity: Int
     private(set) var used = 0
 
@@ -24,10 +29,14 @@ struct Buckets {
         capacity = 0
     }
 
-    init(capacity: Int) {
+    init(capacity: Int, slot: UInt16, _ heap: inout Heap) {
         self.capacity = capacity
         let bytes = capacity * 8
-        if bytes >= Self.mappedBytesMin {
+        if capacity < Self.largeMin {
+            let words = heap.allocate(8 + bytes).initializeMemory(as: UInt64.self, repeating: 0, count: 1 + capacity)
+            words[0] = BlockOwner(bucketsOf: slot).bits
+            base = words + 1
+        } else if bytes >= Self.mappedBytesMin {
             base = Pages.map(bytes).bindMemory(to: UInt64.self, capacity: capacity)
         } else {
             base = calloc(capacity, 8)?.bindMemory(to: UInt64.self, capacity: capacity)
@@ -35,14 +44,32 @@ struct Buckets {
         precondition(base != nil, "out of memory")
     }
 
-    var bytes: Int { capacity * 8 }
+    func takenBytes(_ heap: borrowing Heap) -> Int { isSmall && capacity > 0 ? heap.taken(by: 8 + bytes) : bytes }
+
+    var isSmall: Bool { capacity < Self.largeMin }
+    private var bytes: Int { capacity * 8 }
     private var isMapped: Bool { bytes >= Self.mappedBytesMin }
 
     /// Frees the buckets, not the entries.
-    func free() {
+    func free(_ heap: inout Heap) {
         guard let base else { return }
+        if isSmall { return heap.free(base - 1, bytes: 8 + bytes) }
         if isMapped { Pages.unmap(base, bytes) } else { Glibc.free(base) }
     }
+
+    mutating func follow(_ move: Heap.Move) {
+        precondition(UnsafeMutableRawPointer(base) == move.from + 8, "buckets of nobody")
+        base = (move.to + 8).bindMemory(to: UInt64.self, capacity: capacity)
+    }
+
+    /// Where the search for an entry begins.
+    @inline(__always)
+    private func home(_ hash: UInt64) -> Int {
+        isSmall ? (Int(hash >> Self.addressBits) &* capacity) >> 16 : Int(truncatingIfNeeded: hash) & (capacity &- 1)
+    }
+
+    @inline(__always)
+    private func next(_ index: Int) -> Int { index &+ 1 == capacity ? 0 : index &+ 1 }
 
     /// Buckets before `index` are not looked at any more.
     func release(before index: Int) {
@@ -67,6 +94,7 @@ struct Buckets {
     /// The bucket of that step of a walk over all: eight at a time, by strides of the golden ratio. Who empties them in their
     /// order, while entries come everywhere, leaves those ahead twice as full as the mean: one run that every look-up there passes.
     func scattered(_ step: Int) -> Int {
+        if isSmall { return step }
         let stride = (capacity / 8 * 40_503) >> 16 | 1
         return ((step & ~7) &* stride | step & 7) & (capacity - 1)
     }
@@ -77,47 +105,68 @@ struct Buckets {
     }
 
     /// Where the entry under `key` is.
-    /// - Parameter start: buckets before are not looked at.
     @inline(__always)
-    func find(_ key: UnsafeRawBufferPointer, hash: UInt64, from start: Int = 0) -> Int? {
+    func find(_ key: UnsafeRawBufferPointer, hash: UInt64) -> (index: Int, entry: TableEntry)? {
         guard let base else { return nil }
-        let mask = capacity - 1
-        var index = Int(truncatingIfNeeded: hash) & mask
-        let tag = hash >> Self.addressBits
-        for _ in start..<capacity {
-            if index < start { index = start }
-            let bucket = base[index]
-            if bucket == 0 { return nil }
-            if bucket >> Self.addressBits == tag, let entry = Self.entry(bucket), entry.hasKey(key) { return index }
-            index = (index + 1) & mask
+        var index = home(hash)
+        while base[index] != 0 {
+            if let entry = Self.entry(base[index], hash: hash), entry.hasKey(key) { return (index, entry) }
+            index = next(index)
         }
         return nil
     }
 
-    func prefetch(hash: UInt64) {
-        if let base { torc_prefetch(base + (Int(truncatingIfNeeded: hash) & (capacity - 1))) }
+    /// The same where buckets before `start` are not to be looked at, and the others may all be used.
+    @inline(never)
+    func find(_ key: UnsafeRawBufferPointer, hash: UInt64, from start: Int) -> (index: Int, entry: TableEntry)? {
+        guard let base else { return nil }
+        var index = home(hash)
+        for _ in start..<capacity {
+            if index < start { index = start }
+            if base[index] == 0 { return nil }
+            if let entry = Self.entry(base[index], hash: hash), entry.hasKey(key) { return (index, entry) }
+            index = next(index)
+        }
+        return nil
     }
 
-    /// Of the first few buckets the one with the hash's tag.
+    /// That of the bucket, if it may be of that hash.
+    @inline(__always)
+    private static func entry(_ bucket: UInt64, hash: UInt64) -> TableEntry? {
+        (bucket ^ hash) >> addressBits == 0 ? entry(bucket) : nil
+    }
+
+    func prefetch(hash: UInt64) {
+        guard let base else { return }
+        torc_prefetch(base + home(hash))
+        torc_prefetch(base + home(hash) + 4)
+    }
+
+    /// The first that may be of that hash.
     func prefetchEntry(hash: UInt64) {
         guard let base else { return }
-        let mask = capacity - 1
-        let first = Int(truncatingIfNeeded: hash) & mask
-        for step in 0..<4 {
-            let bucket = base[(first + step) & mask]
-            guard bucket >> Self.addressBits == hash >> Self.addressBits, let entry = Self.entry(bucket) else { continue }
-            return entry.prefetch()
+        var index = home(hash)
+        while base[index] != 0 {
+            if let entry = Self.entry(base[index], hash: hash) { return entry.prefetch() }
+            index = next(index)
         }
     }
 
     /// Adds an entry under a key that is not there.
+    @inline(__always)
     mutating func add(_ entry: TableEntry, hash: UInt64) {
         guard let base else { return }
-        let mask = capacity - 1
-        var index = Int(truncatingIfNeeded: hash) & mask
-        while base[index] > Self.removed { index = (index + 1) & mask }
-        if base[index] == 0 { used += 1 }
+        var index = home(hash)
+        while base[index] > Self.removed { index = next(index) }
+        if base[index] == 0 { used &+= 1 }
         base[index] = Self.bucket(entry, hash: hash)
+    }
+
+    /// - Precondition: these are small.
+    mutating func addAll(of other: Buckets) {
+        for bucket in UnsafeBufferPointer(start: other.base, count: other.capacity) {
+            if let entry = Self.entry(bucket) { add(entry, hash: bucket) }
+        }
     }
 
     func replace(at index: Int, by entry: TableEntry, hash: UInt64) {
@@ -127,14 +176,13 @@ struct Buckets {
     /// The bucket before an empty one becomes empty too, and so do the removed ones before it.
     mutating func remove(at index: Int) {
         guard let base else { return }
-        let mask = capacity - 1
         base[index] = Self.removed
-        guard base[(index + 1) & mask] == 0 else { return }
+        guard base[next(index)] == 0 else { return }
         var index = index
         while base[index] == Self.removed {
             base[index] = 0
             used -= 1
-            index = (index - 1) & mask
+            index = (index == 0 ? capacity : index) - 1
         }
     }
 

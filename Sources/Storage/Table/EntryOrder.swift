@@ -1,3 +1,4 @@
+import CTorcGNU
 import TorcProtocol
 
 /// The entries of a large slot in an order: blocks of up to 512 that follow each other, each of them sorted only when
@@ -29,6 +30,8 @@ final class EntryOrder {
 
     private let kind: Kind
     private var blocks: [Block]
+    /// The block in which an entry was replaced last, if blocks are as they were: a page that grows is replaced again and again.
+    private var latest = 0
 
     init(_ kind: Kind) {
         self.kind = kind
@@ -45,7 +48,7 @@ final class EntryOrder {
     /// `entry` must still be as it was when it was inserted.
     func remove(_ entry: TableEntry) {
         let index = block(of: entry)
-        guard let place = blocks[index].entries.firstIndex(of: entry) else { return }
+        guard let place = position(of: entry, in: index) else { preconditionFailure("an entry out of order") }
         let last = blocks[index].entries.removeLast()
         if place < blocks[index].entries.count {
             blocks[index].entries[place] = last
@@ -56,9 +59,25 @@ final class EntryOrder {
 
     /// `new` has the place of `old`.
     func replace(_ old: TableEntry, by new: TableEntry) {
-        let index = block(of: new)
-        guard let place = blocks[index].entries.firstIndex(of: old) else { return }
-        blocks[index].entries[place] = new
+        if latest < blocks.count, let place = position(of: old, in: latest) { return blocks[latest].entries[place] = new }
+        latest = block(of: new)
+        guard let place = position(of: old, in: latest) else { preconditionFailure("an entry out of order") }
+        blocks[latest].entries[place] = new
+    }
+
+    /// Looks for the low half of the address with `wmemchr`, which compares many at a time.
+    private func position(of entry: TableEntry, in index: Int) -> Int? {
+        blocks[index].entries.withUnsafeBufferPointer { entries in
+            guard let halves = UnsafeRawPointer(entries.baseAddress)?.assumingMemoryBound(to: wchar_t.self) else { return nil }
+            let half = wchar_t(truncatingIfNeeded: Int(bitPattern: entry.base))
+            var place = 0
+            while let found = wmemchr(halves + 2 * place, half, 2 * (entries.count - place)) {
+                place = (UnsafePointer(found) - halves) / 2
+                if entries[place] == entry { return place }
+                place += 1
+            }
+            return nil
+        }
     }
 
     /// Calls `body` with the entries behind `place` (nil: all) in their order, until it returns false.
@@ -87,7 +106,8 @@ final class EntryOrder {
         sort(index)
         let middle = blocks[index].entries.count / 2
         let upper = Array(blocks[index].entries[middle...])
-        blocks[index].entries.removeSubrange(middle...)
+        // A copy, without the room of the whole: where keys ascend nothing more comes to it.
+        blocks[index].entries = Array(blocks[index].entries[..<middle])
         blocks.insert(Block(start: self.place(of: upper[0]), entries: upper, isSorted: true), at: index + 1)
     }
 

@@ -7,10 +7,10 @@ import TorcProtocol
 /// Invariants: an entry is in exactly one bucket, of `current` or, not before `moved`, of `old`; `orders` is there
 /// while the slot is large, and has every entry then; where the slot is `whole`, what is not in it is nowhere, and no
 /// removal is in it unless it `keepsRemovals`. `SlotTable` owns the entries that are in it: `Table` never
-/// copies one that it goes on using.
+/// copies one that it goes on using. Between calls `old` is never small, so only `current` can move in the heap.
 struct SlotTable {
     /// A table of at most so many buckets is made over at once: it takes some ten microseconds.
-    private static let madeOverAtOnceMax = 512
+    private static let madeOverAtOnceMax = Buckets.largeMin
     /// Buckets, and entries in them, that are moved with one change. More than four thirds are needed to be done
     /// before the new table is full.
     private static let bucketsPerStep = 16
@@ -19,6 +19,8 @@ struct SlotTable {
     private static let drawsMax = 1_000
     /// From here on a slot has orders. Below, sorting takes a hundred microseconds.
     static let largeMin = 1_024
+    /// What an entry takes in an order, whose blocks are two thirds full on average.
+    private static let orderedBytes = 12
 
     private final class Orders {
         let byKey = EntryOrder(.byKey)
@@ -42,11 +44,12 @@ struct SlotTable {
     private var isPartial = false
     /// Entries are to leave, and wait for `removedBy`: where something is removed all the time that must stand still.
     private var keepsRemovals = false
+    private var slot: UInt16 = 0
     /// The last batch that took something out of it while it was whole: before the database has that, what the database has of
     /// the slot is not to be asked for.
     private var removedBy: UInt64 = 0
-    /// What the entries take of the heap.
-    private var entryBytes = 0
+    /// What entries and buckets take of memory.
+    private var heapBytes = 0
     private var moved = 0
     /// Not counted: to look something up would count it each time, where there is none, too.
     private var unmanagedOrders: Unmanaged<Orders>?
@@ -65,8 +68,8 @@ struct SlotTable {
     /// To be called before every change.
     /// - Parameter seed: of the hashes, always the same one.
     @inline(__always)
-    mutating func setSeed(_ seed: UInt64) {
-        if current.capacity == 0 { self.seed = seed }
+    mutating func prepare(_ slot: Slot, seed: UInt64) {
+        if current.capacity == 0 { (self.slot, self.seed) = (slot.rawValue, seed) }
     }
 
     /// The database has entries that are not here.
@@ -77,17 +80,23 @@ struct SlotTable {
 
     var capacity: Int { current.capacity }
 
-    var bytes: Int { entryBytes + current.bytes + old.bytes }
+    var bytes: Int { unmanagedOrders == nil ? heapBytes : heapBytes &+ count &* Self.orderedBytes }
 
     // MARK: Reading
 
     @inline(__always)
     func find(_ key: UnsafeRawBufferPointer) -> TableEntry? {
         guard count > 0 else { return nil }
-        let hash = TableEntry.hash(key, seed: seed)
-        if let index = current.find(key, hash: hash) { return current[index] }
-        guard old.capacity > 0, let index = old.find(key, hash: hash, from: moved) else { return nil }
-        return old[index]
+        return find(key, hash: TableEntry.hash(key, seed: seed))?.entry
+    }
+
+    private typealias Found = (entry: TableEntry, index: Int, isOld: Bool)
+
+    @inline(__always)
+    private func find(_ key: UnsafeRawBufferPointer, hash: UInt64) -> Found? {
+        if let (index, entry) = current.find(key, hash: hash) { return (entry, index, false) }
+        guard old.capacity > 0, let (index, entry) = old.find(key, hash: hash, from: moved) else { return nil }
+        return (entry, index, true)
     }
 
     /// Has the buckets fetched in which the key is looked for.
@@ -162,89 +171,90 @@ struct SlotTable {
 
     // MARK: Changing
 
-    /// - Parameter before: is shown what is under the key, if there is anything.
-    /// - Returns: what is there now.
+    /// - Parameters:
+    ///   - view: of nothing in the heap.
+    ///   - before: is shown what is under the key, if there is anything.
     @inline(__always)
-    @discardableResult
     mutating func put(
-        _ record: some TableRecord, key: UnsafeRawBufferPointer, changed: UInt64, before: (TableEntry) -> Void = { _ in }
-    ) -> TableEntry {
-        moveSome()
-        let hash = TableEntry.hash(key, seed: seed)
-        if let index = current.find(key, hash: hash), let entry = current[index] {
-            before(entry)
-            guard let new = replace(entry, by: record, changed) else { return entry }
-            current.replace(at: index, by: new, hash: hash)
-            return new
-        }
-        if old.capacity > 0, let index = old.find(key, hash: hash, from: moved), let entry = old[index] {
-            before(entry)
-            guard let new = replace(entry, by: record, changed) else { return entry }
-            old.replace(at: index, by: new, hash: hash)
-            return new
-        }
-        let entry = TableEntry(key: key, record: record, changed: changed)
-        add(entry, hash: hash)
-        return entry
+        _ view: EntryView, isRemoval: Bool = false, changed: UInt64, _ heap: inout Heap, before: (TableEntry) -> Void = { _ in }
+    ) {
+        if old.capacity > 0 { moveSome(&heap) }
+        let hash = TableEntry.hash(view.key, seed: seed)
+        let found = find(view.key, hash: hash)
+        if let found { before(found.entry) }
+        let form = EntryForm(of: view, isRemoval: isRemoval, slot: slot, hasBatch: changed != 0)
+        guard let found else { return add(TableEntry(view, form, changed: changed, &heap), hash: hash, &heap) }
+        let keepsOrder = unmanagedOrders == nil || found.entry.expiry == view.expiry
+        if keepsOrder, found.entry.rewrite(view, form, changed: changed) { return }
+        replace(found, by: view, form, changed: changed, hash: hash, &heap)
     }
 
-    private mutating func add(_ entry: TableEntry, hash: UInt64) {
-        makeRoom()
+    private mutating func add(_ entry: TableEntry, hash: UInt64, _ heap: inout Heap) {
+        makeRoom(&heap)
         current.add(entry, hash: hash)
         count += 1
-        entryBytes += entry.allocatedBytes
+        heapBytes += entry.takenBytes(heap)
         if let orders { orders.add(entry) } else if count >= Self.largeMin { order() }
     }
 
-    /// Returns the entry that takes the place of `entry`; nil: it is the same one.
+    @inline(never)
     private mutating func replace(
-        _ entry: TableEntry, by record: some TableRecord, _ changed: UInt64
-    ) -> TableEntry? {
-        if let orders, entry.expiry != nil { orders.byExpiry.remove(entry) }
-        var new = entry
-        let isRewritten = entry.rewrite(record, changed: changed)
-        if !isRewritten {
-            new = TableEntry(key: entry.key, record: record, changed: changed)
-            orders?.byKey.replace(entry, by: new)
-            entryBytes += new.allocatedBytes - entry.allocatedBytes
-            entry.free()
+        _ found: Found, by view: EntryView, _ form: EntryForm, changed: UInt64, hash: UInt64, _ heap: inout Heap
+    ) {
+        var entry = found.entry
+        if entry.expiry != nil { orders?.byExpiry.remove(entry) }
+        if !entry.rewrite(view, form, changed: changed) {
+            entry = TableEntry(view, form, changed: changed, &heap)
+            point(found, to: entry, hash: hash)
+            heapBytes += entry.takenBytes(heap) - found.entry.takenBytes(heap)
+            found.entry.free(&heap)
         }
-        if let orders, new.expiry != nil { orders.byExpiry.insert(new) }
-        return isRewritten ? nil : new
+        if form.expires { orders?.byExpiry.insert(entry) }
+    }
+
+    /// Has the key lead to another block.
+    private func point(_ found: Found, to entry: TableEntry, hash: UInt64) {
+        (found.isOld ? old : current).replace(at: found.index, by: entry, hash: hash)
+        orders?.byKey.replace(found.entry, by: entry)
+    }
+
+    /// The heap has moved a block of this table.
+    mutating func follow(_ move: Heap.Move) {
+        guard move.owner.isEntry else { return current.follow(move) }
+        let entry = TableEntry(base: move.to)
+        let hash = TableEntry.hash(entry.key, seed: seed)
+        guard let found = find(entry.key, hash: hash), found.entry.base == move.from else {
+            preconditionFailure("an entry of nobody")
+        }
+        point(found, to: entry, hash: hash)
+        if entry.expiry != nil { orders?.byExpiry.replace(found.entry, by: entry) }
     }
 
     /// - Parameter changed: the batch that does it.
-    mutating func remove(_ key: UnsafeRawBufferPointer, changed: UInt64) {
+    mutating func remove(_ key: UnsafeRawBufferPointer, changed: UInt64, _ heap: inout Heap) {
         guard isWhole, !keepsRemovals else {
-            put(Removal(), key: key, changed: changed)
-            return
+            let nothing = PlainEntry(
+                value: UnsafeRawBufferPointer(start: nil, count: 0), version: .zero, timestamp: Timestamp(milliseconds: 0))
+            return put(nothing.view(key: key), isRemoval: true, changed: changed, &heap)
         }
         removedBy = changed
         guard count > 0 else { return }
-        moveSome()
-        let hash = TableEntry.hash(key, seed: seed)
-        if let index = current.find(key, hash: hash) {
-            discard(current[index])
-            current.remove(at: index)
-        } else if old.capacity > 0, let index = old.find(key, hash: hash, from: moved) {
-            discard(old[index])
-            old.mark(removedAt: index)
-        } else {
-            return
-        }
-        shrink()
+        moveSome(&heap)
+        guard let found = find(key, hash: TableEntry.hash(key, seed: seed)) else { return }
+        discard(found.entry, &heap)
+        if found.isOld { old.mark(removedAt: found.index) } else { current.remove(at: found.index) }
+        shrink(&heap)
     }
 
-    private mutating func discard(_ entry: TableEntry?) {
-        guard let entry else { return }
+    private mutating func discard(_ entry: TableEntry, _ heap: inout Heap) {
         count -= 1
-        entryBytes -= entry.allocatedBytes
+        heapBytes -= entry.takenBytes(heap)
         if let orders {
             orders.byKey.remove(entry)
             if entry.expiry != nil { orders.byExpiry.remove(entry) }
             if count < Self.largeMin / 2 { self.orders = nil }
         }
-        entry.free()
+        entry.free(&heap)
     }
 
     private mutating func order() {
@@ -255,30 +265,42 @@ struct SlotTable {
 
     // MARK: Size
 
-    private mutating func makeRoom() {
+    private mutating func makeRoom(_ heap: inout Heap) {
         guard (current.used + 1) * 4 > current.capacity * 3 else { return }
+        if current.isSmall { return resize(to: fittingCapacity, &heap) }
         // With many removed ones among them the same size is enough.
         let isFull = (count + 1) * 8 > current.capacity * 3
-        resize(to: max(Self.capacityMin, isFull ? current.capacity * 2 : current.capacity))
+        resize(to: isFull ? current.capacity * 2 : current.capacity, &heap)
     }
 
-    private mutating func shrink() {
-        while old.capacity == 0, current.capacity > Self.capacityMin, count * 8 < current.capacity {
-            resize(to: current.capacity / 2)
+    /// For small buckets: those of which the entries and one more fill five eighths.
+    private var fittingCapacity: Int {
+        let capacity = ((count + 1) * 8 / 5 + 7) & ~7
+        return capacity <= Buckets.largeMin ? capacity : 2 * Buckets.largeMin
+    }
+
+    private mutating func shrink(_ heap: inout Heap) {
+        while old.capacity == 0, current.capacity > Self.capacityMin, count * (current.isSmall ? 4 : 8) < current.capacity {
+            resize(to: current.isSmall ? fittingCapacity : current.capacity / 2, &heap)
         }
     }
 
-    private mutating func resize(to capacity: Int) {
-        while old.capacity > 0 { moveSome() }
+    private mutating func resize(to capacity: Int, _ heap: inout Heap) {
+        while old.capacity > 0 { moveSome(&heap) }
         old = current
         moved = 0
-        current = Buckets(capacity: capacity)
-        if old.capacity == 0 { return }
-        if old.capacity <= Self.madeOverAtOnceMax { while old.capacity > 0 { moveSome() } }
+        current = Buckets(capacity: capacity, slot: slot, &heap)
+        heapBytes += current.takenBytes(heap)
+        if current.isSmall {
+            current.addAll(of: old)
+            freeOld(&heap)
+        } else if old.capacity <= Self.madeOverAtOnceMax {
+            while old.capacity > 0 { moveSome(&heap) }
+        }
     }
 
     /// Moves the next entries from `old` to `current`.
-    private mutating func moveSome() {
+    private mutating func moveSome(_ heap: inout Heap) {
         guard old.capacity > 0 else { return }
         var moves = 0
         let end = min(moved + Self.bucketsPerStep, old.capacity)
@@ -290,8 +312,12 @@ struct SlotTable {
             moved += 1
             old.release(before: moved)
         }
-        guard moved == old.capacity else { return }
-        old.free()
+        if moved == old.capacity { freeOld(&heap) }
+    }
+
+    private mutating func freeOld(_ heap: inout Heap) {
+        heapBytes -= old.takenBytes(heap)
+        old.free(&heap)
         old = Buckets()
         moved = 0
     }
@@ -304,9 +330,9 @@ struct SlotTable {
     ///   - start: the step (`Buckets.scattered`) with which it begins.
     ///   - stored: the last batch that is there.
     /// - Returns: the step with which to go on; nil: the slot is done.
-    mutating func evict(from start: Int, countMax: Int, stored: UInt64) -> Int? {
+    mutating func evict(from start: Int, countMax: Int, stored: UInt64, _ heap: inout Heap) -> Int? {
         guard removedBy <= stored || orders != nil else { return nil }
-        for _ in 0..<countMax / Self.bucketsPerStep where old.capacity > 0 { moveSome() }
+        for _ in 0..<countMax / Self.bucketsPerStep where old.capacity > 0 { moveSome(&heap) }
         let end = min(start + countMax, current.capacity)
         for step in min(start, end)..<end {
             let index = current.scattered(step)
@@ -320,11 +346,11 @@ struct SlotTable {
                 return nil
             }
             if !entry.isRemoval { isPartial = true }
-            discard(entry)
+            discard(entry, &heap)
             current.remove(at: index)
         }
         guard end == current.capacity else { return end }
-        shrink()
+        shrink(&heap)
         return nil
     }
 
@@ -332,29 +358,29 @@ struct SlotTable {
 
     /// Frees at most `countMax` entries; returns whether all are gone and the table with them. For a table that
     /// nobody uses any more.
-    mutating func free(countMax: Int) -> Bool {
+    mutating func free(countMax: Int, _ heap: inout Heap) -> Bool {
         orders = nil
         var left = countMax
         if old.capacity > 0 {
-            guard Self.free(&old, from: &moved, &left) else { return false }
+            guard Self.free(&old, from: &moved, &left, &heap) else { return false }
             moved = 0
         }
-        guard Self.free(&current, from: &moved, &left) else { return false }
+        guard Self.free(&current, from: &moved, &left, &heap) else { return false }
         self = SlotTable()
         return true
     }
 
     /// Returns whether all are gone, and the buckets with them.
-    private static func free(_ buckets: inout Buckets, from index: inout Int, _ left: inout Int) -> Bool {
+    private static func free(_ buckets: inout Buckets, from index: inout Int, _ left: inout Int, _ heap: inout Heap) -> Bool {
         while index < buckets.capacity, left > 0 {
             if let entry = buckets[index] {
-                entry.free()
+                entry.free(&heap)
                 left -= 1
             }
             index += 1
         }
         guard index == buckets.capacity else { return false }
-        buckets.free()
+        buckets.free(&heap)
         buckets = Buckets()
         return true
     }

@@ -9,7 +9,7 @@ extension Table {
         return chunk.chunk
     }
 
-    /// As `Store.run`: records go into it as they are.
+    /// As `Store.run`.
     func run(of slot: Slot, after key: [UInt8]?, bytesMax: Int) -> (entries: EntryRun, isLast: Bool) {
         var run = RunBuilder(bytesMax: bytesMax)
         forEach(in: slot, after: key) { run.take($0) }

@@ -7,6 +7,9 @@ import TorcProtocol
 ///
 /// What is in it is raw memory (`TableEntry`, `Buckets`, `SlotTable`), which nothing outside this folder sees but as
 /// an `EntryView` within a call. No look-up touches a reference count. One thread's.
+///
+/// Invariant: any entry of any slot may move at the end of a change and in `tidy`, but not while a dropped slot has blocks: these
+/// would be taken for blocks of the table that has its place.
 final class Table {
     /// Entries of dropped slots that are freed with one change.
     private static let freedPerStep = 64
@@ -20,24 +23,26 @@ final class Table {
     /// all of a page's slots were empty from the beginning it is not in memory (`SlotTable.init`).
     private let slots: UnsafeMutableRawPointer
     private static let slotBytes = 128
+    private var heap: Heap
     /// Of dropped slots.
     private var dropped: [SlotTable] = []
     private(set) var count = 0
-    /// What it takes of memory.
+    /// What it takes of memory, without what is on its way back to the system.
     private(set) var bytes = Slot.count * slotBytes
     /// Where the search for what may leave goes on.
     private var hand = (slot: 0, bucket: 0)
     private let seed: UInt64
 
     /// - Parameter seed: of the hashes; unknown to clients, so that they cannot choose keys that collide.
-    init(seed: UInt64 = .random(in: 0 ... .max)) {
+    init(seed: UInt64 = .random(in: 0 ... .max), slackBytes: Int = Heap.usualSlackBytes) {
+        heap = Heap(slackBytes: slackBytes)
         self.seed = seed
         slots = Pages.map(Slot.count * Self.slotBytes)
     }
 
     deinit {
-        for index in 0..<Slot.count { _ = place(index).pointee.free(countMax: .max) }
-        for index in dropped.indices { _ = dropped[index].free(countMax: .max) }
+        for index in 0..<Slot.count { _ = place(index).pointee.free(countMax: .max, &heap) }
+        for index in dropped.indices { _ = dropped[index].free(countMax: .max, &heap) }
         Pages.unmap(slots, Slot.count * Self.slotBytes)
     }
 
@@ -45,6 +50,9 @@ final class Table {
     private func place(_ index: Int) -> UnsafeMutablePointer<SlotTable> {
         (slots + index * Self.slotBytes).assumingMemoryBound(to: SlotTable.self)
     }
+
+    var slabs: Slabs { heap.slabs }
+    var holeBytes: Int { heap.holeBytes }
 
     func count(in slot: Slot) -> Int { place(slot.index).pointee.count }
 
@@ -62,12 +70,12 @@ final class Table {
         case absent
     }
 
-    /// Valid until the next change.
+    /// Valid until the next change of any slot, or `tidy`.
     @inline(__always)
     func find(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Finding {
         guard let entry = place(slot.index).pointee.find(key) else { return .absent }
         if entry.isRemoval { return .removed }
-        entry.isRecent = true
+        defer { entry.isRecent = true }
         return .entry(entry.view)
     }
 
@@ -122,13 +130,17 @@ final class Table {
     // MARK: Changing; `batch` is the number of the batch that does it, where there is a database
 
     func put(_ entry: Entry, key: [UInt8], in slot: Slot, batch: UInt64 = 0) {
-        key.withUnsafeBytes { put(entry, key: $0, in: slot, batch) }
+        key.withUnsafeBytes { entry.withView(key: $0) { put($0, in: slot, batch: batch) } }
     }
 
-    func put(_ view: EntryView, in slot: Slot, batch: UInt64 = 0) { put(view, key: view.key, in: slot, batch) }
+    /// - Parameter view: of nothing in this table.
+    func put(_ view: EntryView, in slot: Slot, batch: UInt64 = 0) { put(view, in: slot, batch: batch) { _ in } }
 
-    private func put(_ record: some TableRecord, key: UnsafeRawBufferPointer, in slot: Slot, _ batch: UInt64) {
-        change(slot) { $0.put(record, key: key, changed: batch) }
+    @inline(__always)
+    private func put(_ view: EntryView, in slot: Slot, batch: UInt64, before: (EntryView) -> Void) {
+        let table = beginChange(of: slot)
+        table.pointee.put(view, changed: batch, &heap) { if !$0.isRemoval { before($0.view) } }
+        endChange(of: table)
     }
 
     /// As `put`.
@@ -137,28 +149,53 @@ final class Table {
     ///   - after: is shown what is there now.
     @inline(__always)
     func exchange(
-        _ record: some TableRecord, key: UnsafeRawBufferPointer, in slot: Slot, batch: UInt64 = 0,
+        _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, batch: UInt64 = 0,
         before: (EntryView) -> Void, after: (EntryView) -> Void
     ) {
-        change(slot) { table in
-            after(table.put(record, key: key, changed: batch) { if !$0.isRemoval { before($0.view) } }.view)
+        guard !entry.isLarge else { return exchange(large: entry, key: key, in: slot, batch, before, after) }
+        let view = entry.view(key: key)
+        put(view, in: slot, batch: batch, before: before)
+        after(view)
+    }
+
+    @inline(never)
+    private func exchange(
+        large entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, _ batch: UInt64, _ before: (EntryView) -> Void,
+        _ after: (EntryView) -> Void
+    ) {
+        entry.largeEntry?.withView(key: key) { view in
+            put(view, in: slot, batch: batch, before: before)
+            after(view)
         }
     }
 
     func remove(key: [UInt8], in slot: Slot, batch: UInt64 = 0) {
-        key.withUnsafeBytes { key in change(slot) { $0.remove(key, changed: batch) } }
+        let table = beginChange(of: slot)
+        key.withUnsafeBytes { table.pointee.remove($0, changed: batch, &heap) }
+        endChange(of: table)
+    }
+
+    /// Takes the slot out of the sums, until `endChange`.
+    @inline(__always)
+    private func beginChange(of slot: Slot) -> UnsafeMutablePointer<SlotTable> {
+        let table = place(slot.index)
+        count &-= table.pointee.count
+        bytes &-= table.pointee.bytes
+        table.pointee.prepare(slot, seed: seed)
+        return table
     }
 
     @inline(__always)
-    private func change(_ slot: Slot, _ body: (inout SlotTable) -> Void) {
-        freeSome()
-        count -= place(slot.index).pointee.count
-        bytes -= place(slot.index).pointee.bytes
-        place(slot.index).pointee.setSeed(seed)
-        body(&place(slot.index).pointee)
-        count += place(slot.index).pointee.count
-        bytes += place(slot.index).pointee.bytes
+    private func endChange(of table: UnsafeMutablePointer<SlotTable>) {
+        count &+= table.pointee.count
+        bytes &+= table.pointee.bytes
+        if hasDropped { freeSome() } else if heap.hasDebt { payDebt() }
     }
+
+    @inline(never)
+    private func payDebt() { heap.payDebt { follow($0) } }
+
+    private func follow(_ move: Heap.Move) { place(move.owner.slotIndex).pointee.follow(move) }
 
     /// The memory comes back little by little.
     func removeAll(in slot: Slot, batch: UInt64 = 0) {
@@ -174,13 +211,14 @@ final class Table {
     var hasDropped: Bool { !dropped.isEmpty }
 
     /// For every tick: a node that has given its one large slot away may see no change any more.
-    func freeDropped() {
+    func tidy() {
+        guard hasDropped else { return heap.compact { follow($0) } }
         for _ in 0..<Self.stepsPerTick where hasDropped { freeSome() }
     }
 
     private func freeSome() {
         guard !dropped.isEmpty else { return }
-        if dropped[dropped.count - 1].free(countMax: Self.freedPerStep) { dropped.removeLast() }
+        if dropped[dropped.count - 1].free(countMax: Self.freedPerStep, &heap) { dropped.removeLast() }
     }
 
     // MARK: Leaving
@@ -189,9 +227,10 @@ final class Table {
     func evict(bytesMax: Int, stored: UInt64, bucketsMax: Int) {
         var left = bucketsMax
         while bytes > bytesMax, left > 0, let slot = Slot(hand.slot) {
-            var next: Int?
             let part = min(left, Self.evictionPart)
-            change(slot) { next = $0.evict(from: hand.bucket, countMax: part, stored: stored) }
+            let table = beginChange(of: slot)
+            let next = table.pointee.evict(from: hand.bucket, countMax: part, stored: stored, &heap)
+            endChange(of: table)
             left -= max(Self.slotCost, min(part, place(slot.index).pointee.capacity))
             hand = next.map { (hand.slot, $0) } ?? ((hand.slot + 1) % Slot.count, 0)
         }

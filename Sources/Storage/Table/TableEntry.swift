@@ -3,142 +3,150 @@ import CTorcXXHash
 import Glibc
 import TorcProtocol
 
-/// An entry of the table: one allocation with everything inline but a large value, which it shares with others.
+/// An entry of the table: one block of the `Heap` with everything in it (`EntryForm`) but a large value, which it shares with others.
 ///
-///     0    length of the record, 4 bytes; 0: the key was removed, and the database may have it yet
-///     4    length of the key, 2
-///     6    flags, 1: whether it was looked at lately, whether its value is a large one
-///     7    the batch that changed it last, 5
-///     12   the key, then the record as frames and the disk have it: version, time, expiry, digest, value
-///          of a large one, in place of the value: its `Content`, at a multiple of 8
-///
-/// So an entry goes from the table into a frame, and from a frame or the disk into the table, as it is.
-///
-/// Invariants, which make the unsafe code here sound: the lengths are those of what follows and never change but in `rewrite`;
-/// the record is a whole one (`TableRecord` writes no other) or has no bytes; the `Content` is there from `init` to `free`;
-/// whoever holds the pointer may use it until `free`, which the one table that holds the entry calls once.
+/// Invariants, which make the unsafe code here sound: the block has room for the `bytes` of its form; a shared value's `Content` is
+/// there from `init` to `free`, which the one table that holds the entry calls once; nothing in the block points into it, so it may
+/// move. Others than that table may use the pointer until the next change of any slot.
 struct TableEntry: Equatable {
-    private static let headBytes = 12
-    private static let recencyShift: UInt64 = 16
-    private static let largeFlag: UInt64 = 1 << 17
-    private static let changedShift: UInt64 = 24
+    /// About what `malloc` takes around a shared value: for the `Content`, the digest and the head of the array.
+    private static let sharingBytes = 128
 
     let base: UnsafeMutableRawPointer
 
     init(base: UnsafeMutableRawPointer) { self.base = base }
 
     /// A new one.
-    /// - Parameter changed: the batch that brings it.
-    init(key: UnsafeRawBufferPointer, record: some TableRecord, changed: UInt64) {
-        precondition(key.count <= UInt16.max)
-        let recordBytes = record.recordBytes
-        if let large = record.largeRecord {
-            base = Self.allocate(large, behind: key.count)
+    /// - Parameters:
+    ///   - form: of `view`.
+    ///   - changed: the batch that brings it.
+    init(_ view: EntryView, _ form: EntryForm, changed: UInt64, _ heap: inout Heap) {
+        base = heap.allocate(form.bytes)
+        write(view.key, at: form.keyStart)
+        writeAround(view, form, changed)
+        if form.isShared {
+            if view.value.count >= LargeValueMemory.valueBytesMin { _ = LargeValueMemory.isSet }
+            let content = UnsafeMutablePointer<Content>.allocate(capacity: 1)
+            content.initialize(to: view.content)
+            base.storeBytes(of: content, toByteOffset: form.valueStart, as: UnsafeMutablePointer<Content>.self)
+            heap.owe(view.value.count)
         } else {
-            base = .allocate(byteCount: Self.headBytes + key.count + recordBytes, alignment: 8)
-            record.writeRecord(to: base + Self.headBytes + key.count)
+            write(view.value, at: form.valueStart)
         }
-        base.storeBytes(of: UInt32(recordBytes), as: UInt32.self)
-        word = UInt64(key.count) | (record.isLarge ? Self.largeFlag : 0) | changed << Self.changedShift
-        if let bytes = key.baseAddress { (base + Self.headBytes).copyMemory(from: bytes, byteCount: key.count) }
     }
 
-    /// Memory with what comes behind the key.
-    private static func allocate(_ record: LargeRecord, behind keyCount: Int) -> UnsafeMutableRawPointer {
-        if record.content.bytes.count >= LargeValueMemory.valueBytesMin { _ = LargeValueMemory.isSet }
-        let valueStart = valueStart(keyCount, record.headBytes)
-        let base = UnsafeMutableRawPointer.allocate(byteCount: valueStart + MemoryLayout<Content>.size, alignment: 8)
-        record.writeHead(to: base + headBytes + keyCount)
-        (base + valueStart).initializeMemory(as: Content.self, to: record.content)
-        return base
+    /// Puts another entry of the same key in the place of this one, where it takes as much memory; returns whether it did.
+    @inline(__always)
+    func rewrite(_ view: EntryView, _ new: EntryForm, changed: UInt64) -> Bool {
+        let old = form
+        guard !old.isShared, !new.isShared, old.keyStart == new.keyStart,
+            old.bytes == new.bytes || Heap.rounded(old.bytes) == Heap.rounded(new.bytes)
+        else { return false }
+        writeAround(view, new, changed)
+        write(view.value, at: new.valueStart)
+        return true
     }
 
-    /// Where a large value's content is.
-    private static func valueStart(_ keyCount: Int, _ recordHead: Int) -> Int { (headBytes + keyCount + recordHead + 7) & ~7 }
+    /// All but key and value.
+    @inline(__always)
+    private func writeAround(_ view: EntryView, _ form: EntryForm, _ changed: UInt64) {
+        form.write(to: base)
+        if let expiry = view.expiry { base.storeBytes(of: expiry.milliseconds, toByteOffset: form.expiryStart, as: UInt64.self) }
+        guard form.hasBatch else { return }
+        base.storeBytes(of: UInt32(truncatingIfNeeded: changed), toByteOffset: form.batchStart, as: UInt32.self)
+        base.storeBytes(of: UInt8(truncatingIfNeeded: changed >> 32), toByteOffset: form.batchStart &+ 4, as: UInt8.self)
+    }
+
+    @inline(__always)
+    private func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) {
+        if let start = bytes.baseAddress { (base + offset).copyMemory(from: start, byteCount: bytes.count) }
+    }
 
     /// Has it fetched from memory: of a large one the beginning.
     func prefetch() { for line in 0..<3 { torc_prefetch(base + line * 64) } }
 
-    func free() {
-        if isLarge { largeValue.deinitialize(count: 1) }
-        base.deallocate()
+    func free(_ heap: inout Heap) {
+        if form.isShared { sharedValue.deinitialize(count: 1).deallocate() }
+        heap.free(base, bytes: form.bytes)
     }
 
-    /// Puts another record in the place of this one, where it takes as much memory; returns whether it did.
-    func rewrite(_ record: some TableRecord, changed: UInt64) -> Bool {
-        let recordBytes = record.recordBytes
-        let bytes = Self.headBytes + keyCount + recordBytes
-        guard !isLarge, !record.isLarge, Self.allocated(bytes) == allocatedBytes else { return false }
-        base.storeBytes(of: UInt32(recordBytes), as: UInt32.self)
-        word = UInt64(keyCount) | changed << Self.changedShift
-        record.writeRecord(to: base + Self.headBytes + keyCount)
-        return true
+    @inline(__always)
+    private var form: EntryForm { EntryForm(at: base) }
+
+    /// - Precondition: it has one.
+    private var sharedValue: UnsafeMutablePointer<Content> {
+        base.loadUnaligned(fromByteOffset: form.valueStart, as: UnsafeMutablePointer<Content>.self)
     }
 
-    /// Length of the key, recency and batch.
-    private var word: UInt64 {
-        get { base.loadUnaligned(fromByteOffset: 4, as: UInt64.self) }
-        nonmutating set { base.storeBytes(of: newValue, toByteOffset: 4, as: UInt64.self) }
-    }
-
-    private var recordCount: Int { Int(base.load(as: UInt32.self)) }
-    private var keyCount: Int { Int(word & 0xFFFF) }
-
-    private var isLarge: Bool { word & Self.largeFlag != 0 }
-
-    /// - Precondition: it is a large one.
-    private var recordHead: UnsafeRawBufferPointer {
-        let start = base + Self.headBytes + keyCount
-        return UnsafeRawBufferPointer(start: start, count: EntryHead(ofRecord: start).bytes)
-    }
-
-    /// - Precondition: it is a large one.
-    private var largeValue: UnsafeMutablePointer<Content> {
-        (base + Self.valueStart(keyCount, recordHead.count)).assumingMemoryBound(to: Content.self)
-    }
-
-    /// The key was removed; there is no `view`.
-    var isRemoval: Bool { recordCount == 0 }
+    /// The key was removed, and the database may have it yet; there is no `view`.
+    @inline(__always)
+    var isRemoval: Bool { form.isRemoval }
 
     /// Whether it was looked at since this was last made false.
     var isRecent: Bool {
-        get { (word >> Self.recencyShift) & 1 == 1 }
+        get { base.loadUnaligned(as: UInt64.self) & EntryForm.recencyFlag != 0 }
         nonmutating set {
-            if newValue != isRecent { word ^= 1 << Self.recencyShift }
+            guard newValue != isRecent else { return }
+            base.storeBytes(of: base.loadUnaligned(as: UInt64.self) ^ EntryForm.recencyFlag, as: UInt64.self)
         }
     }
 
     /// Whether the database has it, where it has all batches up to `stored`. Batches are compared by 40 bits: they are less
     /// than half of that apart for longer than a program is used.
     func isStored(_ stored: UInt64) -> Bool {
-        Int64(bitPattern: (stored << Self.changedShift) &- ((word >> Self.changedShift) << Self.changedShift)) >= 0
+        let form = form
+        guard form.hasBatch else { return true }
+        let low = UInt64(base.loadUnaligned(fromByteOffset: form.batchStart, as: UInt32.self))
+        let high = UInt64(base.load(fromByteOffset: form.batchStart + 4, as: UInt8.self))
+        return Int64(bitPattern: (stored &- (high << 32 | low)) << 24) >= 0
     }
 
-    var key: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: base + Self.headBytes, count: keyCount) }
+    @inline(__always)
+    var key: UnsafeRawBufferPointer {
+        let form = form
+        return UnsafeRawBufferPointer(start: base + form.keyStart, count: form.keyCount)
+    }
 
     /// - Precondition: no removal.
     @inline(__always)
     var view: EntryView {
-        let keyCount = keyCount
-        let key = UnsafeRawBufferPointer(start: base + Self.headBytes, count: keyCount)
-        if isLarge { return largeView }
-        let record = UnsafeRawBufferPointer(start: base + Self.headBytes + keyCount, count: recordCount)
-        return EntryView(key: key, wellFormed: record)
+        let form = form
+        if _slowPath(form.isShared) { return sharedView }
+        return EntryView(
+            key: UnsafeRawBufferPointer(start: base + form.keyStart, count: form.keyCount),
+            value: UnsafeRawBufferPointer(start: base + form.valueStart, count: form.valueCount), version: form.version,
+            timestamp: form.timestamp, expiry: expiry(form), isCollection: form.isCollection)
     }
 
     @inline(never)
-    private var largeView: EntryView { EntryView(key: key, head: recordHead, value: largeValue) }
+    private var sharedView: EntryView {
+        EntryView(key: key, sharing: sharedValue, version: form.version, timestamp: form.timestamp, expiry: expiry)
+    }
 
-    var expiry: Timestamp? { isRemoval ? nil : view.expiry }
+    var expiry: Timestamp? { expiry(form) }
 
-    /// What it takes of the heap; a value that others have too counts here.
-    var allocatedBytes: Int { Self.allocated(Self.headBytes + keyCount + recordCount) }
+    @inline(__always)
+    private func expiry(_ form: EntryForm) -> Timestamp? {
+        form.expires ? Timestamp(milliseconds: base.loadUnaligned(fromByteOffset: form.expiryStart, as: UInt64.self)) : nil
+    }
 
-    /// As glibc's malloc rounds it: 8 bytes of its own, multiples of 16, 32 at least.
-    private static func allocated(_ bytes: Int) -> Int { max(32, (bytes + 8 + 15) & ~15) }
+    /// What it takes of memory; a value that others have too counts here.
+    func takenBytes(_ heap: borrowing Heap) -> Int {
+        heap.taken(by: form.bytes) + (form.isShared ? sharedValue.pointee.bytes.count + Self.sharingBytes : 0)
+    }
 
+    /// By words: for keys of usual lengths a call of `memcmp` takes more than the comparison.
+    @inline(__always)
     func hasKey(_ other: UnsafeRawBufferPointer) -> Bool {
-        keyCount == other.count && key.compared(to: other) == 0
+        let key = key
+        guard key.count == other.count else { return false }
+        guard (8...24).contains(key.count), let left = key.baseAddress, let right = other.baseAddress else {
+            return key.compared(to: other) == 0
+        }
+        func isSame(at offset: Int) -> Bool {
+            (left + offset).loadUnaligned(as: UInt64.self) == (right + offset).loadUnaligned(as: UInt64.self)
+        }
+        return isSame(at: 0) && isSame(at: key.count - 8) && (key.count <= 16 || isSame(at: 8))
     }
 
     static func hash(_ key: UnsafeRawBufferPointer, seed: UInt64) -> UInt64 {

@@ -65,8 +65,12 @@ final class EntryRunTests: XCTestCase {
         try item.key.withUnsafeBytes { key in
             try record.withUnsafeBytes { record in
                 let whole = try XCTUnwrap(EntryView(key: key, record: record))
-                let head = UnsafeRawBufferPointer(rebasing: record[..<whole.headBytes])
-                withUnsafePointer(to: &content) { body(whole, EntryView(key: key, head: head, value: $0)) }
+                withUnsafePointer(to: &content) {
+                    body(
+                        whole,
+                        EntryView(key: key, sharing: $0, version: whole.version, timestamp: whole.timestamp, expiry: whole.expiry)
+                    )
+                }
             }
         }
     }

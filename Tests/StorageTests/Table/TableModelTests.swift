@@ -54,7 +54,7 @@ final class TableModelTests: XCTestCase {
 
     private func run(seed: UInt64, keys: Int, steps: Int, largeOnceIn: Int = 0) throws {
         var random = TorcCluster.Random(seed: seed)
-        let table = Table(seed: seed)
+        let table = Table(seed: seed, slackBytes: [0, 300, 20_000][Int(seed % 3)])
         let slots = [slot(0), slot(7), slot(16_383)]
         var models = [Model](repeating: [:], count: slots.count)
         var removes = 30
@@ -71,6 +71,7 @@ final class TableModelTests: XCTestCase {
                 table.put(entry, key: key, in: slots[index])
                 models[index][key] = entry
             }
+            if step % 97 == 0 { table.tidy() }
             XCTAssertEqual(table.entry(in: slots[index], key: key), models[index][key])
             let other = Self.key(&random, of: keys)
             XCTAssertEqual(table.entry(in: slots[index], key: other), models[index][other])
@@ -150,7 +151,7 @@ final class TableModelTests: XCTestCase {
         let table = Table(seed: 1)
         let empty = table.bytes
         for number in 0..<50_000 { table.put(entry(1), key: Array("\(number)".utf8), in: slot(number % 3)) }
-        XCTAssertGreaterThan(table.bytes, empty + 50_000 * 64)
+        XCTAssertGreaterThan(table.bytes, empty + 50_000 * 40)
         for number in 0..<50_000 { table.remove(key: Array("\(number)".utf8), in: slot(number % 3)) }
         XCTAssertLessThan(table.bytes, empty + 3 * 256)
         for number in 0..<1_000 { table.put(entry(1), key: Array("\(number)".utf8), in: slot(5)) }

@@ -52,6 +52,7 @@ package enum LogBypass {
 /// Changes gather in an open batch, which `commit` closes. Contract:
 /// - a read sees every change made before it, committed or not;
 /// - batches become durable whole and in order: after a crash a prefix of them is there;
+/// - who is shown an `EntryView` neither changes the store nor calls `entry` meanwhile: either may move entries of any slot;
 /// - nothing here waits for a disk to sync; `durable` tells how far that has come.
 ///
 /// All calls are made on the node's loop thread.
@@ -139,7 +140,7 @@ package protocol Store: AnyObject {
     /// Takes every entry and every log entry of the slot away; meta values stay.
     func removeAll(in slot: Slot)
 
-    /// Gives back some of the memory that `removeAll` has left. Called in every tick.
+    /// Gives back some of the memory that removed entries have left. Called in every tick.
     func freeRemoved()
 
     /// Sets the value under `key`, or removes it when nil.

@@ -1,11 +1,12 @@
 /* What of glibc is out of Swift's reach: getopt_long_only, declared only under _GNU_SOURCE and with its state in globals;
-   getauxval; mallopt, which has no header there. */
+   getauxval; mallopt and wmemchr, which have no header there. */
 #pragma once
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
 #include <getopt.h>
 #include <malloc.h>
+#include <wchar.h>
 
 #ifdef __cplusplus
 extern "C" {

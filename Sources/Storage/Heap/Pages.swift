@@ -8,5 +8,14 @@ enum Pages {
         return pages
     }
 
+    /// - Parameter alignment: a power of two; whole pages, as `bytes` are.
+    static func map(_ bytes: Int, alignment: Int) -> UnsafeMutableRawPointer {
+        let pages = map(bytes + alignment)
+        let skipped = -Int(bitPattern: pages) & (alignment - 1)
+        if skipped > 0 { unmap(pages, skipped) }
+        unmap(pages + skipped + bytes, alignment - skipped)
+        return pages + skipped
+    }
+
     static func unmap(_ pages: UnsafeMutableRawPointer, _ bytes: Int) { munmap(pages, bytes) }
 }

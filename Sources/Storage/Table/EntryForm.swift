@@ -1,0 +1,87 @@
+import TorcProtocol
+
+/// The head of a `TableEntry`: two words, or three where something does not fit into them. In memory only.
+///
+///     first    bits 0-15 `BlockOwner`, 16-21 flags, 22-63 the low 42 bits of the time stamp
+///     second   the version; of a short one bits 32-39 are the length of the value and 56-63 that of the key
+///     third    of a long one: bits 0-15 length of the key, 16-31 of the value, 32-33 flags, 42-63 the rest of the time stamp
+///
+/// Behind it come the key; the value, or the address of a shared one's `Content`; the expiry, 8 bytes, if there is one; the batch that
+/// changed it last, 5, unless that is 0.
+///
+/// An entry is short with key and value below 256 bytes, an epoch below 2^16, a sequence below 2^32, until the year 2109.
+struct EntryForm {
+    private static var expiryFlag: UInt64 { 1 << 16 }
+    private static var longFlag: UInt64 { 1 << 17 }
+    private static var collectionFlag: UInt64 { 1 << 18 }
+    private static var batchFlag: UInt64 { 1 << 19 }
+    static var recencyFlag: UInt64 { 1 << 20 }
+    private static var sharedFlag: UInt64 { 1 << 32 }
+    private static var removalFlag: UInt64 { 1 << 33 }
+    /// The bits of a short one's version that have the lengths.
+    private static var lentBits: UInt64 { 0xFF00_00FF_0000_0000 }
+
+    private let first: UInt64
+    /// Without the lengths; of a short one 0.
+    private let third: UInt64
+    let version: Version
+    let keyCount: Int
+    /// Of what is in the place of the value.
+    let valueCount: Int
+
+    @inline(__always)
+    init(at base: UnsafeMutableRawPointer) {
+        first = base.loadUnaligned(as: UInt64.self)
+        let second = base.loadUnaligned(fromByteOffset: 8, as: UInt64.self)
+        if _fastPath(first & Self.longFlag == 0) {
+            version = Version(rawValue: second & ~Self.lentBits)
+            (keyCount, valueCount, third) = (Int(second >> 56), Int(second >> 32 & 0xFF), 0)
+        } else {
+            let word = base.loadUnaligned(fromByteOffset: 16, as: UInt64.self)
+            version = Version(rawValue: second)
+            (keyCount, valueCount, third) = (Int(word & 0xFFFF), Int(word >> 16 & 0xFFFF), word & ~0xFFFF_FFFF)
+        }
+    }
+
+    @inline(__always)
+    init(of view: EntryView, isRemoval: Bool, slot: UInt16, hasBatch: Bool) {
+        let isShared = view.value.count > UInt16.max || view.hasDigest
+        let time = view.timestamp.milliseconds
+        version = view.version
+        keyCount = view.key.count
+        valueCount = isShared ? 8 : view.value.count
+        third = (time >> 42) << 42 | (isShared ? Self.sharedFlag : 0) | (isRemoval ? Self.removalFlag : 0)
+        let isLong = third | version.rawValue & Self.lentBits != 0 || keyCount | valueCount > 0xFF
+        var flags = (view.expiry == nil ? 0 : Self.expiryFlag) | (view.isCollection ? Self.collectionFlag : 0)
+        flags |= (isLong ? Self.longFlag : 0) | (hasBatch ? Self.batchFlag : 0)
+        first = BlockOwner(entryOf: slot).bits | flags | time << 22
+    }
+
+    /// Writes exactly `keyStart` bytes.
+    @inline(__always)
+    func write(to base: UnsafeMutableRawPointer) {
+        let (key, value) = (UInt64(truncatingIfNeeded: keyCount), UInt64(truncatingIfNeeded: valueCount))
+        base.storeBytes(of: first, as: UInt64.self)
+        if isLong {
+            base.storeBytes(of: version.rawValue, toByteOffset: 8, as: UInt64.self)
+            base.storeBytes(of: third | key | value << 16, toByteOffset: 16, as: UInt64.self)
+        } else {
+            base.storeBytes(of: version.rawValue | key << 56 | value << 32, toByteOffset: 8, as: UInt64.self)
+        }
+    }
+
+    private var isLong: Bool { first & Self.longFlag != 0 }
+    var expires: Bool { first & Self.expiryFlag != 0 }
+    var isCollection: Bool { first & Self.collectionFlag != 0 }
+    var hasBatch: Bool { first & Self.batchFlag != 0 }
+    var isShared: Bool { third & Self.sharedFlag != 0 }
+    var isRemoval: Bool { third & Self.removalFlag != 0 }
+    var timestamp: Timestamp { Timestamp(milliseconds: first >> 22 | (third >> 42) << 42) }
+
+    var keyStart: Int { isLong ? 24 : 16 }
+    var valueStart: Int { keyStart &+ keyCount }
+    var expiryStart: Int { valueStart &+ valueCount }
+    var batchStart: Int { expiryStart &+ (expires ? 8 : 0) }
+    /// Of the whole entry.
+    var bytes: Int { batchStart &+ (hasBatch ? 5 : 0) }
+}
