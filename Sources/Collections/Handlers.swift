@@ -2,6 +2,7 @@
 package enum Handlers {
     package static let all: [String: Handler] = [
         HashCommands.table, ListCommands.table, SetCommands.table, SortedSetCommands.table, StreamCommands.table,
-        GeoCommands.table, HyperLogLogCommands.table, BitFieldCommands.table, SortCommands.table,
+        GeoCommands.table, HyperLogLogCommands.table, BitFieldCommands.table, BitOperation.table, CommonSubsequence.table,
+        Sort.table,
     ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
 }

@@ -1,3 +1,0 @@
-enum SortCommands {
-    static let table: [String: Handler] = [:]
-}
