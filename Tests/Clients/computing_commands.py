@@ -54,7 +54,8 @@ def bits(r):
 
 
 def sorting(r):
-    """Redis leaves the order of equal texts open, so those that BY finds all differ."""
+    """Redis leaves the order of equal texts open, so those that BY finds all differ. No number is too large: after one Redis refuses
+    later SORTs too."""
     pick = r.choice
     for n in range(12):
         yield f'SET {{#}}w{n} {r.random()}'
@@ -65,5 +66,5 @@ def sorting(r):
         more = options(r, 'DESC', 'ASC', f'LIMIT {r.randint(-1, 6)} {r.randint(-1, 6)}', 'GET #', 'GET {#}w*', 'GET {#}h*->f',
                        'GET {#}h*', 'GET {#}w*->', 'GET fixed', 'STORE {#}out')
         yield pick([f'RPUSH {{#}}a {n}', f'SADD {{#}}b {n}', f'ZADD {{#}}c {r.randrange(5)} {n}', 'LRANGE {#}out 0 -1',
-                    f'RPUSH {{#}}d {pick(["1e3", "-inf", "0x10", "+1", "1.0", "1", "nan", "1e999", "x"])}', 'SORT {#}d', 'DEL {#}d'])
+                    f'RPUSH {{#}}d {pick(["1e3", "-inf", "0x10", "+1", "1.0", "1", "nan", "x"])}', 'SORT {#}d', 'DEL {#}d'])
         yield f'SORT{pick(["", "", "_RO"])} {pick(KEYS[2:])} {by} {more}'
