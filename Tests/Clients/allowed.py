@@ -53,7 +53,29 @@ def _more_said(args, redis, torc):
     return redis[0] == torc[0] == '-' and torc[1].startswith((redis[1] + b' (', redis[1] + b': '))
 
 
+def _any_order(args, redis, torc):
+    name = args[0].upper()
+    width = 2 if name in (b'HGETALL', b'HSCAN', b'ZSCAN') else 1
+
+    def ordered(node):
+        kind, items = node
+        return kind, sorted(items[at:at + width] for at in range(0, len(items), width))
+    if not isinstance(redis[1], list) or not isinstance(torc[1], list): return False
+    if name.endswith(b'SCAN'): return redis[1][0] == torc[1][0] and ordered(redis[1][1]) == ordered(torc[1][1])
+    return ordered(redis) == ordered(torc)
+
+
+def _same_form(args, redis, torc):
+    def form(node):
+        kind, value = node
+        return kind, [form(item) for item in value] if isinstance(value, list) else value is None if kind in '$,' else value
+    return form(redis) == form(torc)
+
+
 TABLE = [
+    Allowed('order', ('HGETALL', 'HKEYS', 'HVALS', 'SMEMBERS', 'SINTER', 'SUNION', 'SDIFF', 'SPOP', 'HSCAN', 'SSCAN', 'ZSCAN'),
+            'each server has a hash function of its own', 'how it is tested', _any_order),
+    Allowed('drawn', ('HRANDFIELD', 'SRANDMEMBER', 'ZRANDMEMBER'), 'each server draws by itself', 'how it is tested', _same_form),
     Allowed('clock', ('TTL', 'PTTL', 'EXPIRETIME', 'PEXPIRETIME'),
             'the two servers ran the command some milliseconds apart', 'how it is tested', _clock),
     Allowed('greeting', ('HELLO',), 'name, version, mode and connection id are those of the server that answers',

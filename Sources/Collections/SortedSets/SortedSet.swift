@@ -4,7 +4,9 @@ import TorcRedis
 /// Members with scores. The keys of its first tree are a score in 8 bytes that sort as the numbers do, then the member. Once it is
 /// large the second has the members by hash, each with the bits of its score, the highest first, less zero bytes at their end.
 ///
-/// Invariants: no score is NaN or -0; the overflow of a long member belongs to the second tree, and the first borrows it.
+/// A score of -0 sorts as 0. As in Redis only a large one tells them apart: there its item in the first tree has a value.
+///
+/// Invariants: no score is NaN; the overflow of a long member belongs to the second tree, and the first borrows it.
 struct SortedSet: Poppable {
     typealias Element = (member: Bytes, score: Double)
 
@@ -33,12 +35,13 @@ struct SortedSet: Poppable {
     func key(_ score: Double, _ member: Bytes) -> Bytes { head.context.joined(8, of: Self.sortable(score), member) }
 
     private func value(_ score: Double) -> Bytes {
-        score == 0 ? .empty : head.context.joined(8 - score.bitPattern.trailingZeroBitCount / 8, of: score.bitPattern)
+        head.context.joined(8 - score.bitPattern.trailingZeroBitCount / 8, of: score.bitPattern)
     }
 
     /// Of an item of `byScore`.
     @inline(__always)
     func score(of item: Item) -> Double {
+        guard item.shortValue.isEmpty else { return -0.0 }
         let word = item.keyStart.leadingWord
         return Double(bitPattern: word >> 63 == 0 ? ~word : word ^ 1 << 63)
     }
@@ -112,7 +115,7 @@ struct SortedSet: Poppable {
             return try set(found.member, to: score)
         }
         let key = key(score, found.member)
-        try byScore.insert(key, .empty, at: byScore.find(key), borrowing: overflow)
+        try byScore.insert(key, score == 0 && head.isLarge ? value(score) : .empty, at: byScore.find(key), borrowing: overflow)
     }
 
     func makeLarge() throws(RedisFault) {
@@ -162,7 +165,9 @@ struct SortedSet: Poppable {
         context.reply.integer(elements.count)
         guard !elements.isEmpty else { return context.delete(entry) }
         let set = SortedSet(newAt: entry, in: context)
-        if elements.count > smallCountMax { try set.makeLarge() }
+        if elements.count > smallCountMax || elements.contains(where: { $0.member.count > Members.shortBytesMax }) {
+            try set.makeLarge()
+        }
         for (member, score) in elements { try set.set(member, to: score) }
         set.head.note(event)
     }
