@@ -13,8 +13,6 @@ struct GarbageRound: ~Copyable {
     /// Between two steps: clients have most of the time.
     private static let pause = Duration.milliseconds(2)
 
-    /// Where it has made pages, which may still be pending.
-    var paged = SlotSet()
     private var items = Deque<Item>()
     private var listed = SlotSet()
     /// Nil: there is nothing to do.

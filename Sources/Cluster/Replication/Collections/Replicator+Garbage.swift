@@ -11,14 +11,14 @@ extension Replicator {
     private static let bytesPerRemoval = 8 << 10
 
     @inline(__always)
-    func mayHavePages(_ replica: Replica) -> Bool {
-        replica.tally.spaces.pages > 0 || !procedures.garbage.paged.isEmpty && procedures.garbage.paged.contains(replica.slot)
+    func mustSeeHeads(_ replica: Replica) -> Bool {
+        replica.tally.spaces.pages > 0 || !procedures.watched.isEmpty && procedures.watched.contains(replica.slot)
     }
 
-    /// Whether no head with pages is under that key, as far as can be told without a disk.
+    /// Whether no head with pages or waiters is under that key, as far as can be told without a disk.
     @inline(__always)
     func mayReplaceUnseen(_ key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
-        !mayHavePages(replica) || isNoCollection(key, in: replica)
+        !mustSeeHeads(replica) || isNoCollection(key, in: replica)
     }
 
     @inline(never)

@@ -13,6 +13,8 @@ package struct Procedures: ~Copyable {
     let waiters = WaiterTable()
     let snapshots = Snapshots()
     var garbage = GarbageRound()
+    /// Where it has had waiters, or has made pages, which no tally counts while they are pending.
+    var watched = SlotSet()
     /// Of slots in which writes have waited long.
     private var commits: [Slot: (version: Version, seenAt: Instant)] = [:]
 

@@ -1,6 +1,6 @@
 import TorcProtocol
 
-/// Blocking commands at the primary (docs/design/procedures.md). It takes nothing for them: it tells the first of a line when its command
+/// Blocking commands at the primary (docs/design/procedures.md#waiting). It takes nothing for them: it tells the first of a line when its command
 /// would be served, and that one's coordinator sends it as any other. So nothing is ever popped for a node that is dead or asleep, and a
 /// waiter needs no rule of replication.
 extension Replicator {
@@ -13,6 +13,7 @@ extension Replicator {
         switch message {
         case .wait(let number, let slot, let since, let lines, let procedure):
             let waiter = WaiterTable.Waiter(.init(node: node, number: number), in: slot, since: since, lines, procedure)
+            procedures.watched.insert(slot)
             procedures.waiters.add(waiter, isLookedAt: !has(.wakeByWritesOnly))
         case .leave(let number): procedures.waiters.remove(.init(node: node, number: number))
         case .wake(let number): deliverWake(number)

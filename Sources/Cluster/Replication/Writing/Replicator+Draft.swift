@@ -33,8 +33,8 @@ extension Replicator {
         if procedures.waiters.areAny(in: replica.slot) {
             draft.forEachChanged { procedures.waiters.noteChange(of: $0.name, in: replica.slot) }
         }
-        if draft.makesPages { procedures.garbage.paged.insert(replica.slot) }
-        guard mayHavePages(replica) else { return false }
+        if draft.makesPages { procedures.watched.insert(replica.slot) }
+        guard mustSeeHeads(replica) else { return false }
         if !procedures.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
             procedures.snapshots.keepPages(changedBy: draft) { latestEntry($0, of: replica) }
         }

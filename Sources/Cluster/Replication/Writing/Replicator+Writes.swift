@@ -41,7 +41,7 @@ extension Replicator {
     {
         switch operation {
         case .write(let write)
-        where write.source == nil && !notesEvents && !procedures.waiters.areAny(in: replica.slot)
+        where write.source == nil && !notesEvents
             && key.withUnsafeBytes({ mayReplaceUnseen($0, in: replica) }):
             let present = write.needsPresent ? latestEntry(key, of: replica) : nil
             return write.computed(on: present, at: wallTime)
