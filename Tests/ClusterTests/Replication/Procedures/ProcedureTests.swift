@@ -63,6 +63,73 @@ final class ProcedureTests: XCTestCase {
         return reply()
     }
 
+    // MARK: Collections
+
+    private func commands(_ lines: String..., isWrite: Bool = true) -> Operation {
+        var procedure = Procedure(
+            lines.map { RESPCommand($0.utf8.split(separator: 0x20).map(Array.init)) }, in: database, .two, isWrite: isWrite)
+        procedure.manner = .alone
+        return .procedure(procedure)
+    }
+
+    /// As far as they have come after half a second.
+    private func replies(to token: UInt64) -> [String]? {
+        nodes.run(for: .milliseconds(500))
+        guard var reply = hosts.compactMap({ $0.answers[token] }).first?.procedureReply else { return nil }
+        return AnyIterator { reply.next { _ in } }.map {
+            String(decoding: $0, as: UTF8.self).split(whereSeparator: \.isNewline).joined(separator: " ")
+        }
+    }
+
+    private func fillList(_ count: Int) {
+        _ = run("for i = 1, \(count) do redis.call('rpush', 'list', string.rep('x', 200)) end")
+    }
+
+    func test_waiters_atAllNodes_areServedInTheirOrderAndBeforeANewcomer() {
+        let tokens = [2, 0, 1].map { place in
+            submit(commands("blpop q 0"), at: hosts[place])
+            XCTAssertNil(replies(to: token))
+            return token
+        }
+        submit(commands("rpush q a b c"), commands("blpop q 0.1"), at: hosts[0])
+        XCTAssertEqual(tokens.map { replies(to: $0) }, ["a", "b", "c"].map { ["*2 $1 q $1 \($0)"] })
+        XCTAssertEqual(replies(to: token), ["*-1"])
+        XCTAssertEqual(hosts[0].node?.replicator.waiterCount, 0)
+    }
+
+    func test_waiter_whoseClientGoesDuringItsFirstTry_takesNothing() {
+        submit(commands("blpop q 0"), at: hosts[1])
+        hosts[1].node?.coordinator.endWaiting(token)
+        XCTAssertEqual(replies(to: token), ["*-1"])
+        XCTAssertEqual(hosts[0].node?.replicator.waiterCount, 0)
+    }
+
+    func test_longReply_ofAListThatIsChangedAndDeletedMeanwhile_isWhole() {
+        fillList(2_000)
+        submit(commands("lrange list 0 -1", isWrite: false), commands("lset list 1500 y"), commands("del list"), at: hosts[1])
+        let element = " $200 " + String(repeating: "x", count: 200)
+        XCTAssertTrue(replies(to: token - 2) == ["*2000" + String(repeating: element, count: 2_000)])
+        nodes.run(for: .seconds(3))
+        XCTAssertEqual(hosts.map { replica($0)?.tally.spaces.isEmpty }, [true, true, true], "no page and no garbage stays")
+    }
+
+    func test_series_endsBeforeACommandThatNeedsPieces() {
+        fillList(2_000)
+        submit(commands("llen list", "lrange list 0 -1", "del list"), at: hosts[1])
+        XCTAssertEqual(replies(to: token), [":2000"])
+        XCTAssertEqual(run("return redis.call('llen', 'list')"), ":2000")
+    }
+
+    func test_copy_ofAListWithPages_outlivesItsSource() {
+        fillList(50)
+        XCTAssertEqual(
+            run("redis.call('copy', 'list', 'b') redis.call('rename', 'b', 'c') return redis.call('del', 'list')"), ":1")
+        nodes.run(for: .seconds(2))
+        XCTAssertEqual(run("return #redis.call('lrange', 'c', 0, -1)"), ":50")
+    }
+
+    // MARK: Scripts
+
     func test_script_thatFailsHalfway_leavesNothing() {
         XCTAssertTrue(run("for i = 1, 20 do redis.call('set', i, 'v') end error('no')").hasPrefix("-ERR"))
         XCTAssertEqual(run("return redis.call('dbsize')"), ":0")
