@@ -24,7 +24,16 @@ struct List: Poppable {
     @inline(__always) private var middle: Tree { head.tree(1) }
     @inline(__always) private func end(_ side: Side) -> Tree { head.tree(side == .front ? 0 : 2) }
 
-    var count: Int { get throws(RedisFault) { try end(.front).root.total &+ middle.root.total &+ end(.back).root.total } }
+    var count: Int {
+        get throws(RedisFault) {
+            var (rest, count) = (head.entry.bytes.behind(head.rootsOffset), 0)
+            for _ in 0..<3 {
+                let root = try Node(rest)
+                (rest, count) = (rest.behind(root.size), count &+ root.total)
+            }
+            return count
+        }
+    }
 
     func push(_ element: Bytes, at side: Side) throws(RedisFault) {
         let end = end(side)
@@ -36,21 +45,22 @@ struct List: Poppable {
             try end.move(inner.node.count, at: inner, to: middle, rank: side == .front ? 0 : middle.count)
             root = try end.root
         }
-        try end.insert(.empty, element, at: end.place(at: side == .front ? 0 : root.total))
+        try end.insert(.empty, element, at: end.place(at: side == .front ? 0 : root.total, below: root))
     }
 
-    /// - Returns: lasts as long as the write.
-    func pop(at side: Side) throws(RedisFault) -> Bytes {
+    /// - Parameter body: gets the element while it is still there.
+    @inline(__always)
+    func pop<Result>(at side: Side, _ body: (Bytes) -> Result) throws(RedisFault) -> Result {
         var tree = end(side)
-        var count = try tree.count
-        if count == 0 {
+        var root = try tree.root
+        if root.count == 0 {
             if try middle.count > 0 { try refill(side) } else { tree = end(side == .front ? .back : .front) }
-            count = try tree.count
+            root = try tree.root
         }
-        let place = try tree.place(at: side == .front ? 0 : count - 1)
-        let element = head.context.joined(try tree.value(of: place.item))
+        let place = try tree.place(at: side == .front ? 0 : root.total - 1, below: root)
+        let result = body(try tree.value(of: place.item))
         try tree.remove(at: place)
-        return element
+        return result
     }
 
     private func refill(_ side: Side) throws(RedisFault) {

@@ -29,13 +29,48 @@ extension ListCommands {
         context.reply.array(range.count)
         try context.replyInPieces(range.count, of: list.head.entry) { done throws(RedisFault) in
             var written = 0
-            try list.walk(skipping: range.lowerBound + done) { item throws(RedisFault) in
-                context.reply.bulk(try list.element(of: item))
-                written += 1
-                return done + written < range.count && !context.isPieceFull
-            }
+            repeat {
+                let place = try list.place(at: range.lowerBound + done + written).place
+                written += try reply(upTo: range.count - done - written, from: place, of: list, context)
+            } while done + written < range.count && !context.isPieceFull
             return written
         }
+    }
+
+    /// Elements of one leaf, at least one. The reply grows once for all short ones in a row.
+    private static func reply(upTo wanted: Int, from place: Place, of list: List, _ context: Context) throws(RedisFault) -> Int {
+        let (leaf, end) = (place.node, min(place.node.count, place.index + wanted))
+        var index = place.index
+        repeat {
+            context.reply.bulk(try list.element(of: leaf.item(index)))
+            index += 1
+            // Items that can be read one after the other don't overlap.
+            context.reply.output.bytes.append(upTo: leaf.itemBytes + 8 * (end - index)) { start in
+                var next = start
+                while index < end, let item = try? leaf.item(index), item.valueOverflow == nil, item.shortValue.count < 1_000 {
+                    next = writeBulk(item.shortValue, to: next)
+                    index &+= 1
+                }
+                return next - start
+            }
+        } while index < end && !context.isPieceFull
+        try context.spend(index - place.index + leaf.itemBytes / 100)
+        return index - place.index
+    }
+
+    /// Of fewer than 1,000 bytes, to which it adds up to 8.
+    @inline(__always)
+    private static func writeBulk(_ bytes: Bytes, to start: UnsafeMutablePointer<UInt8>) -> UnsafeMutablePointer<UInt8> {
+        let count = UInt32(truncatingIfNeeded: bytes.count)
+        let last = start + (count < 10 ? 1 : count < 100 ? 2 : 3)
+        start[0] = UInt8(ascii: "$")
+        if count >= 100 { last[-2] = UInt8(truncatingIfNeeded: 0x30 | count / 100) }
+        if count >= 10 { last[-1] = UInt8(truncatingIfNeeded: 0x30 | count / 10 % 10) }
+        (last[0], last[1], last[2]) = (UInt8(truncatingIfNeeded: 0x30 | count % 10), 0x0D, 0x0A)
+        UnsafeMutableRawPointer(last + 3).setBytes(bytes)
+        let end = last + 3 + bytes.count
+        (end[0], end[1]) = (0x0D, 0x0A)
+        return end + 2
     }
 
     static func trim(_ context: Context) throws(RedisFault) {

@@ -41,7 +41,7 @@ enum ListCommands {
     }
 
     private static func take(_ count: Int, from list: List, at side: Side, _ context: Context) throws(RedisFault) {
-        for _ in 0..<count { context.reply.bulk(try list.pop(at: side)) }
+        for _ in 0..<count { try list.pop(at: side) { context.reply.bulk($0) } }
         list.head.didRemove(side == .front ? .lpop : .rpop, leaving: try list.count)
     }
 
@@ -65,7 +65,7 @@ enum ListCommands {
     private static func move(_ context: Context, from: Side, to: Side) throws(RedisFault) {
         guard let source = try list(context) else { return context.reply.null() }
         let target = try List(orNewAt: context.key(2), in: context)
-        let element = try source.pop(at: from)
+        let element = try source.pop(at: from) { context.joined($0) }
         try target.push(element, at: to)
         target.head.note(to == .front ? .lpush : .rpush)
         source.head.didRemove(from == .front ? .lpop : .rpop, leaving: try source.count)

@@ -32,7 +32,7 @@ struct SortedSet: Poppable {
     private static func sortable(_ score: Double) -> UInt64 { score < 0 ? ~score.bitPattern : score.bitPattern | 1 << 63 }
 
     @inline(__always)
-    func key(_ score: Double, _ member: Bytes) -> Bytes { head.context.joined(8, of: Self.sortable(score), member) }
+    func key(_ score: Double, _ member: Bytes) -> Bytes { head.withContext { $0.joined(8, of: Self.sortable(score), member) } }
 
     private func value(_ score: Double) -> Bytes {
         head.context.joined(8 - score.bitPattern.trailingZeroBitCount / 8, of: score.bitPattern)
@@ -63,7 +63,7 @@ struct SortedSet: Poppable {
 
     func find(_ member: Bytes) throws(RedisFault) -> Finding {
         guard head.isLarge else {
-            try head.context.spend(8)
+            try head.spend(8)
             let place = try byScore.search(member, behind: 8)
             return Finding(member: member, score: place.isFound ? score(of: try place.item) : nil, key: .empty, place: place)
         }

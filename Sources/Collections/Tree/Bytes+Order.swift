@@ -8,7 +8,14 @@ extension UnsafeRawBufferPointer {
     @inline(__always)
     func order(to other: Bytes) -> Int {
         guard let left = baseAddress, let right = other.baseAddress else { return count &- other.count }
-        let order = memcmp(left, right, Swift.min(count, other.count))
+        let common = Swift.min(count, other.count)
+        // Separators are short, and keys mostly differ in their hash or score: neither is worth a call.
+        guard common >= 8 else {
+            for index in 0..<common where self[index] != other[index] { return Int(self[index]) &- Int(other[index]) }
+            return count &- other.count
+        }
+        if leadingWord != other.leadingWord { return leadingWord < other.leadingWord ? -1 : 1 }
+        let order = memcmp(left, right, common)
         return order != 0 ? Int(order) : count &- other.count
     }
 

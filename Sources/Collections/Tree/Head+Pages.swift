@@ -13,8 +13,8 @@ extension Head {
 
     func page(_ number: Int, isRead: Bool = true) throws(RedisFault) -> DraftEntry {
         guard hasPages else { throw .damaged }
-        try context.spend(8)
-        return context.draft.page(UInt32(truncatingIfNeeded: number), of: id, isRead: isRead)
+        try spend(8)
+        return withContext { $0.draft.page(UInt32(truncatingIfNeeded: number), of: id, isRead: isRead) }
     }
 
     /// The first page moves the roots.

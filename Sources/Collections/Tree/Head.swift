@@ -14,7 +14,8 @@ struct Head {
     static var drawnOffset: Int { 21 }
     static var pagedBytes: Int { 29 }
 
-    unowned(unsafe) let context: Context
+    /// It outlives every command.
+    private let owner: Unmanaged<Context>
     let entry: DraftEntry
     let fieldBytes: Int
 
@@ -25,18 +26,35 @@ struct Head {
         guard entry.kind == .collection else { throw .wrongType }
         guard let first = entry.bytes.first else { throw .damaged }
         guard first & 7 == kind.rawValue else { throw .wrongType }
-        (self.context, self.entry, self.fieldBytes) = (context, entry, fieldBytes)
+        (owner, self.entry, self.fieldBytes) = (.passUnretained(context), entry, fieldBytes)
         guard rootsOffset <= entry.bytes.count else { throw .damaged }
     }
 
     /// An empty one with fields of zeros, in the place of whatever is there and of its expiry.
     init(new kind: CollectionHead.Kind, fieldBytes: Int = 0, roots: Int, at entry: DraftEntry, in context: Context) {
-        (self.context, self.entry, self.fieldBytes) = (context, entry, fieldBytes)
+        (owner, self.entry, self.fieldBytes) = (.passUnretained(context), entry, fieldBytes)
         if entry.isThere { context.draft.remove(entry) } else { note(.new) }
         let count = 1 + fieldBytes + roots * Node.emptySize
         let start = edit(count: count)
         start.initializeMemory(as: UInt8.self, repeating: 0, count: count)
         CollectionHead(kind).write(to: start)
+    }
+
+    @inline(__always) var context: Context { owner.takeUnretainedValue() }
+
+    /// Unlike `context` it counts no reference, which took a tenth of a push.
+    @inline(__always)
+    func withContext<Result>(_ body: (Context) -> Result) -> Result { owner._withUnsafeGuaranteedRef(body) }
+
+    @inline(__always) func room(_ count: Int) -> UnsafeMutableRawPointer { withContext { $0.room(count) } }
+
+    @inline(__always)
+    func spend(_ steps: Int) throws(RedisFault) {
+        let fault = withContext { context -> RedisFault? in
+            do throws(RedisFault) { try context.spend(steps) } catch { return error }
+            return nil
+        }
+        if let fault { throw fault }
     }
 
     @inline(__always) var hasPages: Bool { entry.bytes[0] >= 0x80 }
@@ -64,7 +82,13 @@ struct Head {
 
     @inline(__always)
     func edit(count: Int? = nil) -> UnsafeMutableRawPointer {
-        context.draft.edit(entry, as: .collection, count: count ?? entry.bytes.count).baseAddress.unsafelyUnwrapped
+        edit(entry, as: .collection, count: count ?? entry.bytes.count)
+    }
+
+    /// Of the head, or of a page.
+    @inline(__always) @discardableResult
+    func edit(_ entry: DraftEntry, as kind: DraftEntry.Kind, count: Int) -> UnsafeMutableRawPointer {
+        withContext { $0.draft.edit(entry, as: kind, count: count).baseAddress.unsafelyUnwrapped }
     }
 
     /// Makes room for `count` bytes in the place of `old` ones.
@@ -78,7 +102,7 @@ struct Head {
     }
 
     @inline(__always)
-    func note(_ event: KeyEvent.Kind) { context.draft.note(event, of: entry) }
+    func note(_ event: KeyEvent.Kind) { withContext { $0.draft.note(event, of: entry) } }
 
     /// Whether to write what stays once more, and leave all pages to the background, instead of removing the rest.
     func isCheaperAnew(keeping kept: Int, of count: Int) -> Bool {

@@ -61,11 +61,11 @@ struct Item {
 
     @inline(__always)
     static func packed(
-        _ key: Bytes, _ keyOverflow: Overflow?, isBorrowed: Bool, _ value: Bytes, _ valueOverflow: Overflow?, in context: Context
+        _ key: Bytes, _ keyOverflow: Overflow?, isBorrowed: Bool, _ value: Bytes, _ valueOverflow: Overflow?, for head: Head
     ) -> Node.Run {
         let flags = (keyOverflow == nil ? 0 : isBorrowed ? 5 : 1) | (valueOverflow == nil ? 0 : 2)
         let header = headerBytes(flags)
-        return .one(of: header &+ key.count &+ value.count, in: context) { start in
+        return .one(of: header &+ key.count &+ value.count, for: head) { start in
             start.setNumber(overflowMark | flags, UInt8.self)
             if let keyOverflow { (start + 1).setNumber(keyOverflow.page | keyOverflow.count << 32, UInt64.self) }
             if let valueOverflow { (start + header - 9).setNumber(valueOverflow.page | valueOverflow.count << 32, UInt64.self) }

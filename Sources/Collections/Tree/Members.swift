@@ -26,7 +26,8 @@ struct Members {
     func key(for name: Bytes) -> Bytes {
         switch order {
         case .inserted: name
-        case .hashed: tree.context.joined(Self.hashBytes, of: XXH3_64bits(name.baseAddress, name.count) & ~0xFFF, name)
+        case .hashed:
+            tree.head.withContext { $0.joined(Self.hashBytes, of: XXH3_64bits(name.baseAddress, name.count) & ~0xFFF, name) }
         case .numeric: name.integer.map(key(forNumber:)) ?? .empty
         }
     }
@@ -50,7 +51,7 @@ struct Members {
 
     @inline(__always)
     func find(key: Bytes) throws(RedisFault) -> Place {
-        try tree.context.spend(4 &+ key.count >> 7)
+        try tree.head.spend(4 &+ key.count >> 7)
         return order == .inserted ? try tree.search(key) : try tree.find(key)
     }
 

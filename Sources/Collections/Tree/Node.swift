@@ -101,8 +101,8 @@ struct Node {
 
         /// Of one item, in scratch memory.
         @inline(__always)
-        static func one(of size: Int, in context: Context, _ write: (UnsafeMutableRawPointer) -> Void) -> Run {
-            let start = context.room(2 &+ size)
+        static func one(of size: Int, for head: Head, _ write: (UnsafeMutableRawPointer) -> Void) -> Run {
+            let start = head.room(2 &+ size)
             start.setNumber(size, UInt16.self)
             write(start + 2)
             return Run(ends: start, count: 1, offset: 0, items: start + 2, itemBytes: size)

@@ -13,7 +13,7 @@ struct Place {
     /// Whether the item here is the one that was asked for.
     var isFound = false
 
-    @inline(__always) var item: Item { get throws(RedisFault) { try node.item(index) } }
+    var item: Item { @inline(__always) get throws(RedisFault) { try node.item(index) } }
 
     /// How many items come before it.
     var rank: Int {

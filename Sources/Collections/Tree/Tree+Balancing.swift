@@ -28,7 +28,7 @@ extension Tree {
             try didShrink(place)
         }
         head.releaseIfPageless()
-        try context.spend(4)
+        try head.spend(4)
     }
 
     // MARK: Growing
@@ -161,7 +161,7 @@ extension Tree {
     }
 
     private func packed(_ child: Node.Child) -> Node.Run {
-        .one(of: child.separator.count + Node.childBytes, in: context) { start in
+        .one(of: child.separator.count + Node.childBytes, for: head) { start in
             start.setBytes(child.separator)
             (start + child.separator.count).setNumber(child.page | child.total << 32, UInt64.self)
         }

@@ -30,6 +30,12 @@ extension Tree {
 
     func replaceValue(at place: Place, with value: Bytes) throws(RedisFault) {
         let old = try current(place).item(place.index)
+        if old.valueOverflow == nil, old.shortValue.count == value.count, let start = old.shortValue.baseAddress {
+            let offset = start - place.entry.bytes.baseAddress.unsafelyUnwrapped
+            (head.edit(place.entry, as: place.entry.kind, count: place.entry.bytes.count) + offset).setBytes(value)
+            if place.parent != nil { _ = head.edit() }
+            return
+        }
         if let overflow = old.valueOverflow { try head.remove(overflow) }
         // An overflow may be the first page, which moves the roots.
         let key = value.count > Item.valueBytesMax ? context.joined(old.keyStart) : old.keyStart
@@ -40,7 +46,7 @@ extension Tree {
     private func packed(_ key: Bytes, _ overflow: Item.Overflow?, isBorrowed: Bool, _ value: Bytes) throws(RedisFault) -> Node.Run
     {
         let long = value.count > Item.valueBytesMax ? try head.addOverflow(value) : nil
-        return Item.packed(key, overflow, isBorrowed: isBorrowed, long == nil ? value : .empty, long, in: context)
+        return Item.packed(key, overflow, isBorrowed: isBorrowed, long == nil ? value : .empty, long, for: head)
     }
 
     /// - Parameter count: of items of that leaf.
@@ -101,7 +107,7 @@ extension Tree {
         guard count <= Node.countMax, before.count &+ growth < Limits.largeValueBytes else { throw .damaged }
 
         let kind = place.entry.kind
-        let start = context.draft.edit(place.entry, as: kind, count: before.count &+ max(0, growth)).baseAddress.unsafelyUnwrapped
+        let start = head.edit(place.entry, as: kind, count: before.count &+ max(0, growth))
         let ends = start + (node.ends - before.baseAddress.unsafelyUnwrapped)
         // Two stretches move: the later ends with the earlier items, and all that is behind the removed items.
         let (middle, gap) = (ends + 2 &* (index &+ removed), ends + 2 &* node.count + old.offset)
@@ -121,14 +127,14 @@ extension Tree {
         }
         let header = ends - Node.headerBytes(at: node.level)
         header.setNumber(node.level << 12 | count, UInt16.self)
-        if growth < 0 { context.draft.edit(place.entry, as: kind, count: before.count &+ growth) }
+        if growth < 0 { head.edit(place.entry, as: kind, count: before.count &+ growth) }
         if place.parent != nil { head.addPageBytes(growth) }
         return try Node(Bytes(start: header, count: node.size &+ growth))
     }
 
     /// Adds to the total of an inner node, and to that of the child that the place is at.
     func addToTotals(at place: Place, node own: Int, child: Int) throws(RedisFault) {
-        context.draft.edit(place.entry, as: place.entry.kind, count: place.entry.bytes.count)
+        head.edit(place.entry, as: place.entry.kind, count: place.entry.bytes.count)
         let node = try current(place)
         let run = try node.run(from: place.index, to: place.index &+ 1)
         guard !node.isLeaf, run.itemBytes >= Node.childBytes else { throw .damaged }

@@ -18,9 +18,8 @@ struct Tree {
 
     @inline(__always) var context: Context { head.context }
 
-    @inline(__always)
     var root: Node {
-        get throws(RedisFault) {
+        @inline(__always) get throws(RedisFault) {
             var rest = head.entry.bytes.behind(head.rootsOffset)
             for _ in 0..<number { rest = rest.behind(try Node(rest).size) }
             return try Node(rest)
@@ -47,15 +46,27 @@ struct Tree {
         let page = try head.page(child.page)
         let node = try Node(page.bytes)
         guard node.level == place.node.level &- 1, node.total == child.total, node.count > 0 else { throw .damaged }
-        let parent = context.room(MemoryLayout<Place>.size).initializeMemory(as: Place.self, to: place)
+        let parent = head.room(MemoryLayout<Place>.size).initializeMemory(as: Place.self, to: place)
         place = Place(entry: page, node: node, parent: parent)
     }
 
     // MARK: By rank
 
     /// - Parameter rank: up to `count`, which is behind the last item.
-    func place(at rank: Int) throws(RedisFault) -> Place {
-        var place = Place(entry: head.entry, node: try root)
+    @inline(__always)
+    func place(at rank: Int) throws(RedisFault) -> Place { try place(at: rank, below: root) }
+
+    @inline(__always)
+    func place(at rank: Int, below root: Node) throws(RedisFault) -> Place {
+        var place = Place(entry: head.entry, node: root)
+        let index = root.isLeaf ? rank : try descend(&place, toRank: rank)
+        guard index >= 0, index <= place.node.count else { throw .damaged }
+        (place.index, place.isFound) = (index, index < place.node.count)
+        return place
+    }
+
+    /// - Returns: the rank within the leaf.
+    private func descend(_ place: inout Place, toRank rank: Int) throws(RedisFault) -> Int {
         var rank = rank
         while !place.node.isLeaf {
             let node = place.node
@@ -73,9 +84,7 @@ struct Tree {
             }
             try descend(&place)
         }
-        guard rank >= 0, rank <= place.node.count else { throw .damaged }
-        (place.index, place.isFound) = (rank, rank < place.node.count)
-        return place
+        return rank
     }
 
     func item(at rank: Int) throws(RedisFault) -> Item { try place(at: rank).item }

@@ -35,7 +35,8 @@ struct CollectionCommandTests {
     }
 
     @Test(arguments: [
-        ("hset k", "f# v#", "hgetall k"), ("sadd k", "#", "smembers k"), ("lpush k", "m#", "lrange k 3 -4"),
+        ("hset k", "f# v#", "hgetall k"), ("sadd k", "#", "smembers k"),
+        ("lpush k", String(repeating: "#", count: 40), "lrange k 3 -4"),
         ("zadd k", "# m#", "zrange k 500 (3 byscore rev limit 5 400 withscores"), ("zadd k", "0 m#", "zrangebylex k [m2 +"),
     ])
     func pieces_makeUpTheWholeReply(command: String, pattern: String, line: String) {

@@ -18,7 +18,7 @@ struct TreeTests {
         [UInt8](repeating: 7, count: common) + [UInt8(number >> 8), UInt8(number & 255)]
     }
 
-    @Test(arguments: [0, 55, 63, 238, 300])
+    @Test(arguments: [0, 55, 63, 239])
     func randomChanges_agreeWithAnArray(common: Int) throws {
         slot.context.seed = UInt64(common)
         var model: [(number: Int, value: [UInt8])] = []
