@@ -46,7 +46,7 @@ final class ProcedureRun {
     func run(_ procedure: Procedure, seed: UInt64) -> [UInt8]? {
         (context.database, context.seed, context.attempt, context.pieces) = (procedure.database, seed, .only, Pieces())
         (neededSlot, deadline, hasRoom) = (nil, nil, view?.hasRoom ?? true)
-        reply = ProcedureReply(capacity: 16 * procedure.commands.count)
+        reply = ProcedureReply(capacity: 32 * procedure.commands.count)
         defer {
             reply = ProcedureReply()
             beginReply(.two)

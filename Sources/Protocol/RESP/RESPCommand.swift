@@ -13,8 +13,11 @@ package struct RESPCommand: Equatable, Sendable {
     /// The place of each word, then the bytes: one piece of memory, since a command is handed on many times.
     private let storage: [UInt8]
     private var large: [LargeWord]?
+    /// Which of the places is its first, and where the bytes begin: commands of a pipeline may share their memory.
+    private var first: Int32 = 0
+    private let head: Int32
     /// How many words it has, its name included.
-    package let count: Int
+    package private(set) var count: Int
 
     /// - Parameters:
     ///   - bytes: what the ranges refer to.
@@ -25,6 +28,13 @@ package struct RESPCommand: Equatable, Sendable {
             text.copyMemory(from: bytes)
         }
         if !large.isEmpty { self.large = large }
+    }
+
+    /// Some of its words as a command, without a copy.
+    func part(_ words: Range<Int>) -> RESPCommand {
+        var part = self
+        (part.first, part.count) = (first + Int32(words.lowerBound), words.count)
+        return part
     }
 
     package init(_ words: [[UInt8]]) { self.init(count: words.count, copying: { words[$0] }) }
@@ -50,14 +60,15 @@ package struct RESPCommand: Equatable, Sendable {
     @inline(__always)
     private init(count: Int, size: Int, fill: (UnsafeMutableBufferPointer<Place>, UnsafeMutableRawBufferPointer) -> Void) {
         let head = count * Self.placeBytes
-        self.count = count
-        storage = Array(unsafeUninitializedCapacity: head + size) { buffer, filled in
-            let all = UnsafeMutableRawBufferPointer(buffer)
+        (self.count, self.head) = (count, Int32(head))
+        // Quicker than without the zeros: that looks the array's type up each time.
+        var storage = [UInt8](repeating: 0, count: head + size)
+        storage.withUnsafeMutableBytes { all in
             UnsafeMutableRawBufferPointer(rebasing: all[..<head]).withMemoryRebound(to: Place.self) {
                 fill($0, UnsafeMutableRawBufferPointer(rebasing: all[head...]))
             }
-            filled = head + size
         }
+        self.storage = storage
     }
 
     /// How many bytes its words have together.
@@ -66,6 +77,12 @@ package struct RESPCommand: Equatable, Sendable {
     package subscript(index: Int) -> [UInt8] { large(index)?.bytes ?? Array(storage[range(index)]) }
 
     package func slice(_ index: Int) -> ArraySlice<UInt8> { large(index).map { $0.bytes[...] } ?? storage[range(index)] }
+
+    /// As `slice`, without counting a reference.
+    package func withWord(_ index: Int, _ body: (UnsafeRawBufferPointer) -> Void) {
+        if let word = large(index) { return word.bytes.withUnsafeBytes(body) }
+        storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[range(index)])) }
+    }
 
     /// Shows all words at once.
     package func withWords(_ body: (UnsafeBufferPointer<UnsafeRawBufferPointer>) -> Void) {
@@ -89,12 +106,14 @@ package struct RESPCommand: Equatable, Sendable {
     @inline(__always)
     private func place(_ index: Int) -> Place {
         precondition(index >= 0 && index < count, "no such word")
-        return storage.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: index * Self.placeBytes, as: Place.self) }
+        return storage.withUnsafeBytes {
+            $0.loadUnaligned(fromByteOffset: (Int(first) + index) * Self.placeBytes, as: Place.self)
+        }
     }
 
     @inline(__always)
     private func range(_ index: Int) -> Range<Int> {
-        let (head, place) = (count * Self.placeBytes, place(index))
+        let (head, place) = (Int(head), place(index))
         return (head + Int(place.start))..<(head + Int(place.end))
     }
 

@@ -49,6 +49,8 @@ package final class RESPReader: PlainCommandReader {
     private static let lineBytesMax = 64 * 1024
     /// A word that has so many is gathered in memory of its own, and never copied.
     static let largeBytesMin = Limits.largeValueBytes
+    /// Their places are on the stack.
+    private static let peekedWordsMax = 128
     /// As many words as Redis takes.
     private static let wordsMax = 1_024 * 1_024
     /// A word of so many times the limit is passed over: 512 MiB, Redis's own limit.
@@ -160,9 +162,13 @@ package final class RESPReader: PlainCommandReader {
 
     /// A command of a few short words that has come whole, as most have.
     private func readWhole() -> RESPCommand? {
-        guard let (command, size) = peek(behind: 0) else { return nil }
-        skip(bytes: size)
-        return command
+        var found: (command: RESPCommand, size: Int)?
+        _ = peek(behind: 0, countMax: 1) {
+            found = ($0, $1)
+            return true
+        }
+        skip(bytes: found?.size ?? 0)
+        return found?.command
     }
 
     /// Goes on behind commands that `peek` has shown.
@@ -171,22 +177,38 @@ package final class RESPReader: PlainCommandReader {
         position = input.start
     }
 
-    /// Such a command, so many bytes behind the last one that was handed out, and how many bytes it has.
-    package func peek(behind offset: Int) -> (command: RESPCommand, size: Int)? {
-        guard let start = nextStart.map({ $0 + offset }) else { return nil }
+    /// Shows such commands, from so many bytes behind the last one that was handed out, and how many bytes each has. They are copied
+    /// together.
+    /// - Parameter take: returns whether it wants the next.
+    /// - Returns: whether there were some, and it wants more.
+    @inline(__always)
+    package func peek(behind offset: Int, countMax: Int, _ take: (RESPCommand, _ size: Int) -> Bool) -> Bool {
+        guard let start = nextStart.map({ $0 + offset }) else { return false }
         return withBytes { all in
             var scanner = RESPScanner(bytes: UnsafeRawBufferPointer(rebasing: all[start...].prefix(commandBytesMax)), position: 0)
-            guard let count = scanner.count() else { return nil }
-            return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: count) { words in
-                for index in 0..<count {
-                    guard let word = scanner.bulk(max: min(bulkBytesMax, Self.largeBytesMin - 1)) else { return nil }
-                    words.initializeElement(at: index, to: word)
+            return withUnsafeTemporaryAllocation(of: Range<Int32>.self, capacity: Self.peekedWordsMax) { words in
+                withUnsafeTemporaryAllocation(of: (words: Int, bytes: Int).self, capacity: countMax) { ends in
+                    var (count, end) = (0, (words: 0, bytes: 0))
+                    while count < countMax, end.bytes < Self.largeBytesMin,
+                        let more = scanner.command(
+                            into: .init(rebasing: words[end.words...]), bulkMax: min(bulkBytesMax, Self.largeBytesMin - 1))
+                    {
+                        end = (end.words + more, scanner.position)
+                        ends.initializeElement(at: count, to: end)
+                        count += 1
+                    }
+                    guard count > 0 else { return false }
+                    let places = words[..<end.words].lazy.map { Int($0.lowerBound)..<Int($0.upperBound) }
+                    let whole = RESPCommand(UnsafeRawBufferPointer(rebasing: scanner.bytes[..<end.bytes]), words: places)
+                    end = (0, 0)
+                    for next in ends[..<count] {
+                        guard take(whole.part(end.words..<next.words), next.bytes - end.bytes) else { return false }
+                        end = next
+                    }
+                    return true
                 }
-                let bytes = UnsafeRawBufferPointer(rebasing: scanner.bytes[..<scanner.position])
-                return (RESPCommand(bytes, words: words[..<count]), bytes.count)
             }
         }
-
     }
 
     /// - Returns: whether all its words are there.

@@ -70,6 +70,17 @@ struct RESPScanner {
         return count
     }
 
+    /// A whole command.
+    /// - Returns: of how many words it has written the places.
+    mutating func command(into words: UnsafeMutableBufferPointer<Range<Int32>>, bulkMax: Int) -> Int? {
+        guard let count = count(), count <= words.count else { return nil }
+        for index in 0..<count {
+            guard let word = bulk(max: bulkMax) else { return nil }
+            words.initializeElement(at: index, to: Int32(word.lowerBound)..<Int32(word.upperBound))
+        }
+        return count
+    }
+
     /// - Precondition: there are two bytes at `index`.
     private func endsLine(at index: Int) -> Bool { word(at: index) as UInt16 == Self.lineEnd }
 

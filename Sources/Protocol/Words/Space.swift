@@ -53,10 +53,9 @@ package enum Space: UInt8, Sendable {
     }
 
     package func name(of key: UnsafeRawBufferPointer, in slot: Slot) -> [UInt8] {
-        Array(unsafeUninitializedCapacity: Self.prefixBytes + key.count) { buffer, count in
-            count = Self.prefixBytes + key.count
-            writeName(of: key, in: slot, to: UnsafeMutableRawBufferPointer(buffer))
-        }
+        var name = [UInt8](repeating: 0, count: Self.prefixBytes + key.count)
+        name.withUnsafeMutableBytes { writeName(of: key, in: slot, to: $0) }
+        return name
     }
 
     package func name(of key: [UInt8], in slot: Slot) -> [UInt8] { key.withUnsafeBytes { name(of: $0, in: slot) } }

@@ -94,9 +94,9 @@ package final class CommandInfo: Sendable {
     /// - Throws: where they are of several.
     package func slot(of command: RESPCommand, in database: Database) throws(RedisFault) -> Slot? {
         if let slot = database.slot { return slot }
-        if hasOneKey { return command.slice(1).withUnsafeBytes { Slot(key: $0) } }
+        if hasOneKey { return command.slot(of: 1) }
         if case .script = kind, command.count > ScriptCommand.firstKey, command.slice(2).means("1") {
-            return command.slice(ScriptCommand.firstKey).withUnsafeBytes { Slot(key: $0) }
+            return command.slot(of: ScriptCommand.firstKey)
         }
         let slots = keys(of: command).map { Slot(key: $0) }
         guard slots.allSatisfy({ $0 == slots.first }) else { throw .crossSlot }
@@ -106,6 +106,14 @@ package final class CommandInfo: Sendable {
     /// The keys of a command.
     package func keys(of command: RESPCommand) -> [[UInt8]] {
         page(of: command)?.keys.flatMap { $0.keys(of: command) } ?? []
+    }
+}
+
+extension RESPCommand {
+    fileprivate func slot(of index: Int) -> Slot? {
+        var slot: Slot?
+        withWord(index) { slot = Slot(key: $0) }
+        return slot
     }
 }
 

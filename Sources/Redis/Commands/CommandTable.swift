@@ -40,6 +40,12 @@ package enum CommandTable {
 
     package static func find(_ word: ArraySlice<UInt8>) -> CommandInfo? { word.withUnsafeBytes { find($0) } }
 
+    package static func find(_ command: RESPCommand) -> CommandInfo? {
+        var info: CommandInfo?
+        command.withWord(0) { info = find($0) }
+        return info
+    }
+
     package static func find(_ word: UnsafeRawBufferPointer) -> CommandInfo? {
         guard let name = CommandName(word) else { return nil }
         var index = name.hash % buckets

@@ -125,7 +125,7 @@ package struct RedisSession {
         lastCommand = -1
         hasRejected = true
         do throws(RedisFault) {
-            guard let info = CommandTable.find(command.slice(0)) else { throw CommandTable.unknown(command) }
+            guard let info = CommandTable.find(command) else { throw CommandTable.unknown(command) }
             lastCommand = info.place
             guard info.accepts(count: command.count) else { throw refusal(of: info) }
             if info.isContainer { lastCommand = try info.checkedPlace(of: command) }

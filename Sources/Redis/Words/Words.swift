@@ -15,12 +15,12 @@ extension UnsafeRawBufferPointer {
 
     /// Decimal, as Redis reads integers: no sign but `-`, no leading zero, no space.
     package var integer: Int64? {
-        let digits = dropFirst(first == UInt8(ascii: "-") ? 1 : 0)
+        let digits = first == UInt8(ascii: "-") ? Self(rebasing: self[1...]) : self
         guard (1...19).contains(digits.count), digits.first != UInt8(ascii: "0") || count == 1 else { return nil }
         var number: UInt64 = 0
         for digit in digits {
             guard digit &- UInt8(ascii: "0") < 10 else { return nil }
-            number = number * 10 + UInt64(digit - UInt8(ascii: "0"))
+            number = number &* 10 &+ UInt64(digit &- UInt8(ascii: "0"))
         }
         if digits.count == count { return Int64(exactly: number) }
         return number <= Int64.min.magnitude ? Int64(truncatingIfNeeded: 0 &- number) : nil

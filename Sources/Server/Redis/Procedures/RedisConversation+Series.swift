@@ -43,15 +43,16 @@ extension RedisConversation {
     private func gather(into series: CommandSeries) {
         var procedure = series.procedure
         var (offset, scriptBytes, places) = (0, 0, [Int]())
-        while places.count + 1 < Self.seriesCountMax, offset + scriptBytes < Self.seriesBytesMax,
-            let (command, size) = reader.peek(behind: offset),
-            let info = CommandTable.find(command.slice(0)), info.isForSeries, info.accepts(count: command.count),
-            (try? info.slot(of: command, in: session.database)) == series.slot
-        {
+        func take(_ command: RESPCommand, size: Int) -> Bool {
+            guard places.count + 1 < Self.seriesCountMax, offset + scriptBytes < Self.seriesBytesMax,
+                let info = CommandTable.find(command),
+                info.isForSeries, info.accepts(count: command.count),
+                (try? info.slot(of: command, in: session.database)) == series.slot
+            else { return false }
             var script: Script?
             if case .script(let kind) = info.kind {
                 script = provenScript(of: command, kind)
-                guard let script, script.text.count < Self.seriesBytesMax else { break }
+                guard let script, script.text.count < Self.seriesBytesMax else { return false }
                 if procedure.scripts.last ?? nil !== script { scriptBytes += script.text.count }
             }
             if places.isEmpty {
@@ -62,7 +63,10 @@ extension RedisConversation {
             procedure.note(info, script)
             places.append(info.place)
             offset += size
+            return true
         }
+        // In database 0 the next one is mostly of another slot.
+        while reader.peek(behind: offset, countMax: places.count < 2 && session.database == .zero ? 2 : 16, take) {}
         guard let last = places.last, places.count + 1 >= Self.seriesCountMin || offset == reader.pendingBytes else { return }
         series.procedure = procedure
         reader.skip(bytes: offset)
