@@ -22,20 +22,14 @@ package struct EntryHead {
     init(flags: UInt8) { self.flags = flags }
 
     package init(expires: Bool, hasDigest: Bool, isCollection: Bool = false) {
-        flags = Self.flags(expires: expires, hasDigest: hasDigest, isCollection: isCollection)
-    }
-
-    @inlinable static func flags(expires: Bool, hasDigest: Bool, isCollection: Bool) -> UInt8 {
-        (expires ? expiryFlag : 0) | (hasDigest ? digestFlag : 0) | (isCollection ? collectionFlag : 0)
+        flags = (expires ? Self.expiryFlag : 0) | (hasDigest ? Self.digestFlag : 0) | (isCollection ? Self.collectionFlag : 0)
     }
 
     var expires: Bool { flags & Self.expiryFlag != 0 }
     var hasDigest: Bool { flags & Self.digestFlag != 0 }
     var isCollection: Bool { flags & Self.collectionFlag != 0 }
     /// All of them.
-    package var bytes: Int { Self.bytes(flags: flags) }
-
-    @inlinable static func bytes(flags: UInt8) -> Int {
+    package var bytes: Int {
         // 8 for the one, 16 for the other: the second flag is 2.
         Self.bytesMin + 8 * Int(flags & (Self.expiryFlag | Self.digestFlag))
     }
@@ -48,7 +42,7 @@ package struct EntryHead {
     ) {
         start.storeBytes(of: version.rawValue.littleEndian, as: UInt64.self)
         start.storeBytes(of: timestamp.milliseconds.littleEndian, toByteOffset: 8, as: UInt64.self)
-        let flags = flags(expires: expiry != nil, hasDigest: digest != nil, isCollection: isCollection)
+        let flags = (expiry == nil ? 0 : expiryFlag) | (digest == nil ? 0 : digestFlag) | (isCollection ? collectionFlag : 0)
         start.storeBytes(of: flags, toByteOffset: flagsPlace, as: UInt8.self)
         var offset = expiryStart
         if let expiry {

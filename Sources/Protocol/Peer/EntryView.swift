@@ -4,8 +4,7 @@
 package struct EntryView {
     @usableFromInline let keyStart: UnsafeRawPointer
     @usableFromInline let valueStart: UnsafeRawPointer
-    /// Bits 0-7 the flags of `EntryHead`, 16-31 the length of the key, 32-63 that of the value: every request copies a view a few times.
-    @usableFromInline let shape: UInt64
+    @usableFromInline let shape: EntryShape
     package let version: Version
     package let timestamp: Timestamp
     @usableFromInline let expiryMilliseconds: UInt64
@@ -16,26 +15,32 @@ package struct EntryView {
         _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ version: Version, _ timestamp: Timestamp,
         _ expiry: Timestamp?, hasDigest: Bool, isCollection: Bool, shared: UnsafePointer<Content>?
     ) {
-        // No bytes are read there. With an address for all nobody has to ask whether there is one.
-        let nowhere = UnsafeRawPointer(bitPattern: 1 << 12).unsafelyUnwrapped
-        keyStart = key.baseAddress ?? nowhere
-        valueStart = value.baseAddress ?? nowhere
-        let flags = EntryHead.flags(expires: expiry != nil, hasDigest: hasDigest, isCollection: isCollection)
-        shape = UInt64(flags) | UInt64(UInt16(key.count)) << 16 | UInt64(truncatingIfNeeded: value.count) << 32
+        keyStart = key.baseAddress ?? Self.nowhere
+        valueStart = value.baseAddress ?? Self.nowhere
+        shape = EntryShape(
+            keyCount: key.count, valueCount: value.count, expires: expiry != nil, hasDigest: hasDigest, isCollection: isCollection
+        )
         self.version = version
         self.timestamp = timestamp
         expiryMilliseconds = expiry?.milliseconds ?? 0
         sharedValue = shared
     }
 
-    /// Of a value without a digest.
-    @inlinable @inline(__always)
-    package init(
-        key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer, version: Version, timestamp: Timestamp, expiry: Timestamp?,
-        isCollection: Bool
+    /// Of a value without a digest. It computes nothing, so that other modules inline it.
+    /// - Parameter expiryMilliseconds: count only where `shape` says that it expires.
+    @inlinable package init(
+        key: UnsafeRawPointer, value: UnsafeRawPointer, _ shape: EntryShape, version: Version, timestamp: Timestamp,
+        expiryMilliseconds: UInt64
     ) {
-        self.init(key, value, version, timestamp, expiry, hasDigest: false, isCollection: isCollection, shared: nil)
+        (keyStart, valueStart, sharedValue) = (key, value, nil)
+        self.shape = shape
+        self.version = version
+        self.timestamp = timestamp
+        self.expiryMilliseconds = expiryMilliseconds
     }
+
+    /// Where no bytes begin. With an address for all nobody has to ask whether there is one.
+    @inlinable package static var nowhere: UnsafeRawPointer { UnsafeRawPointer(bitPattern: 1 << 12).unsafelyUnwrapped }
 
     package init(
         key: UnsafeRawBufferPointer, sharing content: UnsafePointer<Content>, version: Version, timestamp: Timestamp,
@@ -67,16 +72,11 @@ package struct EntryView {
     /// The bytes of the shortest.
     static let bytesMin = 25
 
-    @inlinable var flags: UInt8 { UInt8(truncatingIfNeeded: shape) }
-    @inlinable package var key: UnsafeRawBufferPointer {
-        UnsafeRawBufferPointer(start: keyStart, count: Int(shape >> 16 & 0xFFFF))
-    }
-    @inlinable package var value: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: valueStart, count: Int(shape >> 32)) }
-    @inlinable package var expiry: Timestamp? {
-        flags & EntryHead.expiryFlag == 0 ? nil : Timestamp(milliseconds: expiryMilliseconds)
-    }
-    @inlinable package var isCollection: Bool { flags & EntryHead.collectionFlag != 0 }
-    @inlinable package var hasDigest: Bool { flags & EntryHead.digestFlag != 0 }
+    @inlinable package var key: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: keyStart, count: shape.keyCount) }
+    @inlinable package var value: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: valueStart, count: shape.valueCount) }
+    @inlinable package var expiry: Timestamp? { shape.expires ? Timestamp(milliseconds: expiryMilliseconds) : nil }
+    @inlinable package var isCollection: Bool { shape.isCollection }
+    @inlinable package var hasDigest: Bool { shape.hasDigest }
     @inlinable package var digest: ContentDigest? { hasDigest ? Self.digest(of: sharedValue, orBefore: valueStart) : nil }
 
     @usableFromInline @inline(never)
@@ -100,7 +100,7 @@ package struct EntryView {
 
     @inlinable package var recordBytes: Int { headBytes + value.count }
     /// What of it comes before the value.
-    @inlinable package var headBytes: Int { EntryHead.bytes(flags: flags) }
+    @inlinable package var headBytes: Int { EntryHead(expires: shape.expires, hasDigest: hasDigest).bytes }
 
     /// Writes exactly `headBytes` bytes.
     @inlinable @inline(__always)

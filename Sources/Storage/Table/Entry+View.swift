@@ -15,7 +15,10 @@ extension PlainEntry {
     /// - Precondition: it is no large one.
     @inline(__always)
     func view(key: UnsafeRawBufferPointer) -> EntryView {
-        EntryView(key: key, value: value, version: version, timestamp: timestamp, expiry: expiry, isCollection: isCollection)
+        EntryView(
+            key: key.baseAddress ?? EntryView.nowhere, value: value.baseAddress ?? EntryView.nowhere,
+            EntryShape(keyCount: key.count, valueCount: value.count, expires: expiry != nil, isCollection: isCollection),
+            version: version, timestamp: timestamp, expiryMilliseconds: expiry?.milliseconds ?? 0)
     }
 
     /// Nil: it is no large one.

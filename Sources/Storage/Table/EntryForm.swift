@@ -70,6 +70,13 @@ struct EntryForm {
         }
     }
 
+    /// Whether both are short, and all that follows the head lies at the same places; of entries of one key.
+    @inline(__always)
+    func isShort(like other: EntryForm) -> Bool {
+        (first | other.first) & Self.longFlag == 0 && (first ^ other.first) & (Self.expiryFlag | Self.batchFlag) == 0
+            && valueCount == other.valueCount
+    }
+
     private var isLong: Bool { first & Self.longFlag != 0 }
     var expires: Bool { first & Self.expiryFlag != 0 }
     var isCollection: Bool { first & Self.collectionFlag != 0 }
@@ -78,10 +85,14 @@ struct EntryForm {
     var isRemoval: Bool { third & Self.removalFlag != 0 }
     var timestamp: Timestamp { Timestamp(milliseconds: first >> 22 | (third >> 42) << 42) }
 
-    var keyStart: Int { isLong ? 24 : 16 }
+    var keyStart: Int { 16 &+ 8 &* bit(Self.longFlag) }
     var valueStart: Int { keyStart &+ keyCount }
     var expiryStart: Int { valueStart &+ valueCount }
-    var batchStart: Int { expiryStart &+ (expires ? 8 : 0) }
+    var batchStart: Int { expiryStart &+ 8 &* bit(Self.expiryFlag) }
     /// Of the whole entry.
-    var bytes: Int { batchStart &+ (hasBatch ? 5 : 0) }
+    var bytes: Int { batchStart &+ 5 &* bit(Self.batchFlag) }
+
+    /// 0 or 1, without a branch.
+    @inline(__always)
+    private func bit(_ flag: UInt64) -> Int { Int(truncatingIfNeeded: first &>> flag.trailingZeroBitCount & 1) }
 }

@@ -184,9 +184,11 @@ struct SlotTable {
         if let found { before(found.entry) }
         let form = EntryForm(of: view, isRemoval: isRemoval, slot: slot, hasBatch: changed != 0)
         guard let found else { return add(TableEntry(view, form, changed: changed, &heap), hash: hash, &heap) }
-        let keepsOrder = unmanagedOrders == nil || found.entry.expiry == view.expiry
-        if keepsOrder, found.entry.rewrite(view, form, changed: changed) { return }
-        replace(found, by: view, form, changed: changed, hash: hash, &heap)
+        if form.isShort(like: found.entry.form), !form.expires || unmanagedOrders == nil {
+            found.entry.rewrite(view, form, changed: changed)
+        } else {
+            replace(found, by: view, form, changed: changed, hash: hash, &heap)
+        }
     }
 
     private mutating func add(_ entry: TableEntry, hash: UInt64, _ heap: inout Heap) {
@@ -202,14 +204,18 @@ struct SlotTable {
         _ found: Found, by view: EntryView, _ form: EntryForm, changed: UInt64, hash: UInt64, _ heap: inout Heap
     ) {
         var entry = found.entry
-        if entry.expiry != nil { orders?.byExpiry.remove(entry) }
-        if !entry.rewrite(view, form, changed: changed) {
+        let hasRoom = entry.hasRoom(for: form)
+        let keepsOrder = hasRoom && entry.expiry == view.expiry
+        if !keepsOrder, entry.expiry != nil { orders?.byExpiry.remove(entry) }
+        if hasRoom {
+            entry.rewrite(view, form, changed: changed)
+        } else {
             entry = TableEntry(view, form, changed: changed, &heap)
             point(found, to: entry, hash: hash)
             heapBytes += entry.takenBytes(heap) - found.entry.takenBytes(heap)
             found.entry.free(&heap)
         }
-        if form.expires { orders?.byExpiry.insert(entry) }
+        if !keepsOrder, form.expires { orders?.byExpiry.insert(entry) }
     }
 
     /// Has the key lead to another block.

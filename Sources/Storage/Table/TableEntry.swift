@@ -35,16 +35,18 @@ struct TableEntry: Equatable {
         }
     }
 
-    /// Puts another entry of the same key in the place of this one, where it takes as much memory; returns whether it did.
-    @inline(__always)
-    func rewrite(_ view: EntryView, _ new: EntryForm, changed: UInt64) -> Bool {
+    /// Whether another entry of the same key can take its block.
+    func hasRoom(for new: EntryForm) -> Bool {
         let old = form
-        guard !old.isShared, !new.isShared, old.keyStart == new.keyStart,
-            old.bytes == new.bytes || Heap.rounded(old.bytes) == Heap.rounded(new.bytes)
-        else { return false }
+        return !old.isShared && !new.isShared && old.keyStart == new.keyStart
+            && Heap.rounded(old.bytes) == Heap.rounded(new.bytes)
+    }
+
+    /// - Precondition: it has room for it.
+    @inline(__always)
+    func rewrite(_ view: EntryView, _ new: EntryForm, changed: UInt64) {
         writeAround(view, new, changed)
         write(view.value, at: new.valueStart)
-        return true
     }
 
     /// All but key and value.
@@ -71,7 +73,7 @@ struct TableEntry: Equatable {
     }
 
     @inline(__always)
-    private var form: EntryForm { EntryForm(at: base) }
+    var form: EntryForm { EntryForm(at: base) }
 
     /// - Precondition: it has one.
     private var sharedValue: UnsafeMutablePointer<Content> {
@@ -113,9 +115,10 @@ struct TableEntry: Equatable {
         let form = form
         if _slowPath(form.isShared) { return sharedView }
         return EntryView(
-            key: UnsafeRawBufferPointer(start: base + form.keyStart, count: form.keyCount),
-            value: UnsafeRawBufferPointer(start: base + form.valueStart, count: form.valueCount), version: form.version,
-            timestamp: form.timestamp, expiry: expiry(form), isCollection: form.isCollection)
+            key: base + form.keyStart, value: base + form.valueStart,
+            EntryShape(
+                keyCount: form.keyCount, valueCount: form.valueCount, expires: form.expires, isCollection: form.isCollection),
+            version: form.version, timestamp: form.timestamp, expiryMilliseconds: expiry(form)?.milliseconds ?? 0)
     }
 
     @inline(never)
