@@ -77,7 +77,7 @@ let package = Package(
         layer(
             "TorcStorage", on: ["TorcCluster", "TorcProtocol", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcUV", on: ["CTorcUV"]),
-        layer("TorcClient", on: ["TorcProtocol", "TorcUV"]),
+        layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcUV"]),
         // What programs import that were written against the first release.
         .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
         layer("TorcFlags", on: ["CTorcGNU"]),
@@ -93,7 +93,9 @@ let package = Package(
         program(
             "torc-node", in: "Node",
             on: ["TorcServer", "TorcStorage", "TorcProtocol", "TorcUV", "TorcFlags", "CTorcGNU", "CTorcTOML"]),
-        program("torc", in: "CLI", on: ["TorcBench", "TorcClient", "TorcProtocol", "TorcFlags", "CTorcEdit", "CTorcZstd"]),
+        program(
+            "torc", in: "CLI",
+            on: ["TorcBench", "TorcClient", "TorcRedis", "TorcProtocol", "TorcFlags", "CTorcEdit", "CTorcZstd"]),
         program("torc-sim", in: "Sim", on: ["TorcSimulator", "TorcCluster", "TorcProtocol", "TorcFlags"]),
         program(
             "torc-torture", in: "Torture",

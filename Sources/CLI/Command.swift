@@ -6,6 +6,8 @@ enum Command: Equatable {
     case get(key: [UInt8], showsVersion: Bool)
     case write(key: [UInt8], Write)
     case setAll([KeyedWrite])
+    /// Of Redis: those on collections, above all.
+    case redis(RESPCommand)
     case status(StatusQuestion)
     /// What a change would move; `none`: what moves now.
     case plan(RingChange)
@@ -28,12 +30,17 @@ enum Command: Equatable {
     case help(about: String?)
     case exit
 
-    /// Names that can be typed, for completion.
-    static let names = [
+    private static let ownNames = [
         "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
         "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
         "RESTORE", "HELP", "EXIT", "QUIT",
     ]
+
+    /// Names that can be typed, for completion.
+    static var names: [String] { ownNames + RedisManual.names.filter { !isOwn($0) } }
+
+    /// Whether it has the form that `manual` gives, and not that of Redis.
+    static func isOwn(_ name: String) -> Bool { ownNames.contains(aliases[name.uppercased()] ?? name.uppercased()) }
 
     /// What HELP says. Flags are completed by what stands here of their command.
     static let manual = """
@@ -55,6 +62,14 @@ enum Command: Equatable {
         CAS key value EXPECT old     gives it the value if it has the old one
         CAS key value IF version     … if it has the value of this version
         CAS key value ABSENT         … if there is none
+
+        Collections, by the commands of Redis; HELP hashes, lists, sets, sorted-sets, streams or others shows all of a kind:
+          HSET key field value …     a hash: HGET key field, HGETALL key, HDEL key field …
+          RPUSH key element …        a list: LRANGE key 0 -1, LPOP key; BLPOP key seconds waits for an element
+          SADD key member …          a set: SMEMBERS key, SISMEMBER key member, SREM key member …
+          ZADD key score member …    a sorted set: ZRANGE key 0 -1 WITHSCORES, ZRANK key member, ZPOPMIN key
+          XADD key * field value …   a stream: XRANGE key - +, XLEN key, XINFO STREAM key
+          TYPE key                   what a key holds; DELETE, EXPIRE and PERSIST take any
 
         How the ring is:
         STATUS                       the ring: members, slots, keys, and what waits
@@ -116,12 +131,13 @@ enum Command: Equatable {
     /// What HELP says of one command, in any case; nil: there is no such command.
     static func manual(of topic: String) -> String? {
         let name = aliases[topic.uppercased()] ?? topic.uppercased()
-        let lines = manual.split(separator: "\n").filter { $0.split(separator: " ").first?.uppercased() == name }
-        return lines.isEmpty ? nil : lines.joined(separator: "\n")
+        let lines = manual.split(separator: "\n").filter { $0.prefix { $0 != " " }.uppercased() == name && !name.isEmpty }
+        return lines.isEmpty ? RedisManual.text(of: name) : lines.joined(separator: "\n")
     }
 
     /// That one command takes, as its manual names them.
     static func flags(of name: String) -> [String] {
+        guard isOwn(name) else { return RedisManual.keywords(of: name) }
         let words = (manual(of: name) ?? "").split { !$0.isLetter && $0 != "-" }
         return Set(words.filter { $0.count > 1 && $0.first == "-" }.map(String.init)).sorted()
     }
@@ -156,7 +172,9 @@ extension Command {
         case "MSET": self = .setAll(try WriteWords(rest).setAll())
         default:
             guard let write = try WriteWords(rest).write(name.uppercased()) else {
-                throw UsageError("unknown command \(name); HELP shows all")
+                guard RedisManual.knows(name) else { throw UsageError("unknown command \(name); HELP shows all") }
+                self = .redis(RESPCommand(words))
+                return
             }
             self = .write(key: rest[0], write)
         }

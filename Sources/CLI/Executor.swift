@@ -46,6 +46,7 @@ struct Executor {
             return transfer { place throws(BackupError) in try RestoreCommand(question, place, only: database).run() }
         case .forget(let id, let evenIfAlive): return administer("FORGET \(id)\(evenIfAlive ? " -even-if-alive" : "")")
         case .repair(let how): return administer((["REPAIR"] + how).joined(separator: " "))
+        case .redis(let words): return run(words)
         case .setAll(let items): return ask(.batch(items), items[0].key)
         case .write(let key, let write): return ask(.write(write), key, showsOld: write.answersOld)
         }
@@ -75,6 +76,23 @@ struct Executor {
         }
     }
 
+    private func run(_ words: RESPCommand) -> ExitCode {
+        do throws(TorcError) {
+            let answer = try client.awaitAnswer(to: words, consistency: consistency)
+            if printsJSON { printer.line(answer.text) }
+            if printsJSON, let error = answer.error { return Executor.code(of: error) }
+            let reply = try TorcReply(answer)
+            guard reply != .null else {
+                if !printsJSON { printer.error("nothing is there") }
+                return .keyNotFound
+            }
+            if !printsJSON { for line in ReplyLines.lines(of: reply) { printer.line(line) } }
+            return .ok
+        } catch {
+            return report(error)
+        }
+    }
+
     private static func result(_ response: JSONResponse, of operation: Operation, showsVersion: Bool) -> [UInt8] {
         if case .batch = operation { return Array("OK".utf8) }
         if let length = response.length { return Array(String(length).utf8) }
@@ -88,6 +106,10 @@ struct Executor {
     }
 
     private static func complaint(_ response: JSONResponse) -> String {
+        if let type = response.holds {
+            return response.isConflict
+                ? "conflict: a \(type) is there" : "\(response.error ?? ""): \(RedisManual.reader(of: type)) shows it"
+        }
         guard response.isConflict else { return response.error ?? "an error without a word" }
         guard let version = response.version else { return "conflict: there is no value" }
         guard let value = response.value else { return "conflict: version \(version) was there" }

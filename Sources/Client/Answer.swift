@@ -23,6 +23,8 @@ package struct Answer: Sendable {
     /// The public protocol says by the first words of an error what kind it is (docs/json.md).
     private static func code(of message: String) -> TorcError.Code {
         if message.hasPrefix("busy") { return .busy }
+        // It may end with words of the request.
+        if message.hasPrefix("refused") { return .refused }
         if message.hasSuffix(Outcome.unknownEnd) { return .outcomeUnknown }
         return message.hasPrefix("unavailable") ? .unavailable : .refused
     }

@@ -15,7 +15,7 @@ final class Connection {
     private unowned let session: Session
     private let stream: Stream
     private let parser = JSONResponseParser()
-    private var framer = JSONFramer()
+    private var framer = JSONFramer(readsAnswers: true)
     private var isOpen = true
     private(set) var waiting = Deque<Exchange>()
     private(set) var sent = Deque<Exchange>()

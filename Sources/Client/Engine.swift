@@ -43,6 +43,15 @@ struct Engine: Sendable {
         }
     }
 
+    /// From any thread; errands are run in their order.
+    /// - Returns: false: the client is closed.
+    @discardableResult
+    func run(_ errand: @escaping Inbox.Errand) -> Bool {
+        guard inbox.add(errand) else { return false }
+        wakeup.wake()
+        return true
+    }
+
     /// From any thread. What is under way ends with an error.
     func close() {
         inbox.close()
@@ -50,8 +59,9 @@ struct Engine: Sendable {
     }
 
     private static func onWake(_ inbox: Inbox, _ session: Session, _ loop: Loop) {
-        let (exchanges, isClosed) = inbox.take()
+        let (exchanges, errands, isClosed) = inbox.take()
         for exchange in exchanges { session.onRequest(exchange) }
+        for errand in errands { errand(session) }
         if isClosed { loop.stop() }
     }
 }

@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 
 /// A request on its way to an answer.
 struct Exchange {
@@ -10,6 +11,8 @@ struct Exchange {
         case caller(@Sendable (Outcome) -> Void)
         /// The client itself, to learn about the ring.
         case session(Question)
+        /// To find a server that lives. It goes from one to the next as a caller's does.
+        case sideLines(onFailure: @Sendable (TorcError) -> Void)
         /// Whoever it was has been answered otherwise, and it is still on the wire.
         case nobody
     }
@@ -49,12 +52,18 @@ struct Exchange {
     private(set) var floor = Version.zero
 
     /// - Parameter bytes: `request` as a line.
-    init(_ request: JSONRequest, bytes: [UInt8], asker: Asker) {
+    init(_ request: JSONRequest, bytes: [UInt8], command: LoneCommand? = nil, asker: Asker) {
         self.bytes = bytes
         key = request.key
         database = request.database
         self.asker = asker
         isOrder = request.isOrder
+        if let command {
+            // A message has no name by which the ring could know it again.
+            (slot, isWrite) = (command.slot, command.isWrite || command.info.publishes)
+            (needsLeader, mayRepeat) = (true, !command.info.publishes)
+            return
+        }
         guard case .operation(let operation) = request.kind else {
             (slot, isWrite, needsLeader, mayRepeat) = (nil, false, false, true)
             return
@@ -86,7 +95,10 @@ struct Exchange {
     var readsAnyCopy: Bool { slot != nil && !needsLeader }
 
     var isFromCaller: Bool {
-        if case .caller = asker { true } else { false }
+        switch asker {
+        case .caller, .sideLines: true
+        case .session, .nobody: false
+        }
     }
 
     /// Among whose requests it keeps its place; nil: it may overtake others.
@@ -94,6 +106,7 @@ struct Exchange {
 
     func fail(_ error: TorcError) {
         if case .caller(let finish) = asker { finish(.failure(error)) }
+        if case .sideLines(let onFailure) = asker { onFailure(error) }
     }
 
     /// Ends it without an answer: of a write or an order that was sent nobody knows the outcome.

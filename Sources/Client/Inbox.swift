@@ -2,7 +2,10 @@ import Synchronization
 
 /// Requests on their way from callers' threads to the loop.
 final class Inbox: Sendable {
+    typealias Errand = @Sendable (Session) -> Void
+
     private struct Content {
+        var errands: [Errand] = []
         var exchanges: [Exchange] = []
         var isClosed = false
     }
@@ -17,13 +20,20 @@ final class Inbox: Sendable {
         }
     }
 
+    func add(_ errand: @escaping Errand) -> Bool {
+        content.withLock { content in
+            if !content.isClosed { content.errands.append(errand) }
+            return !content.isClosed
+        }
+    }
+
     func close() { content.withLock { $0.isClosed = true } }
 
     /// What has come since the last time, and whether more can.
-    func take() -> (exchanges: [Exchange], isClosed: Bool) {
+    func take() -> (exchanges: [Exchange], errands: [Errand], isClosed: Bool) {
         content.withLock { content in
-            let taken = (content.exchanges, content.isClosed)
-            content.exchanges = []
+            let taken = (content.exchanges, content.errands, content.isClosed)
+            (content.exchanges, content.errands) = ([], [])
             return taken
         }
     }

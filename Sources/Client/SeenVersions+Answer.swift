@@ -13,7 +13,7 @@ extension SeenVersions {
         let version = response.version.flatMap(Version.init(text:))
         if let version {
             see(version, in: slot)
-        } else if answer.isNotFound || answer.isConflict {
+        } else if answer.isNotFound || answer.isConflict || response.result != nil {
             seeUnknown(in: slot)
         }
         return answer

@@ -51,6 +51,7 @@ extension Session {
             }
         }
         for exchange in held { dispatch(exchange) }
+        sideLines.onBroken(connection, reason)
         connectIfNeeded()
     }
 

@@ -30,12 +30,13 @@ final class Session {
     var routes: [String: Route] = [:]
     var map = RingMap()
     /// By this client, so that its reads at `one` never go back.
-    private(set) var seen = SeenVersions(countMax: Slot.count)
+    var seen = SeenVersions(countMax: Slot.count)
     /// When the map was asked for; milliseconds on the loop's clock, 0: never.
     var askedAt: UInt64 = 0
     private var order = SlotOrder()
     private var waiting = Deque<Exchange>()
     private var hasHadRequest = false
+    private(set) lazy var sideLines = SideLines(self)
     private(set) var ticker: Timer?
     private(set) var learner: Timer?
 
@@ -73,6 +74,7 @@ final class Session {
     /// Ends all requests. Nothing calls back after it.
     func close() {
         loop.onTurnEnd = nil
+        sideLines.close()
         ticker?.close()
         learner?.close()
         if case .connecting(let dial) = home { dial.cancel() }
@@ -117,6 +119,7 @@ extension Session {
             connection.failures = 0
             finish(.success(answer))
         case .session(let question): onAnswer(answer, to: question, from: connection)
+        case .sideLines: sideLines.onAlive(connection)
         case .nobody: break
         }
         guard let lane = exchange.lane else { return }

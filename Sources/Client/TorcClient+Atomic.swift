@@ -89,6 +89,8 @@ extension TorcClient {
     ) async throws(TorcError) -> TorcSwap {
         let answer = try await ask(
             .compareAndSet(expect: try expectation.word(), value: value), key, consistency)
+        // A conflict without a value would say that nothing is there.
+        if let type = answer.response.holds { throw TorcError(.refused, "refused: the key holds a \(type), not a string") }
         if answer.isConflict { return .conflict(TorcValue(answer.response)) }
         return .done(TorcReceipt(answer))
     }

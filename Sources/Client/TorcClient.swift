@@ -1,5 +1,6 @@
 import Synchronization
 import TorcProtocol
+import TorcRedis
 
 /// A client of a ring. It sends each request to the node that leads its key, as far as it can reach it, else to any other, and
 /// goes on with another one where a node fails. May be used from any task.
@@ -11,9 +12,9 @@ import TorcProtocol
 /// Every write bears the client's name and a number, so the ring knows it again when it is sent again: a write
 /// whose server dies goes on with another one and takes effect once.
 public final class TorcClient: Sendable {
-    private let engine: Engine
+    let engine: Engine
     private let name: [UInt8]
-    private let database: Database
+    let database: Database
     private let lastSequence = Atomic<UInt64>(0)
 
     /// Connects with the first request.
@@ -117,10 +118,11 @@ extension TorcClient {
         return try result.get()
     }
 
-    private func submit(_ request: JSONRequest, finish: @escaping @Sendable (Exchange.Outcome) -> Void) {
+    /// - Parameter command: that the request is, if any.
+    func submit(_ request: JSONRequest, as command: LoneCommand? = nil, finish: @escaping @Sendable (Exchange.Outcome) -> Void) {
         var request = request
         if case .operation = request.kind { request.database = database }
-        let isWrite = if case .operation(let operation) = request.kind { operation.isWrite } else { false }
+        let isWrite = if case .operation(let operation) = request.kind { operation.isWrite } else { command?.isWrite == true }
         if isWrite, request.name == nil {
             let sequence = lastSequence.add(1, ordering: .relaxed).newValue
             request.name = RequestName(client: name, sequence: sequence, isRetry: false)
@@ -131,7 +133,7 @@ extension TorcClient {
         } catch {
             return finish(.failure(TorcError(.invalidRequest, error.message, cause: error)))
         }
-        engine.submit(Exchange(request, bytes: bytes, asker: .caller(finish)))
+        engine.submit(Exchange(request, bytes: bytes, command: command, asker: .caller(finish)))
     }
 }
 

@@ -130,6 +130,10 @@ class BoardOfARingTests(unittest.TestCase):
         self.assertNotIn(f':{first.port}/', page.url())
         page.until_text('hello ring', '#found')
         self.assertTrue(page.url().endswith('/#key=greeting'))
+        second.ask('HSET', 'user', 'name', b'<b>\xff')
+        page.run('document.querySelector("#find input").value = "user"; document.querySelector("#find form").requestSubmit()')
+        page.until_text(r'name  <b>\xff', '#found')
+        page.until_text('in a hash of 1', '#found')
 
 
 if __name__ == '__main__': unittest.main()

@@ -1,6 +1,7 @@
 /* One key: its value, and its way through the ring. A key is kept as it stands in a URL, so that it may have any bytes. */
 
 const VALUE_SHOWN = 64 * 1024;
+const ELEMENTS_SHOWN = 50;
 const LOOK_INTERVAL = 2000;
 /** A node reads the whole value to tell of it: one larger than this is looked at every 30 s. */
 const LARGE = 1024 * 1024;
@@ -62,10 +63,10 @@ class KeyBox {
             const told = await answer.json();
             if (key !== this.key) return;
             if (!answer.ok) return this.fail(told.error);
-            this.nextLook = told.bytes > LARGE ? performance.now() + 30000 : 0;
+            this.nextLook = !isCollection(told) && told.bytes > LARGE ? performance.now() + 30000 : 0;
             const name = JSON.stringify([told.version, told.leader, told.members, told.error, told.what]);
             if (name === this.shown) return;
-            const value = told.version ? await this.read(query) : null;
+            const value = !told.version ? null : isCollection(told) ? await this.readElements(query) : await this.read(query);
             if (key !== this.key) return;
             if (this.shown) this.found.ariaLive = 'off';
             this.shown = name;
@@ -95,14 +96,23 @@ class KeyBox {
         return new Uint8Array(await new Blob(pieces).arrayBuffer()).subarray(0, VALUE_SHOWN);
     }
 
+    /** The first ones of a collection. */
+    async readElements(query) {
+        const answer = await fetch(`collections/?key=${query}&limit=${ELEMENTS_SHOWN}`, {signal: AbortSignal.timeout(20000)});
+        if (answer.status === 404) return null;
+        const page = await answer.json();
+        if (!answer.ok) throw new Error(page.error);
+        return page;
+    }
+
     show(told, value) {
         const members = told.members.map(member => member.id);
         this.onWay({slot: told.slot, entry: state.node, members});
         const facts = [];
         if (value) {
-            const {text, form} = legible(value);
+            const {text, form} = isCollection(told) ? listed(value) : legible(value);
             facts.push(make('pre', {tabIndex: 0, dir: 'auto', ariaLabel: 'Value'}, text));
-            const isCut = told.bytes > value.length;
+            const isCut = !isCollection(told) && told.bytes > value.length;
             facts.push(make('p', {className: 'facts'}, [
                 `${bytes(told.bytes)} ${form}${isCut ? `, of which the first ${bytes(value.length)} are shown` : ''}`,
                 `written ${moment(told.written)}`,
@@ -136,6 +146,17 @@ class KeyBox {
         const nothing = prefix ? 'No key begins so.' : 'There are no keys yet.';
         this.found.replaceChildren(items.length ? make('ul', {className: 'keys'}, ...items) : make('p', {}, answer.cursor ? 'None so far.' : nothing), ...(more ? [more] : []));
     }
+}
+
+function isCollection(told) { return told.type !== undefined && told.type !== 'string'; }
+
+/** Elements of a collection, one a line. */
+function listed(page) {
+    const escaped = word => atob(word).replace(/[^ -~]/g, byte => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+    const rows = page.type === 'hash' ? Object.entries(page.items) : page.items;
+    const lines = rows.map(row => [row].flat(2).map(word => page.encoding && typeof word === 'string' ? escaped(word) : word).join('  '));
+    const cut = rows.length < page.length ? `, of which ${count(rows.length)} are shown` : '';
+    return {text: lines.join('\n').slice(0, VALUE_SHOWN), form: `in a ${page.type === 'zset' ? 'sorted set' : page.type} of ${count(page.length)}${cut}`};
 }
 
 /** Text where it is text, else its bytes in hexadecimal. */

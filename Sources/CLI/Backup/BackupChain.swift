@@ -33,6 +33,8 @@ struct BackupChain {
         }
     }
 
+    var hasPages: Bool { links.contains(where: \.check.hasPages) }
+
     private static func open(_ file: BackupFile) throws(BackupError) -> BackupReader {
         try file.rewind()
         return try BackupReader(file.name) { count throws(BackupError) in try file.read(count) }

@@ -16,6 +16,8 @@ struct BackupCheck {
     private(set) var digest = ContentDigest(high: 0, low: 0)
     /// What all its blocks have.
     private(set) var bytes: UInt64 = 0
+    /// Whether one of its collections has pages.
+    private(set) var hasPages = false
     /// The number of the last changes that name a key. Equal keys of two databases have one name.
     private var latest: [Slot: [[UInt8]: Int]] = [:]
     private let notesChanges: Bool
@@ -75,6 +77,7 @@ struct BackupCheck {
         defer { count += 1 }
         sum.add(piece)
         noteChanges(piece)
+        if !hasPages { piece.entries.forEach { if $0.isCollection, CollectionHead($0.value)?.id != nil { hasPages = true } } }
         let slot = piece.slot.index
         switch (piece.kind, stages[slot]) {
         case (.first, _): stages[slot] = piece.isLast ? .whole : .pages

@@ -11,6 +11,7 @@ struct BackupWriter {
     private(set) var sum = BackupSum()
     /// Those of its entries that are no keys.
     private(set) var scripts: UInt64 = 0
+    private(set) var pages: UInt64 = 0
     /// What has been written.
     private(set) var bytes: UInt64 = 0
 
@@ -23,8 +24,10 @@ struct BackupWriter {
 
     mutating func add(_ piece: SlotPiece) throws(BackupError) {
         sum.add(piece)
-        if piece.slot == Space.scriptSlot {
-            piece.entries.forEach { if Space(of: $0.key, in: piece.slot) == .scripts { scripts += 1 } }
+        piece.entries.forEach { entry in
+            let space = Space(of: entry.key, in: piece.slot)
+            if space == .scripts { scripts += 1 }
+            if space == .pages { pages += 1 }
         }
         pieces.write(piece)
         if pieces.count >= Self.blockBytes { try flush() }

@@ -4,7 +4,7 @@ import TorcProtocol
 /// Writes keys to a ring, many at a time (`POST /cluster/entries`).
 ///
 /// Invariant: no key is written twice. So what nobody said the fate of is simply sent again.
-final class KeyWriter {
+final class KeyWriter: PageSink {
     private typealias Request = (target: String, body: [UInt8])
 
     private static let batchBytes = 1 << 20
@@ -15,6 +15,8 @@ final class KeyWriter {
     private var next = EntryRun()
     /// Whose names those in `next` are; nil: they are keys of database 0, which say themselves where they belong.
     private var slot: Slot?
+    /// Whether they are of collections with pages.
+    private var areParts = false
     private var open: [Request] = []
 
     init(_ ring: RingLine) { self.ring = ring }
@@ -44,9 +46,34 @@ final class KeyWriter {
         guard slot.mayHold(item.key) else {
             throw .refused("slot \(slot) has an entry of a kind that this torc does not know: take a newer one")
         }
-        let named = Space(of: item.key, in: slot) == nil ? nil : slot
-        if named != self.slot { try flush() }
-        self.slot = named
+        try append(item, in: Space(of: item.key, in: slot) == nil ? nil : slot, isPart: false)
+    }
+
+    func addPart(_ item: KeyedEntry, in slot: Slot) throws(BackupError) {
+        if next.count >= HTTPPagesRequest.countMax { try flush() }
+        try append(item, in: slot, isPart: true)
+    }
+
+    /// What a lost answer had reserved runs out by itself.
+    func reserve(_ count: Int, in slot: Slot) throws(BackupError) -> [CollectionID] {
+        try finish()
+        while true {
+            do throws(BackupError) {
+                try send(("\(HTTPPagesRequest.idsPath)?slot=\(slot.index)&count=\(count)", []))
+                guard let bytes = try ring.current().readAnswer(), bytes.count == count * CollectionID.bytes else {
+                    throw .unreachable("a server sent what is no list of ids")
+                }
+                ring.noteSuccess()
+                return (0..<count).map { CollectionID(at: Array(bytes[($0 * CollectionID.bytes)...].prefix(CollectionID.bytes))) }
+            } catch {
+                try ring.recover(from: error)
+            }
+        }
+    }
+
+    private func append(_ item: KeyedEntry, in slot: Slot?, isPart: Bool) throws(BackupError) {
+        if slot != self.slot || isPart != areParts { try flush() }
+        (self.slot, areParts) = (slot, isPart)
         // A request has room for any entry, but not for more than that.
         if !next.isEmpty, next.bytes.count + item.key.count + item.entry.value.count > Self.batchBytes { try flush() }
         next.append(item)
@@ -63,7 +90,8 @@ final class KeyWriter {
         while open.count >= Self.openMax { try settle() }
         var writer = ByteWriter(reserving: next.bytes.count + 4)
         writer.write(next)
-        let request = (HTTPNodeRequest.entriesPath + (slot.map { "?slot=\($0.index)" } ?? ""), writer.bytes)
+        let path = areParts ? HTTPPagesRequest.path : HTTPNodeRequest.entriesPath
+        let request = (path + (slot.map { "?slot=\($0.index)" } ?? ""), writer.bytes)
         open.append(request)
         next = EntryRun()
         do throws(BackupError) {

@@ -17,15 +17,17 @@ struct RestoreCommand {
 
     func run() throws(BackupError) -> TransferReport {
         let chain: BackupChain
+        let census: PageCensus
         do throws(BackupError) {
             chain = try BackupChain(question.files)
+            census = try countPages(of: chain)
         } catch {
             throw BackupError(message: "\(error.message); nothing was restored", code: error.code)
         }
         let ring = KeyWriter(place.connect())
         if prefix.isEmpty { try checkIsEmpty(ring) }
         do throws(BackupError) {
-            return try write(chain, to: ring)
+            return try write(chain, census, to: ring)
         } catch {
             let emptying = database.map { "empty database \($0.number) with FLUSHDB" } ?? "empty it with FLUSHALL"
             let advice = prefix.isEmpty ? "\(emptying) and restore again" : "restore again"
@@ -45,28 +47,50 @@ struct RestoreCommand {
     }
 
     /// Scripts always are: any key may need them, and under its SHA-1 none replaces another.
-    private func isWanted(_ name: [UInt8], in slot: Slot) -> Bool {
-        guard let owner = Database(of: name, in: slot) else { return true }
-        return owner == database ?? owner && (prefix.isEmpty || owner.key(of: name).starts(with: prefix))
+    private func isWanted(_ item: KeyedEntry, in slot: Slot) -> Bool {
+        guard item.entry.expiry.map({ $0 > BackupCommand.now }) ?? true else { return false }
+        guard let owner = Database(of: item.key, in: slot) else { return true }
+        return owner == database ?? owner && (prefix.isEmpty || owner.key(of: item.key).starts(with: prefix))
     }
 
-    private func write(_ chain: BackupChain, to ring: KeyWriter) throws(BackupError) -> TransferReport {
+    private func countPages(of chain: BackupChain) throws(BackupError) -> PageCensus {
+        var census = PageCensus()
+        guard chain.hasPages else { return census }
+        try chain.forEachEntry { item, slot throws(BackupError) in
+            try census.add(item, in: slot, isWanted: isWanted(item, in: slot))
+        } progress: { _ in
+        }
+        return census
+    }
+
+    private func write(_ chain: BackupChain, _ census: PageCensus, to ring: KeyWriter) throws(BackupError) -> TransferReport {
         var pace = Pace(bytesPerSecond: question.bytesPerSecond)
         var progress = ProgressLine()
         defer { progress.end() }
         var sum = BackupSum()
-        var scripts: UInt64 = 0
+        var (keys, scripts): (UInt64, UInt64) = (0, 0)
+        var collections: CollectionWriter?
         try chain.forEachEntry { item, slot throws(BackupError) in
-            guard isWanted(item.key, in: slot), item.entry.expiry.map({ $0 > BackupCommand.now }) ?? true else { return }
-            try ring.add(item, in: slot)
+            if collections?.slot != slot {
+                try collections?.finish()
+                collections = CollectionWriter(slot, census, to: ring)
+            }
+            try collections?.keepReservations()
+            if let id = item.pagesID(in: slot) {
+                guard try collections?.add(item, of: id) == true else { return }
+            } else {
+                guard isWanted(item, in: slot) else { return }
+                try ring.add(item, in: slot)
+            }
+            if Database(of: item.key, in: slot) != nil { keys += 1 }
             if Space(of: item.key, in: slot) == .scripts { scripts += 1 }
             sum.add(item)
             pace.pass(item.key.count + item.entry.value.count)
         } progress: {
             progress.show($0, bytes: sum.bytes)
         }
+        try collections?.finish()
         try ring.finish()
-        let keys = sum.entries - scripts
         return TransferReport(
             text: "\(keys) keys\(TransferReport.and(scripts: scripts)), \(Amount.bytes(sum.bytes)), restored", entries: keys,
             bytes: sum.bytes)

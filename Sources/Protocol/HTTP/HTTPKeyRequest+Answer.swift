@@ -27,14 +27,17 @@ extension HTTPKeyRequest {
         case .conflict(let present): return response(toConflict: present)
         case .refused(.valueTooLong):
             return HTTPResponse(HTTPFault(.contentTooLarge, OperationFault.valueTooLong.message + "; nothing changed"))
-        case .refused(let fault): return HTTPResponse(HTTPFault(.badRequest, fault.message + "; nothing changed"))
-        case .busy, .full, .unavailable, .unknown, .unsupported, .answer, .aborted:
+        case .refused, .busy, .full, .unavailable, .unknown, .unsupported, .answer, .aborted:
             return HTTPResponse(HTTPFault(outcome))
         }
     }
 
     private func response(with entry: Entry) -> HTTPResponse {
         guard case .value(let wanted, let known) = form else { return HTTPResponse(HTTPFault(.found(entry))) }
+        guard !entry.isCollection else {
+            return HTTPResponse(
+                HTTPFault(.conflict, entry.notAString + ": GET \(HTTPCollectionPage.path)KEY reads it"), entry.version)
+        }
         if wanted?.matches(entry.version) == false {
             return HTTPResponse(HTTPFault(.preconditionFailed, "the value is not the one that If-Match names"), entry.version)
         }
@@ -85,6 +88,8 @@ extension HTTPFault {
     package init(_ outcome: Outcome) {
         switch outcome {
         case .busy(let reason): self.init(.serviceUnavailable, reason + "; nothing was done, try again", isPassing: true)
+        case .refused(let fault), .aborted(_, .refused(let fault)):
+            self.init(fault == .wrongType ? .conflict : .badRequest, fault.message + "; nothing changed")
         case .full(let reason): self.init(.serviceUnavailable, reason + "; nothing was done")
         case .unknown(let reason):
             self.init(.gatewayTimeout, reason + "; the write may have taken effect, or may yet", isOutcomeUnknown: true)

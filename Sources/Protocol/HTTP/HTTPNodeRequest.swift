@@ -21,6 +21,8 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     /// Writes entries as they are in a backup.
     /// - Parameter slot: whose names they have; nil: they are keys of database 0, of any slots.
     case entries(EntryRun, slot: Slot? = nil)
+    /// The same for collections that have pages.
+    case pages(HTTPPagesRequest)
     /// Drops copies that the node need not have any more.
     case purge
     /// Changes what all nodes go by.
@@ -32,7 +34,7 @@ package enum HTTPNodeRequest: Equatable, Sendable {
 
     package var isChange: Bool {
         switch self {
-        case .purge, .settings, .administration, .entries: true
+        case .purge, .settings, .administration, .entries, .pages: true
         case .life, .health, .status, .metrics, .ring, .events, .explain, .plan, .inquiry, .departure, .slots: false
         }
     }
@@ -92,6 +94,9 @@ extension HTTPNodeRequest {
         case "/cluster/repair":
             try message.mustPost()
             self = .administration(try Self.repair(try HTTPQuery(target, known: ["accept", "take"])))
+        case HTTPPagesRequest.path, HTTPPagesRequest.idsPath:
+            try message.mustPost()
+            self = .pages(try HTTPPagesRequest(message, path: path, target))
         case Self.entriesPath:
             try message.mustPost()
             self = try Self.entries(message.body, try HTTPQuery(target, known: ["slot"]))
@@ -117,6 +122,12 @@ extension HTTPNodeRequest {
                 objection = "an entry is none that a backup has of slot \(slot)"
             } else if slot == nil && entry.key.count > Limits.keyBytesMax || entry.value.count > Limits.valueBytesMax {
                 objection = "a key or a value is over its limit"
+            } else if let slot, Space(of: entry.key, in: slot) == .pages {
+                objection = "pages are written by \(HTTPPagesRequest.path)"
+            } else if entry.isCollection {
+                let head = SlotPiece.head(entry.content, under: entry.key, in: slot ?? Slot(key: entry.key))
+                if head == nil { objection = "an entry that says it is a collection is none" }
+                if head?.id != nil { objection = "a collection with pages is written by \(HTTPPagesRequest.path)" }
             }
         }
         if let objection { throw HTTPFault(.badRequest, objection) }

@@ -3,6 +3,8 @@ package struct HTTPRequest: Equatable, Sendable {
     package enum Kind: Equatable, Sendable {
         case key(HTTPKeyRequest)
         case keys(HTTPKeysPage)
+        case command(HTTPCommandRequest)
+        case collection(HTTPCollectionPage)
         case node(HTTPNodeRequest)
         /// Which methods there are.
         case options
@@ -49,6 +51,10 @@ package struct HTTPRequest: Equatable, Sendable {
         case "/help":
             try message.mustRead()
             return .help
+        case "/command": return .command(try HTTPCommandRequest(message, target))
+        case _ where target.path.starts(with: HTTPCollectionPage.path.utf8):
+            try message.mustRead()
+            return .collection(try HTTPCollectionPage(target))
         case let path:
             if let request = try HTTPNodeRequest(message, path: path, target) { return .node(request) }
             throw HTTPFault(.notFound, "there is nothing under this path; / says what there is")
@@ -61,7 +67,8 @@ extension HTTPRequest.Kind {
         switch self {
         case .key(let request): request.operation.isWrite
         case .node(let request): request.isChange
-        case .keys, .options, .help, .board: false
+        case .command: true
+        case .keys, .collection, .options, .help, .board: false
         }
     }
 }

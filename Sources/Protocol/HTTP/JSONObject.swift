@@ -27,6 +27,11 @@ package struct JSONObject {
         text += (value ? "true" : "false").utf8
     }
 
+    mutating func add(_ name: StaticString, _ result: JSONResult) {
+        begin(name)
+        result.append(to: &text)
+    }
+
     /// A key, as it stands in a path.
     package mutating func add(_ name: StaticString, _ key: [UInt8]) {
         begin(name)

@@ -27,10 +27,15 @@ package struct JSONFramer {
     }
 
     private let objectBytesMax: Int
+    private let readsAnswers: Bool
     private var state = State.between
     private var input = InputBuffer()
 
-    package init(objectBytesMax: Int = Limits.jsonObjectBytesMax) { self.objectBytesMax = objectBytesMax }
+    /// - Parameter readsAnswers: they may nest, as the results of commands do.
+    package init(objectBytesMax: Int = Limits.jsonObjectBytesMax, readsAnswers: Bool = false) {
+        self.objectBytesMax = objectBytesMax
+        self.readsAnswers = readsAnswers
+    }
 
     /// What the ranges of `next` refer to.
     package var bytes: [UInt8] { input.bytes }
@@ -84,7 +89,7 @@ package struct JSONFramer {
             case .between:
                 guard skipWhiteSpace() else { return nil }
                 guard input.bytes[input.start] == UInt8(ascii: "{") else { return refuseStart() }
-                state = .inside(JSONObjectScan(start: input.start, bytesMax: objectBytesMax))
+                state = .inside(JSONObjectScan(start: input.start, bytesMax: objectBytesMax, isAnswer: readsAnswers))
             case .inside(var scan):
                 let step = scan.scan(input.bytes.span)
                 switch step {

@@ -16,7 +16,7 @@ struct JSONObjectScan {
         case nowhere
     }
 
-    private enum BoundReason { case tooLong, nested, tooManyFields }
+    private enum BoundReason { case tooLong, nested, tooManyFields, tooManyWords }
 
     /// Where the object begins.
     private(set) var start: Int
@@ -30,11 +30,15 @@ struct JSONObjectScan {
     private var depth = 0
     private var depthMax = 0
     private var commas = 0
+    /// Those within the field that may nest.
+    private var innerCommas = 0
+    private let isAnswer: Bool
     /// The innermost 64 open brackets, the last of them in the lowest bit; 1: a brace.
     private var kinds: UInt64 = 0
 
     /// - Parameter start: where a `{` stands.
-    init(start: Int, bytesMax: Int) {
+    init(start: Int, bytesMax: Int, isAnswer: Bool) {
+        self.isAnswer = isAnswer
         self.start = start
         position = start
         bound = start + bytesMax
@@ -64,6 +68,12 @@ struct JSONObjectScan {
                 end = min(bytes.count, bound)
             case UInt8(ascii: "}"), UInt8(ascii: "]"):
                 if let step = close(byte) { return step }
+            case UInt8(ascii: ",") where depth > 1:
+                innerCommas += 1
+                if innerCommas == RESPCommand.jsonWordsMax, !isAnswer {
+                    refuse(.tooManyWords)
+                    end = min(bytes.count, bound)
+                }
             case UInt8(ascii: ","):
                 commas += 1
                 if commas == Limits.jsonFieldsMax {
@@ -102,12 +112,21 @@ struct JSONObjectScan {
             if let resume = strayOpening(bytes) {
                 return .fault(JSONFault("bad JSON: the object has no end before the next one"), resume)
             }
-            if depthMax == 1 { refuse(.nested) }
+            if !isAnswer, depthMax > 1 || !beginsCommand(bytes) { refuse(.nested) }
         }
         depth += 1
         depthMax = max(depthMax, depth)
         kinds = kinds << 1 | (byte == UInt8(ascii: "{") ? 1 : 0)
         return nil
+    }
+
+    /// Whether the bracket here opens the one array that a request may have.
+    private func beginsCommand(_ bytes: Span<UInt8>) -> Bool {
+        let name: StaticString = "\"command\""
+        var end = position
+        while end > start, bytes[end - 1] == UInt8(ascii: ":") || JSONText.isWhiteSpace(bytes[end - 1]) { end -= 1 }
+        return bytes[position] == UInt8(ascii: "[")
+            && JSONText.equals(bytes.extracting(max(start, end - name.utf8CodeUnitCount)..<end), name)
     }
 
     /// A value can only follow a colon, a comma or a bracket: an opening bracket after anything else means
@@ -127,7 +146,7 @@ struct JSONObjectScan {
 
     private mutating func close(_ byte: UInt8) -> Step? {
         let isBrace = byte == UInt8(ascii: "}")
-        // Beyond 64 levels the kinds of the outermost are forgotten; nesting is refused in any case.
+        // Beyond 64 levels the kinds of the outermost are forgotten; nothing so deep is taken in any case.
         if depthMax <= 64, (kinds & 1 == 1) != isBrace {
             return .fault(JSONFault("bad JSON: a bracket closes what another kind opened"), .nextLine)
         }
@@ -149,6 +168,7 @@ struct JSONObjectScan {
         switch boundReason {
         case .tooLong: JSONFault("the object is over the limit of \(bytesMax) bytes", closes: true)
         case .nested: JSONFault("nesting: an object or array within the object", closes: true)
+        case .tooManyWords: .tooManyWords(closes: true)
         case .tooManyFields: JSONFault("more than \(Limits.jsonFieldsMax) fields", closes: true)
         }
     }

@@ -36,7 +36,7 @@ package struct JSONPlainWriter {
                 return place.count
             }
         case .value(let entry?):
-            guard Self.isPlain(entry.value) else { return writeAnyhow(entry, key, &output) }
+            guard !entry.isCollection, Self.isPlain(entry.value) else { return writeAnyhow(entry, key, &output) }
             write(key, entry.value, entry.version, entry.timestamp, into: &output)
         case .written(let version, let timestamp):
             write(key, nil, version, timestamp, into: &output)

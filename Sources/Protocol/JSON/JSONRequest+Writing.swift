@@ -16,6 +16,10 @@ extension JSONRequest {
         switch kind {
         case .operation(let operation): write(operation, to: &output)
         case .administration(let text): JSONText.appendValue(Array(text.utf8), to: &output)
+        case .command(let words):
+            JSONText.append(literal: ",\"command\":", to: &output)
+            words.appendJSON(to: &output)
+            writeTerms(to: &output)
         case .slots where !key.isEmpty:
             JSONText.append(literal: ",\"key\":", to: &output)
             JSONText.append(key.span, to: &output)
@@ -30,6 +34,7 @@ extension JSONRequest {
         case .status: JSONText.append("STATUS", to: &output)
         case .slots: JSONText.append("SLOTS", to: &output)
         case .administration: JSONText.append("ADMIN", to: &output)
+        case .command: JSONText.append("COMMAND", to: &output)
         case .operation(.get): JSONText.append("GET", to: &output)
         case .operation(.batch): JSONText.append("BATCH", to: &output)
         case .operation(.query), .operation(.transaction), .operation(.procedure): break
@@ -53,6 +58,10 @@ extension JSONRequest {
             JSONText.append(key.span, to: &output)
         }
         if case .write(let write) = operation { write.appendFields(to: &output) }
+        writeTerms(to: &output)
+    }
+
+    private func writeTerms(to output: inout [UInt8]) {
         if consistency != .quorum {
             JSONText.append(literal: ",\"consistency\":", to: &output)
             JSONText.append(consistency.name, to: &output)
@@ -95,6 +104,7 @@ extension JSONRequest {
     }
 
     private func check() throws(JSONFault) {
+        if case .command(let words) = kind, words.count > RESPCommand.jsonWordsMax { throw .tooManyWords() }
         guard case .operation(let operation) = kind else { return }
         switch operation {
         case .batch(let items): return try check(items)

@@ -9,11 +9,13 @@ package struct JSONRequest: Equatable, Sendable {
         case slots
         /// An operator's command in words; the answer carries words in its value. It has no key.
         case administration(String)
+        /// Of Redis. On the wire it has no key beside its words.
+        indirect case command(RESPCommand)
     }
 
     package let kind: Kind
     /// 1 to `Limits.keyBytesMax` bytes of UTF-8; empty where there is none.
-    package let key: [UInt8]
+    package var key: [UInt8]
     package let consistency: Consistency
     /// Whose keys these are. Here they stand as the client wrote them, not as their slot names them.
     package var database: Database

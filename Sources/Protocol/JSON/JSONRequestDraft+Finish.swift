@@ -5,6 +5,7 @@ extension JSONRequestDraft {
     func finish(_ parser: JSONRequestParser?) throws(JSONRequestError) -> JSONRequest {
         do throws(JSONFault) {
             if let fault { throw fault }
+            if command != nil, verb != .command { throw Self.nesting(in: "command") }
             if needsDatabase, database == nil { throw JSONFault("missing database") }
             if database != nil, parser == nil { throw JSONFault("database stands in the batch, not in its writes") }
             let items = verb == .batch ? try items(parser) : []
@@ -22,6 +23,7 @@ extension JSONRequestDraft {
         if case .status = verb { return .status }
         if case .slots = verb { return .slots }
         if case .administration = verb { return .administration(String(decoding: try plainValue(), as: UTF8.self)) }
+        if case .command = verb { return .command(try words()) }
         guard key != nil else { throw JSONFault("missing key") }
         guard verb != .get else {
             // A condition is never passed over: who sends one relies on it.
@@ -34,6 +36,14 @@ extension JSONRequestDraft {
                 Write(
                     try action(of: verb), if: try plainExpectation(), for: try lifetime(of: verb),
                     answersOld: answersOld)))
+    }
+
+    private func words() throws(JSONFault) -> RESPCommand {
+        guard let command else { throw JSONFault("missing command: an array of its words") }
+        guard key == nil, value == nil, expectation == nil, !answersOld, ttl == nil, !keepsTTL else {
+            throw JSONFault("a command has no key, value, condition, ttl or get beside its words")
+        }
+        return try RESPCommand(json: command, isBase64: isBase64)
     }
 
     /// Those of a batch: requests, one after another, in `value`.
@@ -81,7 +91,7 @@ extension JSONRequestDraft {
             guard let amount else { throw JSONFault("missing by") }
             return .addDecimal(amount)
         case .expire: return .keep
-        case .delete, .get, .batch, .status, .slots, .administration: return .delete
+        case .delete, .get, .batch, .status, .slots, .administration, .command: return .delete
         }
     }
 

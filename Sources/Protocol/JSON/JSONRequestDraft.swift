@@ -1,7 +1,9 @@
 /// What is known of a request while its fields are read. The first thing that is wrong is kept, and reading
 /// goes on, so that the answer can carry id and key wherever they stand.
 struct JSONRequestDraft {
-    enum Verb { case get, set, delete, incr, incrByFloat, append, setRange, cas, expire, batch, status, slots, administration }
+    enum Verb {
+        case get, set, delete, incr, incrByFloat, append, setRange, cas, expire, batch, status, slots, administration, command
+    }
     /// What `ttl` says.
     enum TTL { case forever, milliseconds(UInt64) }
 
@@ -10,6 +12,8 @@ struct JSONRequestDraft {
     var fault: JSONFault?
     var verb: Verb?
     var value: [UInt8]?
+    /// The array, as it was written.
+    var command: [UInt8]?
     var isBase64 = false
     var ttl: TTL?
     var keepsTTL = false
@@ -43,7 +47,9 @@ struct JSONRequestDraft {
     private mutating func read(_ field: JSONField, named name: JSONFieldName?, in bytes: Span<UInt8>) throws(JSONFault) {
         guard field.kind != .nested else {
             let text = try JSONText.decode(bytes, field.name)
-            throw JSONFault("nesting: field \"\(JSONText.excerpt(text))\" must not be an object or array")
+            // No `JSONFieldName`: a scalar of that name is passed over, as it always was.
+            guard text.elementsEqual("command".utf8) else { throw Self.nesting(in: JSONText.excerpt(text)) }
+            return command = JSONText.copy(bytes, field.value)
         }
         switch name {
         case .type: try readType(try JSONWord(string: field, named: .type, in: bytes), bytes)
@@ -69,6 +75,8 @@ struct JSONRequestDraft {
             if field.kind == .string { _ = try field.decode(in: bytes) }
         }
     }
+
+    static func nesting(in field: String) -> JSONFault { JSONFault("nesting: field \"\(field)\" must not be an object or array") }
 
     // MARK: - Fields
 
@@ -99,6 +107,8 @@ struct JSONRequestDraft {
             verb = .slots
         } else if type.equals("admin", in: bytes) {
             verb = .administration
+        } else if type.equals("command", in: bytes) {
+            verb = .command
         } else if type.equals("response", in: bytes) {
             throw JSONFault("type RESPONSE is not a request")
         } else if !needsDatabase, let plain = type.without(end: "_in_database", in: bytes) {

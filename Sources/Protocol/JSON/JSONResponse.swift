@@ -21,6 +21,11 @@ package struct JSONResponse: Equatable, Sendable {
     package var oldVersion: String?
     /// What the client has seen now, for its next request.
     package var seen: [UInt8]?
+    /// Of a command: a JSON text (`JSONResult`), and whether its strings are base64.
+    package var result: [UInt8]?
+    package var isResultBase64 = false
+    /// The type of the collection that was met in the place of a value.
+    package var holds: String?
 
     package init() {}
 

@@ -12,7 +12,10 @@ package struct JSONResponseParser {
         var hasStatus = false
         var fields = try JSONFields(bytes, scanner: scanner)
         while let field = try fields.next(in: bytes) {
-            guard let name = try names.take(bytes, field.name) else { continue }
+            guard let name = try names.take(bytes, field.name) else {
+                try readOfCollections(field, bytes, into: &response)
+                continue
+            }
             switch name {
             case .id: response.id = try id(field, bytes)
             case .key: response.key = try field.text(named: name, in: bytes)
@@ -48,6 +51,7 @@ package struct JSONResponseParser {
         guard isResponse else { throw JSONFault("type is not RESPONSE") }
         guard hasStatus else { throw JSONFault("missing status") }
         if isBase64 {
+            response.isResultBase64 = response.result != nil
             response.value = try plain(response.value, .value)
             response.old = try plain(response.old, .old)
         }
@@ -55,6 +59,15 @@ package struct JSONResponseParser {
     }
 
     package func parse(_ bytes: [UInt8]) throws(JSONFault) -> JSONResponse { try parse(bytes.span) }
+
+    private func readOfCollections(_ field: JSONField, _ bytes: Span<UInt8>, into response: inout JSONResponse) throws(JSONFault)
+    {
+        let name = bytes.extracting(field.name)
+        if JSONText.equals(name, "\"result\"") { response.result = JSONText.copy(bytes, field.value) }
+        if JSONText.equals(name, "\"holds\""), field.kind == .string {
+            response.holds = String(decoding: try field.decode(in: bytes), as: UTF8.self)
+        }
+    }
 
     private func plain(_ value: [UInt8]?, _ name: JSONFieldName) throws(JSONFault) -> [UInt8]? {
         guard let value else { return nil }

@@ -1,6 +1,6 @@
 /// The answers that come back on one connection, in order, from the pieces in which its bytes come.
 package struct JSONResponseReader {
-    private var framer = JSONFramer()
+    private var framer = JSONFramer(readsAnswers: true)
     private let parser = JSONResponseParser()
 
     package init() {}

@@ -5,10 +5,14 @@ package enum JSONResponseWriter {
     package static func write(
         _ outcome: Outcome, to request: JSONRequest, node: NodeID, into output: inout [UInt8]
     ) {
-        begin(id: request.id, key: request.key, &output)
+        begin(id: request.id, key: request.kind.isCommand ? [] : request.key, &output)
         var seen = request.seen
         let outcome = seen?.take(outcome, in: request.slot) ?? outcome
         switch outcome {
+        case .found(let entry) where entry.isCollection:
+            write(Present(entry), &output)
+            fail("refused: " + entry.notAString, &output)
+        case .written(_, _, .reply), .answer(.reply): write(ofCommand: outcome, &output)
         case .found(let entry):
             JSONText.appendValue(entry.value, to: &output)
             write(entry.timestamp, entry.version, &output)
@@ -120,9 +124,28 @@ package enum JSONResponseWriter {
             }
         case .old(.nothing): JSONText.append(literal: ",\"old\":null", to: &output)
         case .old(let present):
-            if case .entry(let entry) = present { JSONText.append(entry.value, as: ",\"old\":", to: &output) }
+            if case .entry(let entry) = present { write(entry, as: ",\"old\":", &output) }
             guard let version = present.version else { return }
             write(version, as: ",\"old_version\":\"", &output)
+        }
+    }
+
+    /// Of a collection only its type.
+    private static func write(_ entry: Entry, as name: StaticString, _ output: inout [UInt8]) {
+        guard entry.isCollection else { return JSONText.append(entry.value, as: name, to: &output) }
+        JSONText.append(literal: ",\"holds\":", to: &output)
+        JSONText.append(entry.typeName, to: &output)
+    }
+
+    private static func write(ofCommand outcome: Outcome, _ output: inout [UInt8]) {
+        switch outcome.result {
+        case .success(let result):
+            JSONText.append(literal: ",\"result\":", to: &output)
+            result.append(to: &output)
+            if case .written(let version, let timestamp, _) = outcome { write(timestamp, version, &output) }
+            succeed(&output)
+        case .failure(let fault): fail((fault.message.hasPrefix("TRYAGAIN") ? "busy: " : "refused: ") + fault.message, &output)
+        case nil: fail("unavailable: " + (outcome.ofCommand.unavailability ?? ""), &output)
         }
     }
 
@@ -131,7 +154,7 @@ package enum JSONResponseWriter {
         switch present {
         case .nothing: JSONText.append(literal: ",\"value\":null", to: &output)
         case .entry(let entry):
-            JSONText.appendValue(entry.value, to: &output)
+            write(entry, as: ",\"value\":", &output)
             write(entry.timestamp, entry.version, &output)
         case .replaced(let version): write(version, &output)
         }
@@ -172,6 +195,10 @@ package enum JSONResponseWriter {
 }
 
 extension JSONRequest.Kind {
+    fileprivate var isCommand: Bool {
+        if case .command = self { true } else { false }
+    }
+
     /// It needs a value, without saying so.
     fileprivate var isChangeOfExpiry: Bool {
         if case .operation(.write(let write)) = self { write.action == .keep && write.condition == .any } else { false }

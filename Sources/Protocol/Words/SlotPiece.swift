@@ -60,8 +60,17 @@ package struct SlotPiece: Equatable, Sendable {
         switch Space(of: name, in: slot) {
         case nil: name.count <= Limits.keyBytesMax
         case .database, .scripts: name.count <= Space.prefixBytes + Limits.keyBytesMax
-        case .replies, .pages, .garbage: false
+        case .pages: name.count == CollectionID.pageNameBytes
+        case .replies, .garbage: false
         }
+    }
+
+    /// Of an entry that comes from outside; nil: it is no head, or none can have that name.
+    package static func head(_ content: Content, under name: UnsafeRawBufferPointer, in slot: Slot) -> CollectionHead? {
+        guard carries(name, in: slot), Database(of: name, in: slot) != nil, content.bytes.count < Limits.largeValueBytes else {
+            return nil
+        }
+        return content.head
     }
 
     /// Bytes that it takes, roughly.

@@ -12,6 +12,11 @@ extension HTTPConversation {
         case .explain(let key, let database): begin(HTTPExplainJob(key, in: database, exchange))
         case .slots(let request): begin(HTTPSlotsJob(request, exchange))
         case .entries(let entries, let slot): begin(HTTPEntriesJob(entries, in: slot, exchange))
+        case .pages(let request):
+            switch request.step {
+            case .reserve(let count): begin(HTTPIDsJob(request, count: count, exchange))
+            case .write(let parts): begin(HTTPPagesJob(request, parts, exchange))
+            }
         case .status: askDesk(exchange, .status) { $0.requestStatus(token: $1) }
         case .administration(let text): askDesk(exchange, .result) { $0.administer(text, token: $1) }
         case .inquiry(let text): askDesk(exchange, .status) { $0.administer(text, token: $1) }

@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 
 /// A client that speaks HTTP: a program, a person with `curl`, or a browser.
 ///
@@ -7,6 +8,7 @@ import TorcProtocol
 final class HTTPConversation: Conversation {
     enum Open {
         case key(HTTPKeyRequest, HTTPExchange)
+        case command(HTTPExchange)
         case desk(HTTPExchange, DeskAnswer)
         /// A question of the job.
         case question(tag: Int)
@@ -63,9 +65,24 @@ final class HTTPConversation: Conversation {
         answers.clearOutput()
         showsData = false
     }
-    func hurry() { job?.hurry() }
+
+    func hurry() {
+        job?.hurry()
+        endWaiting()
+    }
+
+    /// Of the command that is under way.
+    var commandToken: UInt64? {
+        guard !answers.isEmpty, case .command = answers.waiting(answers.tail - 1) else { return nil }
+        return ClientToken(place: place, sequence: answers.tail - 1).rawValue
+    }
+
+    private func endWaiting() {
+        if let commandToken { clients.endWaiting(commandToken) }
+    }
 
     func close() {
+        endWaiting()
         job = nil
         clients.http.remove(self)
     }
@@ -73,7 +90,8 @@ final class HTTPConversation: Conversation {
     // MARK: Requests
 
     func takeNext(openMax: Int) -> ConversationStep {
-        guard !hasEnded else { return .ends }
+        // A connection that ends is not read, and nobody would notice that the client of a waiting command has gone.
+        guard !hasEnded else { return commandToken != nil ? .blocked : .ends }
         guard !isBlocked else { return reader.pendingBytes > 0 ? .blocked : .needsBytes }
         if takeUsual() { return .taken }
         do throws(HTTPFault) {
@@ -96,10 +114,12 @@ final class HTTPConversation: Conversation {
     }
 
     func endInput() {
+        endWaiting()
         if reader.isWithinMessage { refuse(HTTPFault(.badRequest, "the input ends within a request", closes: true)) }
     }
 
     func dropInput(_ reason: String) {
+        endWaiting()
         // Its answer would come behind the last one.
         job = nil
         refuse(HTTPFault(.requestTimeout, reason, closes: true))
@@ -172,10 +192,28 @@ final class HTTPConversation: Conversation {
             clients.http.keyRequests += 1
             if let slot = page.database.slot { return begin(HTTPDatabaseKeysJob(page, in: slot, exchange)) }
             begin(HTTPKeysJob(page, exchange))
+        case .command(let request):
+            clients.http.keyRequests += 1
+            submit(request, exchange)
+        case .collection(let page):
+            clients.http.keyRequests += 1
+            begin(HTTPCollectionJob(page, exchange))
         case .node(let request): carryOut(request, exchange)
         case .options: say(.options, exchange)
         case .help: say(clients.http.help, exchange)
         case .board: say(HTTPBoard.response, exchange)
+        }
+    }
+
+    private func submit(_ request: HTTPCommandRequest, _ exchange: HTTPExchange) {
+        do throws(RedisFault) {
+            let command = try LoneCommand(request.words, in: request.database)
+            // How long it waits says nothing of the node.
+            if command.mayWait { current = nil }
+            let token = ClientToken(place: place, sequence: answers.append(.command(exchange))).rawValue
+            clients.submit(command, consistency: request.consistency, token: token)
+        } catch {
+            say(HTTPCommandRequest.response(to: error.outcome), exchange)
         }
     }
 
@@ -247,6 +285,9 @@ final class HTTPConversation: Conversation {
                 response.lag = clients.redis.ring?.lag(of: request.slot)?.wholeMilliseconds
             }
             answer(sequence, response, exchange)
+        case .command(let exchange):
+            showsData = true
+            answer(sequence, HTTPCommandRequest.response(to: outcome), exchange)
         case .question(let tag):
             showsData = true
             answers.answer(sequence) { _, _ in }
@@ -302,7 +343,7 @@ final class HTTPConversation: Conversation {
     }
 
     private func write(_ answer: AnswerView, _ exchange: HTTPExchange, _ output: inout Output) {
-        if case .value(let entry?) = answer, entry.value.count < Limits.largeValueBytes {
+        if case .value(let entry?) = answer, !entry.isCollection, entry.value.count < Limits.largeValueBytes {
             clients.http.write(entry, to: exchange, at: now, into: &output)
         } else {
             clients.http.write(HTTPKeyRequest.response(toPlainGet: Outcome(answer)), to: exchange, at: now, into: &output)
@@ -314,5 +355,5 @@ final class HTTPConversation: Conversation {
         current = nil
     }
 
-    private var now: Timestamp { clients.redis.time ?? Timestamp(milliseconds: clients.loop.walltime) }
+    var now: Timestamp { clients.redis.time ?? Timestamp(milliseconds: clients.loop.walltime) }
 }

@@ -70,7 +70,8 @@ final class HTTPExplainJob: HTTPJob {
             return text.add("error", HTTPFault(outcome).message)
         }
         text.add("version", entry.version.description)
-        text.add("bytes", entry.value.count)
+        text.add("type", entry.typeName)
+        text.add("bytes", Int(clamping: UInt64(entry.value.count) &+ (entry.content.head?.pageBytes ?? 0)))
         text.add("written", entry.timestamp.rfc3339)
         text.add("expires", entry.expiry?.rfc3339)
     }

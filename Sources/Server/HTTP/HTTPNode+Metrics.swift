@@ -29,6 +29,7 @@ extension HTTPNode {
 
     private func measureClients(_ text: inout MetricsText) {
         text.add("torc_connections", .gauge, "Clients that are connected.", clients.count)
+        text.add("torc_connections_waiting", .gauge, "Clients whose command waits, as BLPOP does.", clients.waitingCount)
         text.add("torc_connections_limit", .gauge, "As many clients as may be connected.", clients.clientsMax)
         text.add("torc_connections_refused_total", .counter, "Clients turned away because of that.", clients.refusedCount)
         text.add("torc_client_input_bytes", .gauge, "Requests that have not come whole.", clients.inputBytes)

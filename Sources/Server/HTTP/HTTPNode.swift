@@ -127,6 +127,8 @@ final class HTTPNode {
           GET PUT DELETE /kv/KEY                   the body is the value; ?ttl=SECONDS&consistency=one|quorum|all&database=N
           POST /kv/KEY?op=incr&by=N                or ?op=append
           GET /kv?prefix=TEXT&limit=N&cursor=TEXT  keys
+          GET /collections/KEY?limit=N&cursor=TEXT elements of a hash, list, set, sorted set or stream
+          POST /command                            the body is a command of Redis: ["RPUSH","jobs","a"]
           GET /cluster                             the ring; /cluster/ring: its slots; /cluster/explain?key=KEY: one key
           GET /cluster/events                      the ring as it changes
           GET /cluster/plan?leave=ID               what would move; also join=ID, replicas=N, slot=N&copies=ID,ID

@@ -37,9 +37,12 @@ extension Replicator {
         }
     }
 
-    /// Behind which name to go on. Replies may be many, and none is wanted.
+    /// Behind which name to go on. Replies and ids of garbage may be many, and none is wanted.
     private func end(of run: EntryRun, in slot: Slot) -> [UInt8]? {
-        run.lastKey.map { Space(of: $0, in: slot) == .replies ? Space.replies.end(in: slot) : $0 }
+        guard let name = run.lastKey, let space = Space(of: name, in: slot), space == .replies || space == .garbage else {
+            return run.lastKey
+        }
+        return space.end(in: slot)
     }
 
     private func keys(behind key: [UInt8]?, of replica: Replica) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {

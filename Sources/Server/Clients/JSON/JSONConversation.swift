@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 
 /// A client that speaks the public protocol.
 final class JSONConversation: Conversation {
@@ -12,6 +13,8 @@ final class JSONConversation: Conversation {
     private var plain = LookAhead()
     private var ahead = JSONLookAhead()
     private var answers: AnswerQueue<JSONRequest>
+    /// The sequence of a command that may wait. What comes behind it is taken up when it has its answer, as Redis does.
+    private var waiter: UInt64?
 
     init(clients: Clients, place: Int, firstSequence: UInt64, parser: JSONRequestParser) {
         self.clients = clients
@@ -28,7 +31,8 @@ final class JSONConversation: Conversation {
     var hasOutput: Bool { answers.hasOutput }
     var output: Output { answers.output }
     var showsData: Bool { hasOutput }
-    var isBlocked: Bool { false }
+    var isBlocked: Bool { waiter != nil }
+    var commandToken: UInt64? { waiter.map { ClientToken(place: place, sequence: $0).rawValue } }
     var nextSequence: UInt64 { answers.tail }
     var pendingBytes: Int { reader.pendingBytes + ahead.bytes }
 
@@ -38,14 +42,18 @@ final class JSONConversation: Conversation {
     }
 
     func clearOutput() { answers.clearOutput() }
-    func close() {}
-    func hurry() {}
+    func close() { hurry() }
+
+    func hurry() {
+        if let commandToken { clients.endWaiting(commandToken) }
+    }
 
     func lookAhead(_ see: (RequestView) -> Void) {
         if ahead.isEmpty { plain.showOnly(in: reader, see) }
     }
 
     func takeNext(openMax: Int) -> ConversationStep {
+        guard waiter == nil else { return .blocked }
         if ahead.isEmpty, plain.look(into: reader), takePlain(openMax: openMax) {
             return reader.pendingBytes == 0 ? .takenAll : .taken
         }
@@ -61,11 +69,13 @@ final class JSONConversation: Conversation {
     }
 
     func endInput() {
+        hurry()
         guard pendingBytes > 0 else { return }
         refuse(JSONRequestError(JSONFault("bad JSON: the input ends within an object", closes: true)))
     }
 
     func dropInput(_ reason: String) {
+        hurry()
         reader = JSONRequestReader(parser: parser)
         plain.removeAll()
         ahead = JSONLookAhead()
@@ -114,8 +124,10 @@ final class JSONConversation: Conversation {
     }
 
     private func submit(_ request: JSONRequest, _ slot: Slot) {
+        if case .command(let words) = request.kind { return submit(words, of: request) }
         let token = ClientToken(place: place, sequence: answers.append(request)).rawValue
         switch request.kind {
+        case .command: break
         case .operation(let operation):
             let name = request.database.name(of: request.key)
             clients.submit(
@@ -127,6 +139,25 @@ final class JSONConversation: Conversation {
         }
     }
 
+    private func submit(_ words: RESPCommand, of request: JSONRequest) {
+        do throws(RedisFault) {
+            let command = try LoneCommand(words, in: request.database)
+            guard request.name == nil || !command.mayWait else {
+                throw RedisFault("ERR a command that waits takes no client and seq: it cannot be sent again")
+            }
+            var request = request
+            // What the client has seen goes by its slot.
+            request.key = command.key ?? []
+            let sequence = answers.append(request)
+            if command.mayWait { waiter = sequence }
+            clients.submit(
+                command, consistency: request.consistency, name: request.name,
+                token: ClientToken(place: place, sequence: sequence).rawValue)
+        } catch {
+            complete(answers.append(request), with: error.outcome, servedBy: clients.node)
+        }
+    }
+
     private func refuse(_ error: JSONRequestError) {
         answers.appendAnswer { JSONResponseWriter.write(error, node: clients.node, into: &$0.bytes) }
     }
@@ -134,6 +165,7 @@ final class JSONConversation: Conversation {
     // MARK: Answers
 
     func complete(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
+        if waiter == sequence { waiter = nil }
         answers.answer(sequence) { request, output in
             JSONResponseWriter.write(outcome, to: request, node: server, into: &output.bytes)
         }

@@ -1,0 +1,71 @@
+import Synchronization
+import TorcProtocol
+import TorcRedis
+
+/// Commands of Redis.
+extension TorcClient {
+    private static let lastTicket = Atomic<UInt64>(0)
+
+    /// Runs any command of Redis on keys: `command(["ZUNIONSTORE", "{a}all", 2, "{a}x", "{a}y"])`. In database 0 they are of one `{tag}`.
+    ///
+    /// One that waits does so for as long as it says, or until the task is cancelled.
+    /// - Parameter consistency: `one` counts as `quorum`.
+    /// - Throws: `refused` with the error of Redis.
+    @discardableResult
+    public func command(_ words: [any TorcElement], consistency: TorcConsistency = .quorum) async throws(TorcError) -> TorcReply {
+        guard !words.isEmpty else { throw TorcError(.invalidRequest, "a command without words") }
+        let command = try checked(RESPCommand(words.map { $0.torcBytes }))
+        let ticket = newTicket()
+        let outcome: Exchange.Outcome = await cancelling(ticket) { submit(command, consistency.word, ticket, finish: $0) }
+        return try TorcReply(try outcome.get())
+    }
+
+    /// For a thread that may be blocked: never from async code.
+    package func awaitAnswer(to words: RESPCommand, consistency: Consistency) throws(TorcError) -> Answer {
+        let reply = Reply<Exchange.Outcome>()
+        submit(try checked(words), consistency, newTicket()) { reply.deliver($0) }
+        guard let outcome = reply.wait() else { throw TorcError(.closed, "the client was closed") }
+        return try outcome.get()
+    }
+
+    /// Names a `SideTask`.
+    func newTicket() -> UInt64 { Self.lastTicket.add(1, ordering: .relaxed).newValue }
+
+    /// Waits for what `begin` sets off; a `SideTask` of that ticket hears when the task is cancelled.
+    func cancelling<Value: Sendable>(_ ticket: UInt64, _ begin: (_ finish: @escaping @Sendable (Value) -> Void) -> Void) async
+        -> Value
+    {
+        let cancel: @Sendable () -> Void = { [engine] in engine.run { $0.sideLines.cancel(ticket) } }
+        return await withTaskCancellationHandler {
+            await withCheckedContinuation { continuation in
+                begin { continuation.resume(returning: $0) }
+                // The handler may have run before there was anything to cancel.
+                if Task.isCancelled { cancel() }
+            }
+        } onCancel: {
+            cancel()
+        }
+    }
+
+    private func checked(_ words: RESPCommand) throws(TorcError) -> LoneCommand {
+        do throws(RedisFault) {
+            return try LoneCommand(words, in: database)
+        } catch {
+            throw TorcError(.invalidRequest, String(decoding: error.bytes, as: UTF8.self))
+        }
+    }
+
+    private func submit(
+        _ command: LoneCommand, _ consistency: Consistency, _ ticket: UInt64,
+        finish: @escaping @Sendable (Exchange.Outcome) -> Void
+    ) {
+        let request = JSONRequest(
+            kind: .command(command.words), key: command.key ?? [], consistency: consistency, database: database)
+        // One of too many words is refused on the usual way.
+        guard command.mayWait, command.words.count <= RESPCommand.jsonWordsMax else {
+            return submit(request, as: command, finish: finish)
+        }
+        let isTaken = engine.run { $0.sideLines.add(WaitingCommand(request, command, in: $0, finish: finish), as: ticket) }
+        if !isTaken { finish(.failure(TorcError(.closed, "the client was closed"))) }
+    }
+}

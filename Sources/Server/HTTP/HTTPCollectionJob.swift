@@ -1,0 +1,33 @@
+import TorcProtocol
+
+/// `GET /collections/KEY`: asks what the key holds, then for elements of that.
+final class HTTPCollectionJob: HTTPJob {
+    private let page: HTTPCollectionPage
+    private let slot: Slot
+    private let exchange: HTTPExchange
+    private var kind: CollectionHead.Kind?
+    private weak var conversation: HTTPConversation?
+
+    init(_ page: HTTPCollectionPage, _ exchange: HTTPExchange) {
+        self.page = page
+        self.exchange = exchange
+        slot = page.database.slot(of: page.key)
+    }
+
+    func begin(_ conversation: HTTPConversation) {
+        self.conversation = conversation
+        conversation.ask(.get, key: page.database.name(of: page.key), slot, tag: 0)
+    }
+
+    func take(_ outcome: Outcome, of tag: Int) {
+        guard let conversation else { return }
+        do throws(HTTPFault) {
+            if let kind { return conversation.finish(try page.response(to: outcome, of: kind), exchange) }
+            let found = try HTTPCollectionPage.kind(by: outcome)
+            kind = found
+            conversation.ask(.procedure(try page.procedure(for: found)), slot, tag: 0)
+        } catch {
+            conversation.finish(HTTPResponse(error), exchange)
+        }
+    }
+}
