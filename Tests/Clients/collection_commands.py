@@ -111,7 +111,8 @@ class Words:
         weights = [b'WEIGHTS', *[self.score] * (len(counted) - 1)]
         return counted + self.options(weights, [b'AGGREGATE', lambda: self.one([b'sum', b'MIN', b'MAX', b'x'])], b'WITHSCORES')
 
-    def timeout(self): return self.one([b'0', b'1', b'0.01', b'1e2'] if not self.odd() else [b'-1', b'x', b'', b' 1', b'nan', b'-0.5'])
+    # Short: a case that is made smaller may lose its MULTI.
+    def timeout(self): return self.one([b'0.01', b'1e-3'] if not self.odd() else [b'-1', b'x', b'', b' 1', b'nan', b'-0.5'])
     def popped(self): return self.options([b'COUNT', self.count], most=2)
     def limit(self): return self.options([b'LIMIT', self.count], most=2)
     def positions(self): return self.options([b'RANK', lambda: self.number(-3, 3)], [b'COUNT', self.count], [b'MAXLEN', self.count])

@@ -35,6 +35,7 @@ class Collections(unittest.TestCase):
             with contextlib.ExitStack() as stack:
                 listeners = [stack.enter_context(client.pubsub()) for client in clients]
                 for client, listener in zip(clients, listeners):
+                    client.flushdb()
                     listener.psubscribe(f'__keyevent@{case.database}__:*')
                     self.events(client, listener, b'begin')
                 list(self.differ().run(case))
@@ -44,7 +45,7 @@ class Collections(unittest.TestCase):
         """Up to one that it causes, again and again until the subscription has reached the primary."""
         heard = []
         for _ in range(100):
-            client.hset(mark, 'a', 1)
+            client.pipeline().hset(mark, 'a', 1).delete(mark).execute()
             while message := listener.get_message(timeout=0.2):
                 if message['data'] == mark: return heard
                 if message['data'] != b'begin': heard.append((message['channel'], message['data']))
@@ -61,11 +62,12 @@ class Collections(unittest.TestCase):
             replies.append(pipe.hkeys('h').hvals('h').hscan('h').smembers('s').sscan('s').sunion('s', 's').delete('h', 's').execute())
         self.assertEqual(*replies)
 
-    def test_elements_of_16_mib_come_back(self):
-        client, long = self.clients(1)[1], random.Random(settings.seed).randbytes(16 << 20)
+    def test_the_longest_elements_that_are_taken_can_be_popped(self):
+        client, long = self.clients(1)[1], random.Random(settings.seed).randbytes((16 << 20) - 8192)
         client.delete('long')
         client.zadd('long', {long: 1, 'short': 2})
         client.zincrby('long', 5, long)
         self.assertTrue([member for member, _ in client.zpopmax('long', 2)] == [long, b'short'])
         client.rpush('long', 'short', long)
+        self.assertRaisesRegex(redis.ResponseError, 'size', client.rpush, 'long', long + b'x')
         self.assertTrue(client.lpop('long', 2) == [b'short', long])

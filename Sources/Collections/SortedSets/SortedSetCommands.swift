@@ -90,7 +90,12 @@ enum SortedSetCommands {
         if set.head.isLarge { return try scan.reply(from: set.byMember) { context.text(ofScore: set.score(ofIndexed: $0)) } }
         try scan.readOptions()
         try set.forEach(in: 0..<set.count) { member, score throws(RedisFault) in
-            try scan.offer(member) { context.text(ofScore: score) }
+
+            // Redis gives the scores of a small one as it keeps them: as integers up to there.
+            try scan.offer(member) {
+                (1e17...0x1p62).contains(abs(score)) ? context.decimal(Int(score)) : context.text(ofScore: score)
+            }
+
         }
         scan.reply()
     }

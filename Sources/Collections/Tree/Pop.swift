@@ -42,10 +42,8 @@ struct Pop {
         guard let milliseconds = Int64(exactly: (seconds * 1_000).rounded(.up)), milliseconds >= 0 else {
             throw RedisFault("ERR timeout is negative")
         }
-        guard milliseconds <= .max - Int64(clamping: context.now.milliseconds) else {
-            throw RedisFault("ERR timeout is out of range")
-        }
-        return UInt64(milliseconds)
+        // A hundred years are as good as no end, and no deadline overflows.
+        return milliseconds / 1_000 > Limits.ttlSecondsMax ? 0 : UInt64(milliseconds)
     }
 
     /// The first key with elements that are not left to earlier waiters, and how many it may take of them.
