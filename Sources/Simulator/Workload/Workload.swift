@@ -269,7 +269,8 @@ final class Workload {
         tick += 1
         answered += 1
         if let history = item.history {
-            let isNothing = isRefused || result == .some(Outcome.unknownConflict)
+            // A conflict at `one` may be undone, and a late copy of the request take effect then.
+            let isNothing = isRefused || result == .some(Outcome.unknownConflict) && item.plan.consistency != .one
             if isNothing || (result == nil && !item.plan.isWrite) {
                 ledgers[item.ledger].history.refuse(history)
             } else if let result, item.plan.consistency != .one {

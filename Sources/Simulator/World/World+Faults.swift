@@ -167,7 +167,7 @@ extension World {
         switch fault {
         case .join(let number): known(number)?.start()
         case .leave(let number):
-            guard let node = known(number), node.isRunning, stayingNodes > staysMin,
+            guard let node = known(number), node.isRunning, stayingNodes > staysMin, !keepsTime(node),
                 !rots || wholeNodes > settings.replicas
             else { return }
             node.depart { $0.leave() }
@@ -176,7 +176,7 @@ extension World {
             node.depart { $0.stop() }
         case .forget(let number, let by):
             guard let node = known(number), let other = known(by), node !== other, !node.isUp, node.hasJoined,
-                other.isRunning, stayingNodes > staysMin, mayLose(node)
+                other.isRunning, stayingNodes > staysMin, !keepsTime(node), mayLose(node)
             else { return }
             node.retire()
             checks.lose(node)
@@ -210,6 +210,9 @@ extension World {
             $0.hasJoined && !$0.isReader && !$0.isRetired && $0.process?.phase != .leaving && $0.process?.phase != .left
         }
     }
+
+    /// A ring of one goes by its clock, however wrong. `stayingNodes` cannot tell who has left and is about to come back.
+    private func keepsTime(_ node: SimulatedNode) -> Bool { settings.missetsClock && node.number < 2 }
 
     /// Nodes that have all that they should have.
     private var wholeNodes: Int { nodes.count { $0.isRunning && !$0.isReader && $0.process?.phase == .ready } }

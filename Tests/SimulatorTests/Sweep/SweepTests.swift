@@ -36,6 +36,12 @@ final class SweepTests: XCTestCase {
         for seed: UInt64 in [207_471, 207_665, 238_347, 243_974, 257_019, 400_007, 402_097] { report(sweep(seed..<(seed + 1))) }
     }
 
+    func test_worldWithAWrongClock_neverShrinksToThatNode() {
+        var request = PlanRequest(seed: 16)
+        (request.nodes, request.faults) = (3, [.misset, .power, .leave, .join])
+        XCTAssertNil(World(PlanMaker.plan(request)).run())
+    }
+
     /// For a minute, or for as many seconds as TORC_SIM_SECONDS says.
     func test_freshSeeds_holdEveryLaw() {
         let seconds = ProcessInfo.processInfo.environment["TORC_SIM_SECONDS"].flatMap { Int64($0) } ?? 60
