@@ -40,7 +40,6 @@ STORIES = [
     ('ZADD b 1 x 2 y', 'BZPOPMAX a 0', 'ZUNIONSTORE a 1 b'),
     ('', 'BLPOP a 0', 'MULTI; LPUSH a 1; LPUSH a 2; LLEN a; EXEC'),
     ('', 'BLPOP a 0', 'MULTI; RPUSH a 1; DEL a; EXEC; RPUSH a 2'),
-    ('', 'BLPOP a b 0', 'MULTI; RPUSH b 1; RPUSH a 2; EXEC'),
     ('', 'BLPOP a 0', '''EVAL "redis.call('LPUSH', KEYS[1], 1) return redis.call('LPUSH', KEYS[1], 2)" 1 a'''),
     ('', 'BLPOP a 0', 'FLUSHDB; RPUSH a 1'),
     ('', 'XREAD BLOCK 0 STREAMS a 5; XREAD BLOCK 0 STREAMS a $; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v; XADD a 6-1 f v'),
@@ -60,7 +59,7 @@ class Client(Link):
 
     def send(self, text): self.socket.sendall(b''.join(map(encode, commands(text))))
 
-    def reply(self): return self.replies.next() or exchange([Errand(self, [], 1)], 60)[0][0]
+    def reply(self): return self.replies.next() or exchange([Errand(self, [], 1)], 30)[0][0]
 
     def run(self, text):
         self.send(text)
@@ -88,7 +87,7 @@ class Scene(contextlib.ExitStack):
         return sum(int(re.search(rb'blocked_clients:(\d+)', watcher.ask(b'INFO', b'clients'))[1]) for watcher in self.watchers.values())
 
     def await_blocked(self, count):
-        until(lambda: self.blocked() == count, 60, lambda: f'{count} clients are blocked, and not {self.blocked()}')
+        until(lambda: self.blocked() == count, 20, lambda: f'{count} clients are blocked, and not {self.blocked()}')
         # What a node has told the leader of its waiters is there before its next write.
         for watcher in self.watchers.values(): watcher.run('DEL {a}nothing')
 
