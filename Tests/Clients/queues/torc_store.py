@@ -29,15 +29,25 @@ class TorcStore:
         nodes = [self.spared] if self.spared else self.healthy
         return nodes[next(self.turns) % len(nodes)].address
 
+    def _exposed(self):
+        """The one that has run longest first."""
+        return [node for node in self.ring.nodes if node is not self.spared]
+
     def leader(self):
-        if self.ring.leader('db1') is self.spared: self.ring.order('MOVE', 'db1', self.ring.nodes[-1].name)
-        return until(lambda: (node := self.ring.leader('db1')) is not self.spared and node, 60, 'another node leads')
+        """The lead is first moved to the oldest node. Left alone it returns to the node that was killed last, which has no clients."""
+        node = self._exposed()[0]
+        self.ring.order('MOVE', 'db1', node.name)
+        until(lambda: self.ring.leader('db1') is node, 60, f'{node.name} leads')
+        return node
 
     def follower(self):
-        leader = self.leader()
-        return next(node for node in self.ring.nodes if node not in (leader, self.spared))
+        leader = self.ring.leader('db1')
+        return next(node for node in self._exposed() if node is not leader)
 
-    def restart(self, node): node.start(next(other for other in self.ring.nodes if other is not node)).await_ready()
+    def restart(self, node):
+        self.ring.nodes.remove(node)
+        self.ring.nodes.append(node)
+        node.start(self.ring.nodes[0]).await_ready()
 
     def replace(self, node):
         self.ring.nodes.remove(node)
