@@ -20,7 +20,7 @@ package final class CommandRunner: ProcedureRunner {
     package var processorTime: () -> UInt64 = { 0 }
 
     /// Of a long reply, after which others are served.
-    package var pieceBytes = 128 << 10
+    package var pieceBytes = 64 << 10
     /// That of the latest view.
     private var run: ProcedureRun?
     private lazy var probing = ProcedureRun(of: self, on: nil)
@@ -29,16 +29,20 @@ package final class CommandRunner: ProcedureRunner {
 
     package var memoryBytes: Int { lua.memoryBytes }
 
-    package func run(_ procedure: Procedure, on view: any SlotView) -> [UInt8]? {
-        if run?.view !== view { run = ProcedureRun(of: self, on: view) }
-        return run?.run(procedure, seed: view.draw())
+    package func run(_ procedure: Procedure, on view: any SlotView) throws(OperationFault) -> [UInt8] {
+        if let run, run.view === view { return try run.run(procedure, seed: view.draw()) }
+        run = ProcedureRun(of: self, on: view)
+        return try run(procedure, on: view)
     }
 
     /// Runs it up to the first key that it computes.
     package func probe(_ procedure: Procedure, at now: Timestamp, seed: UInt64) -> Probe {
         probing.draft.begin(.zero, in: Slot(key: []), at: now)
-        let reply = probing.run(procedure, seed: seed)
-        return probing.neededSlot.map { .needs($0) }
-            ?? .answered(reply.map { .answer(.reply($0)) } ?? .refused(.procedureTooSlow))
+        do {
+            let reply = try probing.run(procedure, seed: seed)
+            return probing.neededSlot.map { .needs($0) } ?? .answered(.answer(.reply(reply)))
+        } catch {
+            return .answered(.refused(error))
+        }
     }
 }

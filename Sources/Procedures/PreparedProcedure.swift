@@ -14,6 +14,7 @@ package final class PreparedProcedure {
         self.call = call
         procedure = Procedure(call.commands, in: call.database, version, isWrite: call.isWrite)
         procedure.expectations = call.expectations
+        if call.addsData { procedure.need = .room }
         for case (let command, let kind?) in zip(call.commands, call.scripts) {
             let word = command.slice(1)
             let item = kind.isBySHA ? cache.find(sha: word) : call.transaction == nil ? try cache.add(word) : try? cache.add(word)

@@ -58,7 +58,10 @@ extension ProcedureRun {
         guard call.steps.count == 1 else { return call.reply.write(try results(of: call, on: view)[...], at: now, to: &writer) }
         switch call.steps[0] {
         case .read(let name): call.reply.write(only: .entry(entry(name)), at: now, to: &writer)
-        case .write(let item): call.reply.write(only: .answer(view.run(item)), at: now, to: &writer)
+        case .write(let item):
+            let answer = view.run(item)
+            if case .refused(.batchTooLarge) = answer { throw RedisFault(.batchTooLarge) }
+            call.reply.write(only: .answer(answer), at: now, to: &writer)
         }
     }
 

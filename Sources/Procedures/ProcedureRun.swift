@@ -7,7 +7,7 @@ typealias Words = UnsafeBufferPointer<Bytes>
 /// Runs procedures on one view, one after the other.
 ///
 /// Invariant: a command that fails, or a script that does not come to its end, has written nothing and published nothing. Other commands of
-/// its procedure stay.
+/// its procedure stay, unless it was a transaction's and met a limit that Redis has not.
 final class ProcedureRun {
     private static let commandsBetweenLooks = 8
     /// Of replies or changes, after which no further command that stands alone begins.
@@ -42,17 +42,16 @@ final class ProcedureRun {
     var database: Database { context.database }
     var now: Timestamp { draft.now }
 
-    /// - Returns: nil: it took too long.
-    func run(_ procedure: Procedure, seed: UInt64) -> [UInt8]? {
+    func run(_ procedure: Procedure, seed: UInt64) throws(OperationFault) -> [UInt8] {
         (context.database, context.seed, context.attempt, context.pieces) = (procedure.database, seed, .only, Pieces())
-        (neededSlot, deadline, hasRoom) = (nil, nil, view?.hasRoom ?? true)
+        (neededSlot, deadline, hasRoom) = (nil, nil, procedure.need == .nothing || view?.hasRoom != false)
         reply = ProcedureReply(capacity: 32 * procedure.commands.count)
         defer {
             reply = ProcedureReply()
             beginReply(.two)
         }
-        guard case .whole = procedure.manner else { return runAlone(procedure) ? reply.bytes : nil }
-        return runWhole(procedure) ? reply.bytes : nil
+        if case .whole = procedure.manner { try runWhole(procedure) } else { try runAlone(procedure) }
+        return reply.bytes
     }
 
     private func isLate() -> Bool {
@@ -64,22 +63,24 @@ final class ProcedureRun {
         return time >= deadline
     }
 
-    private func runWhole(_ procedure: Procedure) -> Bool {
+    private func runWhole(_ procedure: Procedure) throws(OperationFault) {
         var (untilLook, scripts) = (procedure.commands.count > 1 ? 0 : 1, 0)
         // With too long a reply nothing of it will count.
         for command in procedure.commands where neededSlot == nil && reply.bytes.count <= Limits.valueBytesMax {
             if untilLook == 0 {
-                guard !isLate() else { return false }
+                guard !isLate() else { throw .procedureTooSlow }
                 untilLook = Self.commandsBetweenLooks
             }
             draft.settle()
-            untilLook = run(command, of: procedure, &scripts, from: draft.mark()).isQuick ? untilLook - 1 : 0
+            let end = run(command, of: procedure, &scripts, from: draft.mark())
+            // Redis would have done it, and what follows may count on that.
+            if let limit = end.fault?.limit { throw limit }
+            untilLook = end.isQuick ? untilLook - 1 : 0
             appendReply()
         }
-        return true
     }
 
-    private func runAlone(_ procedure: Procedure) -> Bool {
+    private func runAlone(_ procedure: Procedure) throws(OperationFault) {
         let isOnly = procedure.commands.count == 1
         var (scripts, wasQuick) = (0, true)
         if case .piece(let rest) = procedure.manner { context.pieces.done = Int(clamping: rest.done) }
@@ -94,33 +95,29 @@ final class ProcedureRun {
             let end = run(command, of: procedure, &scripts, from: start.draft)
             // By itself it has pieces, and all the room that there is.
             let isCramped =
-                end.hasFailed || context.isTooLarge || reply.bytes.count + context.reply.output.count > Limits.valueBytesMax / 2
+                end.fault != nil || context.isTooLarge
+                || reply.bytes.count + context.reply.output.count > Limits.valueBytesMax / 2
             if !isOnly, context.pieces.rest != nil || index > 0 && isCramped {
                 draft.undo(to: start.draft)
                 reply.truncate(to: start.reply)
                 break
             }
-            if isOnly { return appendOnlyReply(to: procedure, hasFailed: end.hasFailed) }
+            if isOnly { return try appendOnlyReply(to: procedure, end.fault) }
             appendReply()
             wasQuick = end.isQuick
         }
-        return true
     }
 
-    /// - Returns: false: there is none, since an error cannot follow the pieces that have left.
-    private func appendOnlyReply(to procedure: Procedure, hasFailed: Bool) -> Bool {
-        if let wait = context.wait.take() {
-            reply.append(.wait(wait))
-            return true
-        }
+    private func appendOnlyReply(to procedure: Procedure, _ fault: RedisFault?) throws(OperationFault) {
+        if let wait = context.wait.take() { return reply.append(.wait(wait)) }
         var earlier: ProcedureReply.Rest?
         if case .piece(let rest) = procedure.manner { earlier = rest }
-        guard earlier == nil || !hasFailed else { return false }
+        // An error cannot stand behind the pieces that have left.
+        if earlier != nil, let fault { throw fault.limit ?? .damaged }
         if let (key, done) = context.pieces.rest, let snapshot = earlier?.snapshot ?? view?.keep(key) {
             reply.append(.rest(.init(snapshot: snapshot, done: UInt64(done))))
         }
         appendReply(from: earlier == nil ? 0 : context.pieces.start)
-        return true
     }
 
     private func appendReply(from start: Int = 0) {
@@ -135,9 +132,9 @@ final class ProcedureRun {
     /// - Parameter scripts: how many the commands before it have run.
     /// - Returns: whether it is of those that look at the time by themselves, if they take any.
     private func run(_ command: RESPCommand, of procedure: Procedure, _ scripts: inout Int, from start: Draft.Mark) -> (
-        isQuick: Bool, hasFailed: Bool
+        isQuick: Bool, fault: RedisFault?
     ) {
-        var end = (isQuick: false, hasFailed: false)
+        var end = (isQuick: false, fault: RedisFault?.none)
         beginReply(procedure.version)
         command.withWords { words in
             do throws(RedisFault) {
@@ -157,7 +154,7 @@ final class ProcedureRun {
                 try carryOut(words, info)
             } catch {
                 refuse(error, from: start)
-                end.hasFailed = true
+                end.fault = error
             }
         }
         return end
@@ -178,6 +175,12 @@ final class ProcedureRun {
         else { throw CommandTable.unknownInScript(RESPCommand(words)) }
         guard fits else { throw RedisFault("ERR Wrong number of args calling Redis command from script") }
         return info
+    }
+}
+
+extension RedisFault {
+    fileprivate var limit: OperationFault? {
+        [.procedureTooLarge, .procedureTooSlow, .batchTooLarge].first { RedisFault($0) == self }
     }
 }
 

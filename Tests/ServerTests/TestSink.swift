@@ -32,7 +32,7 @@ final class TestSink: RequestTaker, NodeDesk {
     /// What was said to be asked for soon.
     private(set) var expected: [[UInt8]] = []
 
-    func submitUnheard(_ procedure: Procedure, in slot: Slot) {}
+    func giveBack(_ procedure: Procedure, in slot: Slot) {}
     func endWaiting(_ token: UInt64) {}
     func isWaiting(_ token: UInt64) -> Bool { false }
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { expected += requests.map { Array($0.key) } }

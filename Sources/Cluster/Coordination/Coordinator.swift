@@ -317,7 +317,7 @@ package final class Coordinator {
     /// To be called at the end of each turn: configurations may have changed in it.
     package func onTurn() {
         if !outcomes.isEmpty { tellOutcomes() }
-        if !sequels.due.isEmpty { sendDueSequels() }
+        if sequels.isAnyDue { sendDueSequels() }
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         let changed = replicator.configurations.changed

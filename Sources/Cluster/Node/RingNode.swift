@@ -178,7 +178,7 @@ package final class RingNode {
     /// When the node wants a turn though nothing happens before; nil: it wants none.
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
-        return surveys.rounds.areOver && coordinator.sequels.due.isEmpty ? replicator.nextTurnAt : now
+        return surveys.rounds.areOver && !coordinator.sequels.isAnyDue ? replicator.nextTurnAt : now
     }
 
     /// Closes the turn. What the host was given to send in it is complete now.

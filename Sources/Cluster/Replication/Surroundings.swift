@@ -22,12 +22,18 @@ package protocol Replies: AnyObject {
     func confirm(_ token: UInt64)
 
     /// The next piece of a long reply, in RESP; `complete` brings the last.
-    /// - Returns: false: it is to come with that.
-    func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> Bool
+    func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> PieceReception
+}
+
+package enum PieceReception {
+    case taken
+    /// The client takes replies whole.
+    case withTheLast
+    case unwanted
 }
 
 extension Replies {
-    package func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> Bool { false }
+    package func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> PieceReception { .withTheLast }
 
     package func answer(_ token: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
         complete(token, with: Outcome(answer), servedBy: server)

@@ -33,5 +33,5 @@ extension Context {
 
 extension RedisFault {
     /// After `REPAIR -accept-incomplete`, or before what has rotted is mended.
-    static let damaged = RedisFault("ERR part of this collection is missing or damaged; DEL removes the key")
+    static let damaged = RedisFault(OperationFault.damaged)
 }

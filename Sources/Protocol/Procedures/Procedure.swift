@@ -24,9 +24,20 @@ package struct Procedure: Equatable, Sendable {
     /// Its commands decide that, not their outcome: one that happened to change nothing is logged too, so that it does not change
     /// something when it comes again.
     package var isWrite: Bool
+    /// What is done where a member has no room.
+    package enum Need: UInt8, Sendable {
+        /// Each command that adds data is refused.
+        case asItComes
+        /// All is: a transaction must not remove a job, and then fail to put it elsewhere.
+        case room
+        /// Nothing is: it puts back what was there a moment ago.
+        case nothing
+    }
+
+    package var need = Need.asItComes
     /// How many primaries may vanish with it before it is run no more: what kills a node must not walk round the ring. Its coordinator
     /// alone knows this.
-    package var lossesMax = UInt8.max
+    package var lossesMax = UInt8(3)
 
     package init(_ commands: [RESPCommand], in database: Database, _ version: RESPVersion, isWrite: Bool) {
         self.commands = commands
@@ -56,6 +67,7 @@ extension Procedure: WireFormat {
         writer.write(database.number)
         writer.write(version == .three)
         writer.write(isWrite)
+        writer.write(need.rawValue)
         writer.write(expectations)
         writer.write(UInt32(scripts.count))
         // A pipeline runs one script many times.
@@ -79,6 +91,8 @@ extension Procedure: WireFormat {
         database = Database(number: try reader.readUInt8())
         version = try reader.readBool() ? .three : .two
         isWrite = try reader.readBool()
+        guard let need = Need(rawValue: try reader.readUInt8()) else { throw .invalid("procedure") }
+        self.need = need
         expectations = try reader.readArray(elementBytesMin: 9)
         for _ in 0..<(try reader.readCount(elementBytesMin: 1)) {
             scripts.append(try reader.readBool() ? scripts.last ?? nil : try reader.readOptional())

@@ -12,6 +12,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
     case procedureTooLarge = 9
     case procedureTooSlow = 10
     case wrongType = 11
+    case damaged = 12
 
     package var message: String {
         switch self {
@@ -21,11 +22,12 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
         case .notADecimal: "value is not a decimal number"
         case .batchTooLarge: "values of the batch would be over the limit of \(Limits.valueBytesMax) bytes together"
         case .otherSlot: "keys of one write must be of one slot: give them one {tag}"
-        case .interrupted: "the node that was to run the script went away; nothing was done"
+        case .interrupted: "the node that was to run it went away; nothing was done"
         case .procedureTooLarge:
             "a command, script or transaction may answer with 16 MiB, and take 24 MiB with what it writes; nothing was done"
         case .procedureTooSlow:
             "the command or transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
+        case .damaged: "part of this collection is missing or damaged; DEL removes the key"
         case .wrongType: "the key holds a collection, not a string"
         case .notFinite: "increment would produce NaN or Infinity"
         }

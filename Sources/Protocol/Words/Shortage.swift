@@ -10,8 +10,7 @@ package enum Shortage: UInt8, Sendable, CaseIterable {
     package func forbids(_ operation: Operation) -> Bool {
         switch operation {
         case .get, .query: false
-        // It is told when it comes to such a write.
-        case .procedure: false
+        case .procedure(let procedure): procedure.need == .room
         case .write(let write): forbids(write)
         case .batch(let items): items.contains { forbids($0.write) }
         case .transaction(let transaction): transaction.batches.contains { $0.contains { forbids($0.write) } }

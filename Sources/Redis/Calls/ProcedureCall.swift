@@ -10,6 +10,7 @@ package struct ProcedureCall: Equatable, Sendable {
     package private(set) var slot: Slot?
     /// Whether one of them writes that is no script.
     package private(set) var isWrite = false
+    package private(set) var addsData = false
     package private(set) var expectations: [KeyedWrite] = []
     /// All that was queued, also what asks no key; nil: it is no transaction.
     package var transaction: [Call]?
@@ -29,6 +30,7 @@ package struct ProcedureCall: Equatable, Sendable {
         commands.append(command)
         if case .script(let kind) = info.kind { scripts.append(kind) } else { scripts.append(nil) }
         isWrite = isWrite || info.isWrite
+        addsData = addsData || info.addsData
     }
 
     mutating func expect(_ watched: [RedisSession.Watched]) {

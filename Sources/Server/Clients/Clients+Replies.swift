@@ -14,9 +14,12 @@ extension Clients: Replies {
         connection(of: token)?.answer(token.sequence, answer, servedBy: server)
     }
 
-    func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> Bool {
+    func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> PieceReception {
         let token = ClientToken(rawValue: token)
-        return (connection(of: token)?.conversation as? RedisConversation)?.take(piece, ofReplyTo: token.sequence) ?? false
+        guard let connection = connection(of: token) else { return .unwanted }
+        guard let conversation = connection.conversation as? RedisConversation else { return .withTheLast }
+        defer { connection.onAnswer() }
+        return conversation.take(piece, ofReplyTo: token.sequence) ? .taken : .unwanted
     }
 
     func confirm(_ token: UInt64) {

@@ -7,7 +7,7 @@ protocol RequestTaker: AnyObject {
     func take(_ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool) -> Int
     func submit(
         _ operation: Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64, request: ClientRequest?)
-    func submitUnheard(_ procedure: Procedure, in slot: Slot)
+    func giveBack(_ procedure: Procedure, in slot: Slot)
     func endWaiting(_ token: UInt64)
     func isWaiting(_ token: UInt64) -> Bool
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>)

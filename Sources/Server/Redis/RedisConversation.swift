@@ -32,6 +32,8 @@ final class RedisConversation: Conversation {
     var ahead = LookAhead()
     var foresight = KeyForesight()
     var answers: AnswerQueue<Open>
+    /// Of long replies that have not come whole.
+    var pieceBytes = 0
     var job: (any RedisJob)?
     /// It waits until all before it is answered.
     var nextJob: (any RedisJob)?
@@ -59,7 +61,7 @@ final class RedisConversation: Conversation {
 
     var speaks: ProtocolKind { .resp }
     var openRequests: Int { answers.count }
-    var answerBytes: Int { answers.bytes }
+    var answerBytes: Int { answers.bytes &+ pieceBytes }
     var hasOutput: Bool { answers.hasOutput }
     var output: Output { answers.output }
     /// Not what a session answers by itself, as PING.

@@ -20,7 +20,7 @@ extension Coordinator {
         guard let sequel = outcome.procedureReply?.sequel else {
             guard let known else { return replies.complete(token, with: outcome, servedBy: node) }
             return end(
-                known, with: known.pieces.isEmpty ? outcome : outcome.resp.map { Outcome(resp: known.pieces + $0) } ?? outcome,
+                known, with: known.pieces.isEmpty ? outcome : outcome.resp.map { Outcome(reply: known.pieces + $0) } ?? outcome,
                 node)
         }
         let item = known ?? Sequels.Item(token, procedure, in: slot, consistency)
@@ -34,10 +34,14 @@ extension Coordinator {
             if item.isOver { endWaiting(token) } else { leaveWithPrimary(item) }
         case .rest(let rest):
             let piece = outcome.resp ?? []
-            if !replies.take(piece, ofReplyTo: token) { item.pieces += piece }
+            switch replies.take(piece, ofReplyTo: token) {
+            case .taken: break
+            case .withTheLast: item.pieces += piece
+            case .unwanted: return end(item, with: .unavailable("its client is gone"), node)
+            }
             guard item.pieces.count <= Self.gatheredBytesMax else { return end(item, with: .refused(.procedureTooLarge), node) }
             item.procedure.manner = .piece(rest)
-            sequels.due.append(item)
+            sequels.unfinished.append(item)
         }
     }
 
@@ -57,17 +61,17 @@ extension Coordinator {
 
     /// Once in a turn, so that others are served between the pieces of a reply.
     func sendDueSequels() {
-        for _ in 0..<min(sequels.due.count, Self.sendsPerTurnMax) {
-            guard let item = sequels.due.popFirst() else { return }
-            guard !item.isOver || item.procedure.manner != .woken else {
-                endWithNothing(item)
-                continue
-            }
+        for _ in 0..<min(sequels.woken.count, Self.sendsPerTurnMax) {
+            guard let item = sequels.woken.popFirst() else { break }
             // The primary looks at the line when its turn ends: by then it has the try too.
             withdraw(item)
-            submit(.procedure(item.procedure), key: [], slot: item.slot, consistency: item.consistency, token: item.token)
-            if item.procedure.manner != .woken { return }
+            if item.isOver { endWithNothing(item) } else { send(item) }
         }
+        if let item = sequels.unfinished.popFirst() { send(item) }
+    }
+
+    private func send(_ item: Sequels.Item) {
+        submit(.procedure(item.procedure), key: [], slot: item.slot, consistency: item.consistency, token: item.token)
     }
 
     // MARK: Waiting
@@ -79,8 +83,23 @@ extension Coordinator {
         if item.lines != nil { endWithNothing(item) }
     }
 
-    /// For no client.
-    package func submitUnheard(_ procedure: Procedure, in slot: Slot) { ask(.procedure(procedure), of: [], in: slot) { _ in } }
+    /// Pushes what was popped for a client that is gone.
+    package func giveBack(_ procedure: Procedure, in slot: Slot) { giveBack(procedure, in: slot, triesLeft: 30) }
+
+    private func giveBack(_ procedure: Procedure, in slot: Slot, triesLeft: Int) {
+        var procedure = procedure
+        procedure.need = .nothing
+        ask(.procedure(procedure), of: [], in: slot) { [unowned self] outcome in
+            switch outcome {
+            case .written where outcome.resp?.first == UInt8(ascii: ":"): break
+            case .busy where triesLeft > 0, .unavailable where triesLeft > 0:
+                giveBack(procedure, in: slot, triesLeft: triesLeft - 1)
+            default:
+                replicator.notice(
+                    .warning("what was popped in slot \(slot) for a client that is gone may not have been put back"))
+            }
+        }
+    }
 
     /// Whether the command has found nothing, and has no try under way.
     package func isWaiting(_ token: UInt64) -> Bool { sequels.items[token]?.lines != nil }
@@ -88,13 +107,13 @@ extension Coordinator {
     private func endWithNothing(_ item: Sequels.Item) {
         var writer = RESPWriter(item.procedure.version)
         writer.nullArray()
-        end(item, with: Outcome(resp: writer.output.bytes), replicator.me.node)
+        end(item, with: Outcome(reply: writer.output.bytes), replicator.me.node)
     }
 
     func onWake(_ token: UInt64) {
         guard let item = sequels.items[token], item.lines != nil else { return }
-        (item.lines, item.placelessSince) = (nil, nil)
-        sequels.due.append(item)
+        (item.lines, item.cutOffSince) = (nil, nil)
+        sequels.woken.append(item)
     }
 
     private func place(for slot: Slot) -> Sequels.Place? {
@@ -103,19 +122,26 @@ extension Coordinator {
         return Sequels.Place(node: primary.node, session: replicator.session(with: primary.node), epoch: replica.epoch)
     }
 
+    private func reachesMajority(of slot: Slot) -> Bool {
+        let members = replicator.configuration(of: slot)?.members ?? []
+        return members.count(where: replicator.isReachable) > members.count / 2
+    }
+
     private func leaveWithPrimary(_ item: Sequels.Item) {
         guard let lines = item.lines else { return }
-        withdraw(item)
-        item.place = place(for: item.slot)
-        if let place = item.place {
-            item.placelessSince = nil
-            return replicator.send(
-                .waiter(.wait(item.token, in: item.slot, since: item.since, lines, toTry: item.procedure)), to: place.node)
+        if case let place = place(for: item.slot), place != item.place {
+            withdraw(item)
+            item.place = place
+            if let place {
+                replicator.send(
+                    .waiter(.wait(item.token, in: item.slot, since: item.since, lines, toTry: item.procedure)), to: place.node)
+            }
         }
+        guard item.place == nil || !reachesMajority(of: item.slot) else { return item.cutOffSince = nil }
         sequels.mayBeMisplaced = true
-        replicator.awaitPrimary(of: item.slot)
-        let since = item.placelessSince ?? replicator.now
-        item.placelessSince = since
+        if item.place == nil { replicator.awaitPrimary(of: item.slot) }
+        let since = item.cutOffSince ?? replicator.now
+        item.cutOffSince = since
         // A try tells the client why nothing can come.
         if replicator.now.since(since) > replicator.settings.requestTimeout { onWake(item.token) }
     }
@@ -133,18 +159,14 @@ extension Coordinator {
         }
         guard sequels.mayBeMisplaced, !replicator.has(.leaveWaitersBehind) else { return }
         sequels.mayBeMisplaced = false
-        let misplaced = sequels.items.values.filter { $0.lines != nil && ($0.place == nil || $0.place != place(for: $0.slot)) }
+        let misplaced = sequels.items.values.filter {
+            $0.lines != nil && ($0.cutOffSince != nil || $0.place != place(for: $0.slot) || !reachesMajority(of: $0.slot))
+        }
         for item in misplaced.sorted(by: { ($0.since, $0.token) < ($1.since, $1.token) }) { leaveWithPrimary(item) }
     }
 }
 
 extension Outcome {
-    /// Of a procedure of one command.
-    fileprivate init(resp: [UInt8]) {
-        var reply = ProcedureReply()
-        resp.withUnsafeBytes { reply.append(reply: $0) }
-        self = .answer(.reply(reply.bytes))
-    }
 
     fileprivate var resp: ArraySlice<UInt8>? {
         var reply = procedureReply

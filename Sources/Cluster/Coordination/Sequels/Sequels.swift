@@ -21,8 +21,8 @@ struct Sequels: ~Copyable {
         var lines: [Wait.Line]?
         var since = Version.zero
         var place: Place?
-        /// Since when it has none.
-        var placelessSince: Instant?
+        /// Since when its primary, or the majority of its slot, is out of reach.
+        var cutOffSince: Instant?
         /// It waits no more once the request that is under way has ended.
         var isOver = false
         var pieces: [UInt8] = []
@@ -36,8 +36,10 @@ struct Sequels: ~Copyable {
     private static let bucketMicroseconds: UInt64 = 10_000
 
     private(set) var items: [UInt64: Item] = [:]
-    /// For their next request.
-    var due = Deque<Item>()
+    /// Due for their next try, and for their next piece.
+    var woken = Deque<Item>()
+    var unfinished = Deque<Item>()
+    var isAnyDue: Bool { !woken.isEmpty || !unfinished.isEmpty }
     /// Whether a waiter may be elsewhere than at its primary.
     var mayBeMisplaced = false
     /// Tokens whose clients went before it was known whether they would wait.

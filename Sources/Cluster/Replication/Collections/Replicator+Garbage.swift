@@ -10,6 +10,8 @@ extension Replicator {
     /// So many bytes of a page count as one more.
     private static let bytesPerRemoval = 8 << 10
 
+    private static let removalsPerDiskRead = 16
+
     @inline(__always)
     func mustSeeHeads(_ replica: Replica) -> Bool {
         replica.tally.spaces.pages > 0 || !procedures.watched.isEmpty && procedures.watched.contains(replica.slot)
@@ -98,11 +100,14 @@ extension Replicator {
         }
         let prefix = id.name(in: .pages, of: replica.slot)
         var isBeyond = false
-        let next = walkNames(in: replica.slot, after: prefix, countMax: min(max(left, 1), settings.garbagePagesMax)) { view in
+        // Every member looks for what it removes, and may have to ask its disk.
+        let cost = prefix.withUnsafeBytes { store.look(in: replica.slot, at: $0) { _ in } } ? 1 : Self.removalsPerDiskRead
+        let next = walkNames(in: replica.slot, after: prefix, countMax: min(max(left / cost, 1), settings.garbagePagesMax)) {
+            view in
             isBeyond = !view.key.starts(with: prefix)
             guard !isBeyond else { return false }
             changes.append(.init(key: Array(view.key), change: .delete))
-            left -= 1 + view.value.count / Self.bytesPerRemoval
+            left -= cost + view.value.count / Self.bytesPerRemoval
             return left > 0
         }
         guard isBeyond || next == nil || has(.forgetGarbageEarly) else { return false }

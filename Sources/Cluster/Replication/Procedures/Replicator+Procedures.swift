@@ -30,7 +30,8 @@ extension Replicator {
         let draft = view.draft
         view.snapshot = snapshot
         if !procedure.expectations.isEmpty, let answer = view.batch.unmet(procedure.expectations) { return answer }
-        guard let reply = runner.run(procedure, on: view) else { return .refused(.procedureTooSlow) }
+        let reply: [UInt8]
+        do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
         if let request, reply.count > Limits.rememberedReplyBytesMax, !has(.forgetLongReplies) {
             let expiry = Timestamp(milliseconds: wallTime.milliseconds &+ Self.replyLifetime.wholeMilliseconds)
             let content = Content(reply, digest: reply.count >= Limits.largeValueBytes ? ContentDigest(of: reply) : nil)

@@ -26,11 +26,14 @@ extension Replicator {
     }
 
     func wakeWaiters() {
+        // One may be the first in thousands of lines.
+        var tried = Set<WaiterTable.ID>()
         procedures.waiters.takeDue { lines in
             let replica = replica(lines.slot)
-            guard replica.leadership?.phase == .open, replica.isTrusted else { return false }
+            guard replica.leadership?.phase == .open, replica.isTrusted, !procedures.isTurnLong() else { return false }
             for (_, line) in lines.all {
-                guard let first = line.first, !first.isWoken, wouldBeServed(first, replica) else { continue }
+                guard let first = line.first, !first.isWoken, tried.insert(first.id).inserted, wouldBeServed(first, replica)
+                else { continue }
                 // Who only reads leaves all to the next.
                 for waiter in first.procedure.isWrite ? [first] : line { wake(waiter) }
             }

@@ -39,7 +39,7 @@ final class WaiterTable {
     private var names: [Slot: [[UInt8]: Lines]] = [:]
     private var slots = SlotSet()
     private var due: [Lines] = []
-    /// Due, in slots that this node does not lead yet.
+    /// Due, where this node does not lead yet, or had no time.
     private var putOff: [Lines] = []
     /// In the order in which they were; some have left since.
     var woken = Deque<(waiter: Waiter, at: Instant)>()

@@ -51,7 +51,7 @@ extension RedisNode {
             ("maxclients", "\(clients?.clientsMax ?? 0)"),
             ("client_recent_max_input_buffer", "\(conversations.map(\.pendingBytes).max() ?? 0)"),
             ("client_recent_max_output_buffer", "\(conversations.map(\.answerBytes).max() ?? 0)"),
-            ("blocked_clients", "\(conversations.count(where: \.isWaiting))"), ("tracking_clients", "0"),
+            ("blocked_clients", "\(clients?.waitingCount ?? 0)"), ("tracking_clients", "0"),
             ("clients_in_timeout_table", "0"), ("pubsub_clients", "\(conversations.count { $0.type == "pubsub" })"),
         ]
     }

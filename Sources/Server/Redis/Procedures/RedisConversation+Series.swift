@@ -76,15 +76,17 @@ extension RedisConversation {
     }
 
     func take(_ piece: ArraySlice<UInt8>, ofReplyTo sequence: UInt64) -> Bool {
-        guard case .series(let series)? = answers.waiting(sequence), series.pieces.count <= clients.limits.outputBytesMax else {
+        guard case .series(let series)? = answers.waiting(sequence) else {
             return false
         }
         series.pieces.append(shared: Array(piece))
+        pieceBytes += piece.count
         return true
     }
 
     func complete(_ sequence: UInt64, of series: CommandSeries, with outcome: Outcome) {
         hasRead = true
+        pieceBytes -= series.pieces.count
         if !series.procedure.isWrite { seen?.seeUnknown(in: series.slot) }
         var writer = RESPWriter(series.procedure.version)
         var count = series.procedure.commands.count

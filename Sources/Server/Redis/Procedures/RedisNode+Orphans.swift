@@ -26,7 +26,7 @@ extension RedisNode {
         guard series.mayWait, let popped = reply?.next(publish: { _ in }),
             let push = series.procedure.commands.first?.undoing(popped)
         else { return false }
-        clients?.requests?.submitUnheard(Procedure([push], in: series.procedure.database, .two, isWrite: true), in: series.slot)
+        clients?.requests?.giveBack(Procedure([push], in: series.procedure.database, .two, isWrite: true), in: series.slot)
         return true
     }
 

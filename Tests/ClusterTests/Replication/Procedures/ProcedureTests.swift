@@ -128,6 +128,15 @@ final class ProcedureTests: XCTestCase {
         XCTAssertEqual(run("return #redis.call('lrange', 'c', 0, -1)"), ":50")
     }
 
+    func test_transaction_thatMeetsALimit_doesNothing() {
+        _ = run("redis.call('rpush', 'list', string.rep('x', 9000000))")
+        guard case .procedure(var procedure) = commands("copy list a", "copy list b", "del list") else { return XCTFail() }
+        procedure.manner = .whole
+        submit(.procedure(procedure), at: hosts[0])
+        XCTAssertEqual(outcome(), .refused(.batchTooLarge))
+        XCTAssertEqual(run("return redis.call('keys', '*')"), "*1 $4 list")
+    }
+
     // MARK: Scripts
 
     func test_script_thatFailsHalfway_leavesNothing() {
