@@ -86,7 +86,9 @@ struct Executor {
                 if !printsJSON { printer.error("nothing is there") }
                 return .keyNotFound
             }
-            if !printsJSON { for line in ReplyLines.lines(of: reply) { printer.line(line) } }
+            guard !printsJSON else { return .ok }
+            let hasPairs = ["HSCAN", "ZSCAN"].contains(Command.text(words[0]).uppercased())
+            for line in hasPairs ? ReplyLines.lines(ofScan: reply) : ReplyLines.lines(of: reply) { printer.line(line) }
             return .ok
         } catch {
             return report(error)

@@ -9,6 +9,12 @@ enum ReplyLines {
 
     static func lines(of reply: TorcReply) -> [[UInt8]] { reply.bytes.map { [$0] } ?? block(reply).map { Array($0.utf8) } }
 
+    /// Of HSCAN and ZSCAN, whose names and values come by turns behind the cursor.
+    static func lines(ofScan reply: TorcReply) -> [[UInt8]] {
+        let all = reply[1].elements
+        return lines(of: .array([reply[0], .array((0..<all.count / 2).map { .array([all[2 * $0], all[2 * $0 + 1]]) })]))
+    }
+
     private static func block(_ reply: TorcReply) -> [String] {
         switch reply {
         case .map(let pairs): return table(pairs.map { (word($0.name), $0.value) })
@@ -39,6 +45,7 @@ enum ReplyLines {
     /// Nil: it takes several.
     private static func line(_ reply: TorcReply) -> String? {
         guard case .array(let items) = reply else { return scalar(reply) }
+        if items.count == 2, let id = scalar(items[0]), let fields = line(items[1]) { return "\(id) \(fields)" }
         let words = items.compactMap(scalar)
         return words.count == items.count && !items.isEmpty ? words.joined(separator: " ") : nil
     }

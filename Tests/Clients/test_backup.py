@@ -5,8 +5,9 @@ import subprocess
 import time
 import unittest
 
-import processes
 import redis
+
+import processes
 import settings
 from processes import Ring, until
 
