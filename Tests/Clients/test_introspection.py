@@ -191,6 +191,17 @@ class Introspection(unittest.TestCase):
                 with self.subTest(name, protocol=protocol): self.assertEqual(information(yours), information(mine))
         with client() as r: self.assertEqual(r.command_count(), len(r.command()))
 
+    def test_every_command_on_a_type_is_there(self):
+        for category in ('string', 'bitmap', 'hash', 'list', 'set', 'sortedset', 'stream', 'geo', 'hyperloglog', 'blocking'):
+            mine, yours = [{item[1] for item in reply[1]} for reply in self.both('COMMAND', 'LIST', 'FILTERBY', 'ACLCAT', category)]
+            self.assertEqual((mine ^ yours) - {b'pfdebug', b'pfselftest'}, set(), category)
+
+    def test_keys_are_found_as_redis_finds_them(self):
+        for line in ('blpop a b 0', 'lcs a b', 'bitop and a b c', 'zunionstore a 2 b c', 'zunion 3 a b', 'blmpop 0 2 a b left',
+                     'xread count 1 streams a b 0 0', 'xreadgroup group g c streams a >', 'xread count 1 a', 'xinfo stream a',
+                     'sort a by b store c', 'georadius a 1 1 1 m store b', 'bitfield a get u8 0', 'bitfield a set u8 0 1'):
+            with self.subTest(line): self.assertEqual(*self.both('COMMAND', 'GETKEYSANDFLAGS', *line.split()))
+
     def test_command_docs_say_what_redis_says(self):
         """All but the sentences, since when an argument is there, and what has changed."""
         names, _ = self.listed()
@@ -316,8 +327,9 @@ class Introspection(unittest.TestCase):
         """Every other command of Redis: an error, that it is unknown or with the page, and the connection goes on."""
         if not targets.is_torc(): self.skipTest('redis-server has them')
         with redis.Redis(*targets.oracle().address) as r:
-            others = sorted({name.decode().upper() for name in r.execute_command('COMMAND LIST')} - set(SUPPORTED))
-        self.assertGreater(len(others), 100)
+            others = {name.decode() for name in r.execute_command('COMMAND LIST')} - set(self.listed()[0])
+        others = sorted(name.upper() for name in others)
+        self.assertGreater(len(others), 50)
         link = Link(targets.addresses()[0])
         for name in others:
             with self.subTest(name):

@@ -42,8 +42,9 @@ final class StreamTests: XCTestCase {
 
     func test_trim_approximately_removesWholeBlocks_smallerOnesOfLongMessages() {
         fill(450)
-        for (options, removed) in [("MAXLEN ~ 351", 0), ("MAXLEN ~ 0 LIMIT 199", 100), ("MINID ~ 350", 200), ("MAXLEN ~ 0", 150)]
-        {
+        for (options, removed) in [
+            ("MAXLEN ~ 351", 0), ("MAXLEN ~ 0 LIMIT 199", 100), ("MAXLEN 340", 10), ("MINID ~ 350", 190), ("MAXLEN ~ 0", 150),
+        ] {
             XCTAssertEqual(slot.run("XTRIM s \(options)"), ":\(removed)", options)
         }
         slot.entries = [:]
@@ -80,6 +81,20 @@ final class StreamTests: XCTestCase {
         XCTAssertTrue(slot.run(read).hasPrefix("-NOGROUP the consumer group"))
         slot.entries = [:]
         XCTAssertTrue(slot.run(read).hasPrefix("-UNBLOCKED"))
+    }
+
+    func test_readGroup_ofOneKeyManyTimes_waitsInOneLine_withinBounds() {
+        let group = String(repeating: "g", count: 200_000)
+        func read(_ count: Int) -> String {
+            slot.run(
+                "XREADGROUP GROUP \(group) a BLOCK 0 STREAMS" + String(repeating: " s", count: count)
+                    + String(repeating: " >", count: count))
+        }
+        slot.run("XGROUP CREATE s \(group) 0 MKSTREAM")
+        slot.context.attempt = .first
+        XCTAssertEqual(read(3), "")
+        XCTAssertEqual(slot.context.wait?.lines.count, 1)
+        XCTAssertEqual(read(90), "-ERR \(OperationFault.procedureTooLarge.message)")
     }
 
     func test_range_inPieces_isTheWhole() {

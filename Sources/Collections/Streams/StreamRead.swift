@@ -57,12 +57,14 @@ struct StreamRead {
         return 1 + left
     }
 
+    private var stepsPerKey: Int { 8 + (reader.map { $0.group.count + $0.consumer.count } ?? 0) / 100 }
+
     func run() throws(RedisFault) {
         let start = c.reply.output.bytes.count
         let served = try c.replyCounted(asMap: c.reply.version == .three) { () throws(RedisFault) in
             var served = 0
             for key in keys {
-                try c.spend(8)
+                try c.spend(stepsPerKey)
                 let isServed =
                     if let reader { try serve(key, to: reader.consumer, of: group(reader.group, at: key)) } else {
                         try serve(key)
@@ -179,15 +181,18 @@ struct StreamRead {
 
     /// `$` becomes the id that it means now, so that nothing is missed until the next try, at whichever primary.
     private func wait(_ milliseconds: UInt64) throws(RedisFault) {
-        var (words, lines) = (Array(c.words), [Wait.Line]())
+        // Each line bears the name of the group.
+        guard keys.count * (reader?.group.count ?? 0) <= Limits.valueBytesMax else { throw RedisFault(.procedureTooLarge) }
+        var (words, lines, known) = (Array(c.words), [Wait.Line](), Set<Wait.Line>())
         let ofGroup = reader.map { Self.purpose(ofGroup: $0.group) }
         for key in keys {
-            try c.spend(8)
+            try c.spend(stepsPerKey)
             if reader == nil {
                 let id = try lastSeen(key, of: stream(key))
                 words[key + keys.count] = Array("\(id.milliseconds)-\(id.sequence)".utf8).withUnsafeBytes { c.joined($0) }
             }
-            lines.append(Wait.Line(name: Array(try c.key(key).name), purpose: ofGroup ?? Array(words[key + keys.count])))
+            let line = Wait.Line(name: Array(try c.key(key).name), purpose: ofGroup ?? Array(words[key + keys.count]))
+            if keys.count == 1 || known.insert(line).inserted { lines.append(line) }
         }
         c.wait = Wait(in: lines, milliseconds: milliseconds, toTry: RESPCommand(count: words.count) { words[$0] })
     }

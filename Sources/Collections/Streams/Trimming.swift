@@ -67,7 +67,9 @@ struct Trimming {
         if isApproximate, count > 0 {
             if limit != 0 { count = min(count, limit ?? Self.usualLimit) }
             let fitting = Self.blockBytes / (try stream.messages.item(at: 0).valueCount + 1)
-            if try count < stream.count { count -= count % min(max(fitting, 1), Self.blockCountMax) }
+            // Blocks are counted from the first message that there ever was.
+            let (left, block) = (try stream.count - count, min(max(fitting, 1), Self.blockCountMax))
+            if left > 0 { count -= max(0, stream.added &- left) % block }
         }
         guard count > 0 else { return 0 }
         try stream.messages.remove(ranks: 0..<count)
