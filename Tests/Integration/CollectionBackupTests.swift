@@ -117,7 +117,7 @@ final class CollectionBackupTests: IntegrationTestCase {
         try post(page(of: done), page(of: expired))
         try post(head(of: done, 1), head(of: expired, 2, expiry: 1))
         try post(page(of: done, 2), page(of: cut), page(of: expired), to: "pages?ttl=0.01")
-        try post(head(of: done, 1))
+        try post(head(of: done, 1), head(of: expired, 2, expiry: 1))
         try waitUntilEveryPageHasAHead(at: node)
         try post(page(of: cut), head(of: cut, 3), status: 409)
         try post(head(of: done, 4), status: 409)

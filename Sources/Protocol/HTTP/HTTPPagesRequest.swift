@@ -89,10 +89,6 @@ package struct HTTPPagesRequest: Equatable, Sendable {
     package func batch(of part: Part, reservation: [UInt8], at now: Timestamp) -> [KeyedWrite] {
         let renewal = reserving(part.id, if: .value(reservation), at: now)
         guard let head = part.head else { return [renewal] + part.pages }
-        // A head that has expired is not put. Then nothing is done, and its pages go when the reservation ends.
-        let proof = KeyedWrite(key: head.key, write: Write(.read, if: .present, for: .kept))
-        return [KeyedWrite(key: renewal.key, write: Write(.delete, if: .value(reservation), for: .forever))] + part.pages + [
-            head, proof,
-        ]
+        return [KeyedWrite(key: renewal.key, write: Write(.delete, if: .value(reservation), for: .forever))] + part.pages + [head]
     }
 }

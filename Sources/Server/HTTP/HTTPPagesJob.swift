@@ -40,10 +40,10 @@ final class HTTPPagesJob: HTTPJob {
             let items = request.batch(of: part, reservation: entry.value, at: conversation.now)
             ask(.batch(items), items[0].key, .write, tag)
         case (.reservation, .found), (.reservation, .notFound):
+            if case .until(let expiry) = part.head?.write.lifetime, expiry <= conversation.now { return end() }
             if let head = part.head { ask(.get, head.key, .head, tag) } else { end() }
         case (.write, .aborted(at: 0, .conflict)): end(HTTPFault(.busy("a reservation changed meanwhile")))
-        // The second: the head has expired.
-        case (.write, .batch), (.write, .aborted(_, .conflict)): end()
+        case (.write, .batch): end()
         case (.head, .found(let entry)) where entry.content.head?.id == part.id: end()
         case (.head, .found), (.head, .notFound):
             end(HTTPFault(.conflict, "the id of a collection is not reserved, or no longer"))
