@@ -165,7 +165,10 @@ struct SortedSet: Poppable {
         context.reply.integer(elements.count)
         guard !elements.isEmpty else { return context.delete(entry) }
         let set = SortedSet(newAt: entry, in: context)
-        if elements.count > smallCountMax || elements.contains(where: { $0.member.count > Members.shortBytesMax }) {
+        // In Redis that of ZRANGESTORE begins small, which shows in a score of -0.
+        if event != .zrangestore,
+            elements.count > smallCountMax || elements.contains(where: { $0.member.count > Members.shortBytesMax })
+        {
             try set.makeLarge()
         }
         for (member, score) in elements { try set.set(member, to: score) }

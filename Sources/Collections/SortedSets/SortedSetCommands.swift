@@ -72,6 +72,7 @@ enum SortedSetCommands {
         let query = try RangeQuery(context, stores: true)
         var elements: [SortedSet.Element] = []
         if let set = try SortedSet(at: context.key(2), in: context) { elements = try set.elements(in: query.ranks(in: set)) }
+        if query.isReversed { elements.reverse() }
         try SortedSet.store(elements, at: context.key(1), as: .zrangestore, in: context)
     }
 

@@ -108,6 +108,15 @@ struct CollectionCommandTests {
         try slot.checkStructure()
     }
 
+    @Test func rareScores_dependOnTheEncodingAsInRedis() {
+        slot.run("zadd k 1 \(String(repeating: "x", count: 65)) -0 a")
+        slot.run("zrangestore up k 0 -1")
+        slot.run("zrangestore down k 0 -1 rev")
+        #expect(["k", "up", "down"].flatMap { slot.strings("zscore \($0) a") } == ["-0", "0", "-0"])
+        slot.run("zadd small 1e17 a 1e19 b")
+        #expect(slot.strings("zscan small 0") == ["0", "a", "100000000000000000", "b", "1e+19"])
+    }
+
     @Test func scores_printAsTheCLibraryPrintsThem() {
         let drawn = (0..<20_000).map { _ in Double(slot.draw(1 << 54) - 1 << 53) / Double(1 << slot.draw(60)) }
         let edges = [0, -0.0, 1, 10, 1e15, 0x1p52, 1e17, -1e17].flatMap { [$0.nextDown, $0, $0.nextUp] }
