@@ -49,7 +49,7 @@ class Collections(unittest.TestCase):
             while message := listener.get_message(timeout=0.2):
                 if message['data'] == mark: return heard
                 # Redis says `new` also of a key that RENAME or COPY replaces; Torc does not.
-                if message['channel'].endswith((b':rename_from', b':copy_to')) and heard and heard[-1][0].endswith(b':new'): heard.pop()
+                while message['channel'].endswith((b':rename_from', b':copy_to')) and heard and heard[-1][0].endswith(b':new'): heard.pop()
                 if message['data'] != b'begin': heard.append((message['channel'], message['data']))
         return self.fail('no event comes')
 
