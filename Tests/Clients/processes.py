@@ -109,10 +109,10 @@ class Server:
 
     def is_alive(self): return self.process.poll() is None
 
-    def memory(self):
-        """Resident memory in bytes."""
+    def memory(self, kind='VmRSS'):
+        """Resident memory in bytes; RssAnon leaves out the pages of the program."""
         with open(f'/proc/{self.pid}/status') as file:
-            return next(int(line.split()[1]) << 10 for line in file if line.startswith('VmRSS:'))
+            return next(int(line.split()[1]) << 10 for line in file if line.startswith(f'{kind}:'))
 
     def processor_seconds(self):
         """Of its first thread, which runs the loop."""

@@ -220,9 +220,9 @@ def collections_space():
     def growth(store, commands):
         server = (store.nodes if isinstance(store, Torc) else store.servers)[0]
         try:
-            before = server.memory()
+            before = server.memory('RssAnon')
             loads.send(store, commands, at_once=10)
-            return [(server.memory() - before) / 1e6]
+            return [(server.memory('RssAnon') - before) / 1e6]
         finally: store.end()
     for what, filling, count in (('{:,} hashes of five fields', fillings.small_hashes, amount(10_000, 100_000)),
                                  ('a sorted set of {:,}', fillings.sorted_set, amount(50_000, 1_000_000)),
