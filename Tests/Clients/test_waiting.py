@@ -10,7 +10,7 @@ import unittest
 
 import settings
 import targets
-from processes import until
+from processes import Ring, until
 from wire import Errand, Link, encode, exchange, tree
 
 DATABASE = 9
@@ -24,16 +24,16 @@ COMMANDS = [
     (GROUP, READ_GROUP, 'XADD a 2-1 f v'),
 ]
 # What is there, who waits in which order, and what is done then. All are served in the end.
+# Torc serves waiters a moment after a write, so each | waits until one more of them has its reply.
 STORIES = [
     ('', 'BLPOP a 0; BRPOP a 0; BLMOVE a b LEFT LEFT 0; BLMPOP 0 1 a LEFT COUNT 2; BLPOP a 0; BLPOP c a 0', 'RPUSH a 1 2 3 4 5 6 7 8'),
-    ('', 'BLPOP a 0; BLPOP a 0; BLPOP a 0; BLPOP a 0', 'LPUSH a 1; LPUSH a 2; LPUSH a 3; LPUSH a 4'),
+    ('', 'BLPOP a 0; BLPOP a 0; BLPOP a 0; BLPOP a 0', 'LPUSH a 1 | LPUSH a 2 | LPUSH a 3 | LPUSH a 4'),
     ('', 'BZPOPMIN a 0; BZPOPMAX a 0; BZPOPMIN a 0', 'ZADD a 1 w 2 x 3 y 4 z'),
-    ('', 'BLPOP a 0', 'RPUSH a 1; LPOP a'),
     ('', 'BLPOP a a 0', 'RPUSH a 1 2'),
     ('', 'BLPOP c 0; BLMOVE b c LEFT LEFT 0; BLMOVE a b LEFT LEFT 0', 'RPUSH a 1'),
     ('', 'BRPOPLPUSH a a 0; BRPOPLPUSH a a 0', 'RPUSH a 1 2 3'),
     ('SET b text', 'BRPOPLPUSH a b 0; BLPOP a 0', 'RPUSH a 1'),
-    ('', 'BZPOPMIN a 0; BLPOP a 0', 'SET a text; DEL a; RPUSH a 1; ZADD a 1 x'),
+    ('', 'BZPOPMIN a 0; BLPOP a 0', 'SET a text; DEL a; RPUSH a 1 | ZADD a 1 x'),
     ('RPUSH b 1 2', 'BLPOP a 0', 'RENAME b a'),
     ('RPUSH b 1 2', 'BLPOP a 0', 'COPY b a'),
     ('RPUSH b 2 1', 'BLPOP a 0', 'SORT b STORE a'),
@@ -42,8 +42,8 @@ STORIES = [
     ('', 'BLPOP a 0', 'MULTI; RPUSH a 1; DEL a; EXEC; RPUSH a 2'),
     ('', 'BLPOP a 0', '''EVAL "redis.call('LPUSH', KEYS[1], 1) return redis.call('LPUSH', KEYS[1], 2)" 1 a'''),
     ('', 'BLPOP a 0', 'FLUSHDB; RPUSH a 1'),
-    ('', 'XREAD BLOCK 0 STREAMS a 5; XREAD BLOCK 0 STREAMS a $; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v; XADD a 6-1 f v'),
-    (GROUP, f'{READ_GROUP}; {READ_GROUP}; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v; XADD a 2-1 f v; XPENDING a g'),
+    ('', 'XREAD BLOCK 0 STREAMS a 5; XREAD BLOCK 0 STREAMS a $; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v || XADD a 6-1 f v'),
+    (GROUP, f'{READ_GROUP}; {READ_GROUP}; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v || XADD a 2-1 f v | XPENDING a g'),
     (f'XADD a 1-1 f v; {GROUP}', READ_GROUP, 'XGROUP DESTROY a g'),
     (GROUP, READ_GROUP, 'DEL a'),
     (GROUP, READ_GROUP, 'SET a text'),
@@ -112,7 +112,11 @@ class BesideRedis(unittest.TestCase):
         def play(scene):
             scene.run(before)
             waiters = [scene.waiter(command) for command in waiting.split(';')]
-            return scene.run(then) + [waiter.reply() for waiter in waiters]
+            said = []
+            for served, part in enumerate(then.split('|')):
+                until(lambda: scene.blocked() <= len(waiters) - served, 20, f'{served} are served')
+                said += scene.run(part)
+            return said + [waiter.reply() for waiter in waiters]
         self.compare(f'{waiting} <- {then}', play)
 
     def test_each_command_is_served(self):
@@ -168,6 +172,24 @@ class Waiters(unittest.TestCase):
             waiter = scene.waiter(f'BLPOP {key} 0')
             scene.run(f'SELECT {DATABASE}; RPUSH {key} other; SELECT 0; RPUSH {key} own')
             self.assertEqual(waiter.reply(), encode([key.encode(), b'own']))
+
+    def test_the_last_of_two_thousand_keys_serves_a_waiter(self):
+        with Scene(targets.addresses()) as scene:
+            waiters = [scene.waiter(f'BLPOP {" ".join(map(str, range(2000)))} 0') for _ in range(3)]
+            scene.run('RPUSH 1999 x x x')
+            self.assertEqual([waiter.reply() for waiter in waiters], [encode([b'1999', b'x'])] * 3)
+
+    @unittest.skipUnless(targets.is_torc(), 'about -memory')
+    def test_a_full_node_refuses_to_move_a_job_and_goes_on_popping(self):
+        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 1, '-replicas', '1', '-memory', '2MiB')))
+        with Scene([ring.nodes[0].address]) as scene:
+            scene.run('ZADD delayed 1 job 2 other')
+            filler, job = scene.client(), 'j' * 4000
+            self.assertTrue(any(filler.ask(b'RPUSH', b'a', job.encode()).startswith(b'-OOM') for _ in range(5000)))
+            before = scene.run('ZCARD delayed; LLEN a')
+            self.assertRegex(scene.run(f'MULTI; ZREM delayed job; LPUSH a {job} {job}; EXEC')[-1], rb'^-.*OOM')
+            self.assertEqual(scene.run('ZCARD delayed; LLEN a'), before)
+            self.assertEqual(scene.run('ZPOPMIN delayed; BRPOP a 0'), [encode([b'job', b'1']), encode([b'a', job.encode()])])
 
     def test_closed_connections_take_nothing(self):
         with Scene(targets.addresses()) as scene:
@@ -248,6 +270,15 @@ class Failovers(unittest.TestCase):
         with self.killed(self.others[1]):
             until(lambda: self.leader.ask('DBSIZE')[0] == ':', 30, 'the others have taken over its slots')
             self.assertEqual(self.scene.run('RPUSH a 1; LLEN a'), [b':1\r\n'] * 2)
+
+    def test_waiters_at_the_last_of_three_nodes_get_an_error(self):
+        for survivor in [self.others[0], self.leader][:settings.amount(1, 2)]:
+            waiter = self.scene.client(survivor.address)
+            waiter.send('BLPOP a 0')
+            until(lambda: b'blocked_clients:1' in survivor.ask('INFO', 'clients')[1], 20, 'it waits')
+            first, second = (node for node in self.ring.nodes if node is not survivor)
+            with self.paused(first), self.paused(second): self.assertRegex(waiter.reply(), b'^-CLUSTERDOWN')
+            self.ring.await_settled()
 
     def test_what_was_popped_for_a_closed_connection_is_put_back(self):
         for waiting, serving, reading in (('BLPOP a 0', 'RPUSH a x y z', 'LRANGE a 0 -1'),

@@ -12,7 +12,11 @@ async def task(context, number): job.run(number)
 
 async def producer():
     pool = await arq.create_pool(SETTINGS)
-    return lambda number: pool.enqueue_job('task', number)
+
+    async def enqueue(number):
+        # It takes a connection that breaks under its WATCH for a job that is there already.
+        if await pool.enqueue_job('task', number) is None: raise RuntimeError('enqueue_job gave no job')
+    return enqueue
 
 
 def work(): arq.Worker([task], redis_settings=SETTINGS, job_timeout=job.REDELIVERY_SECONDS - 10, max_tries=100).run()
