@@ -13,7 +13,7 @@ package final class PreparedProcedure {
     package init(_ call: ProcedureCall, _ version: RESPVersion, scripts cache: ScriptCache) throws(RedisFault) {
         self.call = call
         procedure = Procedure(call.commands, in: call.database, version, isWrite: call.isWrite)
-        procedure.expectations = call.expectations
+        (procedure.expectations, procedure.watchedAt) = (call.expectations, call.watchedAt)
         if call.addsData { procedure.need = .room }
         for case (let command, let kind?) in zip(call.commands, call.scripts) {
             let word = command.slice(1)

@@ -1,5 +1,6 @@
 """Of databases, what generated sequences can't compare: replies that are drawn or a node's own, and where Torc differs."""
 import collections
+import contextlib
 import unittest
 
 import redis
@@ -36,6 +37,17 @@ class Databases(unittest.TestCase):
                 self.assertGreater(len(drawn), 1)
             clients[flushed].flushdb()
             self.assertEqual((clients[flushed].dbsize(), clients[flushed].randomkey(), clients[1 - flushed].dbsize()), (0, None, 300))
+
+    def test_watch_notices_a_key_that_came_and_went_and_nothing_else(self):
+        other = self.client(1, 1)
+        for key, is_done in (('watched', False), ('another', True)):
+            with self.client(1).pipeline() as claim:
+                claim.watch('watched')
+                other.set(key, 1), other.delete(key)
+                claim.multi()
+                claim.set('claimed', 1)
+                with contextlib.suppress(redis.WatchError): claim.execute()
+            self.assertEqual(other.exists('claimed'), is_done)
 
     def test_info_keyspace_of_all_nodes_adds_up_to_that_of_redis(self):
         def keyspace(clients):

@@ -21,6 +21,8 @@ package struct Procedure: Equatable, Sendable {
     package var scripts: [Script?] = []
     /// All must be met, or nothing is done, as those of a `Transaction`.
     package var expectations: [KeyedWrite] = []
+    /// Of each of them: how far the slot was when it was found so.
+    package var watchedAt: [Version] = []
     /// Its commands decide that, not their outcome: one that happened to change nothing is logged too, so that it does not change
     /// something when it comes again.
     package var isWrite: Bool
@@ -57,7 +59,7 @@ package struct Procedure: Equatable, Sendable {
     /// In a frame, at the most.
     package var size: Int {
         commands.reduce(0) { $0 + $1.size + 4 * $1.count + 4 } + scripts.reduce(0) { $0 + 64 + ($1?.text.count ?? 0) }
-            + expectations.reduce(0) { $0 + 32 + $1.key.count }
+            + expectations.reduce(0) { $0 + 40 + $1.key.count }
     }
 }
 
@@ -69,6 +71,7 @@ extension Procedure: WireFormat {
         writer.write(isWrite)
         writer.write(need.rawValue)
         writer.write(expectations)
+        writer.write(watchedAt)
         writer.write(UInt32(scripts.count))
         // A pipeline runs one script many times.
         for (index, script) in scripts.enumerated() {
@@ -94,6 +97,7 @@ extension Procedure: WireFormat {
         guard let need = Need(rawValue: try reader.readUInt8()) else { throw .invalid("procedure") }
         self.need = need
         expectations = try reader.readArray(elementBytesMin: 9)
+        watchedAt = try reader.readArray(elementBytesMin: 8)
         for _ in 0..<(try reader.readCount(elementBytesMin: 1)) {
             scripts.append(try reader.readBool() ? scripts.last ?? nil : try reader.readOptional())
         }

@@ -12,6 +12,7 @@ package struct ProcedureCall: Equatable, Sendable {
     package private(set) var isWrite = false
     package private(set) var addsData = false
     package private(set) var expectations: [KeyedWrite] = []
+    package private(set) var watchedAt: [Version] = []
     /// All that was queued, also what asks no key; nil: it is no transaction.
     package var transaction: [Call]?
     /// Why they cannot be one step.
@@ -36,6 +37,7 @@ package struct ProcedureCall: Equatable, Sendable {
     mutating func expect(_ watched: [RedisSession.Watched]) {
         for item in watched { note(item.database, [item.key]) }
         expectations = watched.map(\.expectation)
+        watchedAt = watched.map(\.position)
     }
 
     private mutating func note(_ database: Database, _ keys: @autoclosure () -> [[UInt8]]) {

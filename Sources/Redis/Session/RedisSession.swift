@@ -33,6 +33,9 @@ package struct RedisSession {
         /// Nil: nothing.
         package let version: Version?
 
+        /// How far its slot was.
+        package var position = SeenVersions.unknown
+
         package init(key: [UInt8], in database: Database = .zero, version: Version?) {
             self.database = database
             self.key = key

@@ -29,7 +29,7 @@ extension Replicator {
         let view = beginDraft(version, of: replica)
         let draft = view.draft
         view.snapshot = snapshot
-        if !procedure.expectations.isEmpty, let answer = view.batch.unmet(procedure.expectations) { return answer }
+        if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure, replica) { return answer }
         let reply: [UInt8]
         do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
         if let request, reply.count > Limits.rememberedReplyBytesMax, !has(.forgetLongReplies) {
@@ -41,6 +41,15 @@ extension Replicator {
             return .refused(.procedureTooLarge)
         }
         return .written(.reply(reply))
+    }
+
+    private func unmetExpectation(of procedure: Procedure, _ replica: Replica) -> WriteAnswer? {
+        if let answer = view.batch.unmet(procedure.expectations) { return answer }
+        for (index, (item, since)) in zip(procedure.expectations, procedure.watchedAt).enumerated()
+        where item.write.condition == .absent && wasThere(item.key, since: since, in: replica) {
+            return .aborted(at: UInt32(index), .conflict(.nothing))
+        }
+        return nil
     }
 
     /// What one that only reads comes to, behind all writes in the log.

@@ -21,7 +21,10 @@ final class WatchJob: RedisJob {
         missing = keys.count
         found = Array(repeating: nil, count: keys.count)
         for (tag, key) in keys.enumerated() {
-            conversation.ask(.get, key: database.name(of: key), slot: database.slot(of: key), tag: tag)
+            let name = database.name(of: key)
+            conversation.ask(
+                database == .zero ? .get : .query(.entriesSince([name], .zero)), key: name, slot: database.slot(of: key), tag: tag
+            )
         }
     }
 
@@ -30,6 +33,9 @@ final class WatchJob: RedisJob {
         switch outcome {
         case .found(let entry): found[tag] = RedisSession.Watched(key: keys[tag], in: database, version: entry.version)
         case .notFound: found[tag] = RedisSession.Watched(key: keys[tag], in: database, version: nil)
+        case .answer(.entriesAt(let entries, let position)):
+            found[tag] = RedisSession.Watched(key: keys[tag], in: database, version: entries.first??.version)
+            found[tag]?.position = position
         default: fault = RedisFault(outcome)
         }
         guard missing == 0, let conversation else { return }
