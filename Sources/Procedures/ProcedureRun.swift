@@ -89,15 +89,15 @@ final class ProcedureRun {
                 wasQuick || view?.isTurnLong != true
             else { break }
             context.pieces.bytesMax = procedure.manner == .woken ? .max : runner.pieceBytes
-            if isOnly { context.attempt = procedure.manner == .woken ? .again : .first }
+            context.attempt = procedure.manner == .woken ? .again : .first
             draft.settle()
             let start = (draft: draft.mark(), reply: reply.bytes.count)
             let end = run(command, of: procedure, &scripts, from: start.draft)
-            // By itself it has pieces, and all the room that there is.
+            // By itself it may wait, has pieces, and all the room that there is.
             let isCramped =
                 end.fault != nil || context.isTooLarge
                 || reply.bytes.count + context.reply.output.count > Limits.valueBytesMax / 2
-            if !isOnly, context.pieces.rest != nil || index > 0 && isCramped {
+            if !isOnly, context.wait.take() != nil || context.pieces.rest != nil || index > 0 && isCramped {
                 draft.undo(to: start.draft)
                 reply.truncate(to: start.reply)
                 break

@@ -48,8 +48,6 @@ class Collections(unittest.TestCase):
             client.pipeline().hset(mark, 'a', 1).delete(mark).execute()
             while message := listener.get_message(timeout=0.2):
                 if message['data'] == mark: return heard
-                # Redis says `new` also of a key that RENAME or COPY replaces; Torc does not.
-                while message['channel'].endswith((b':rename_from', b':copy_to')) and heard and heard[-1][0].endswith(b':new'): heard.pop()
                 if message['data'] != b'begin': heard.append((message['channel'], message['data']))
         return self.fail('no event comes')
 

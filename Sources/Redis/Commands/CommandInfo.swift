@@ -53,7 +53,7 @@ package final class CommandInfo: Sendable {
         isContainer = !page.beneath.isEmpty
         switch kind {
         case .collection, .script, .call:
-            isForSeries = !mayWait && !isContainer && !["copy", "move", "swapdb"].contains(page.name)
+            isForSeries = !isContainer && !["copy", "move", "swapdb"].contains(page.name)
         case .node, .session: isForSeries = false
         }
         needsOneSlot = ["copy", "rename", "renamenx", "msetnx"].contains(page.name)

@@ -5,7 +5,8 @@ extension [NameEvent] {
     mutating func note(_ item: KeyedWrite, _ change: LogEntry.Change, wasThere: Bool) {
         func add(_ kind: KeyEvent.Kind) { append(NameEvent(kind: kind, name: item.key)) }
         guard case .set(_, let expiry) = change else { return wasThere ? add(.del) : () }
-        if !wasThere { add(.new) }
+        // Redis deletes what a copy replaces.
+        if !wasThere || item.write.source != nil { add(.new) }
         switch item.write.action {
         case .set: add(.set)
         case .add: add(.incrby)

@@ -9,7 +9,8 @@ import TorcRedis
 final class CommandSeries: RedisJob {
     let slot: Slot
     var procedure: Procedure
-    let mayWait: Bool
+    /// Whether any of them may.
+    var mayWait: Bool
     let isMuted: Bool
     /// To be sent once `procedure` is answered.
     private var later: Procedure?
@@ -36,6 +37,7 @@ final class CommandSeries: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         let sequence = conversation.answers.append(.series(self))
+        isAbandoned = false
         token = ClientToken(place: conversation.place, sequence: sequence).rawValue
         conversation.submit(.procedure(procedure), [], slot, conversation.levelOfProcedures, sequence)
     }

@@ -19,7 +19,7 @@ extension RedisConversation {
             return refuse(error)
         }
         let series = CommandSeries(command, info, script, in: slot, of: self)
-        if reader.pendingBytes > 0, !info.mayWait, session.takesPlain, clients.redis.takesPlain, seen == nil {
+        if reader.pendingBytes > 0, session.takesPlain, clients.redis.takesPlain, seen == nil {
             gather(into: series)
         }
         if series.isJob { job = series }
@@ -41,7 +41,7 @@ extension RedisConversation {
 
     /// Takes up what follows it for the same slot.
     private func gather(into series: CommandSeries) {
-        var procedure = series.procedure
+        var (procedure, mayWait) = (series.procedure, series.mayWait)
         var (offset, scriptBytes, places) = (0, 0, [Int]())
         func take(_ command: RESPCommand, size: Int) -> Bool {
             guard places.count + 1 < Self.seriesCountMax, offset + scriptBytes < Self.seriesBytesMax,
@@ -63,12 +63,13 @@ extension RedisConversation {
             procedure.note(info, script)
             places.append(info.place)
             offset += size
+            mayWait = mayWait || info.mayWait
             return true
         }
         // In database 0 the next one is mostly of another slot.
         while reader.peek(behind: offset, countMax: places.count < 2 && session.database == .zero ? 2 : 16, take) {}
         guard let last = places.last, places.count + 1 >= Self.seriesCountMin || offset == reader.pendingBytes else { return }
-        series.procedure = procedure
+        (series.procedure, series.mayWait) = (procedure, mayWait)
         reader.skip(bytes: offset)
         foresight.pass(places.count)
         session.note(last)
@@ -90,7 +91,7 @@ extension RedisConversation {
         if !series.procedure.isWrite { seen?.seeUnknown(in: series.slot) }
         var writer = RESPWriter(series.procedure.version)
         var count = series.procedure.commands.count
-        if series.isAbandoned, clients.redis.giveBack(outcome, of: series) {
+        if series.isAbandoned, count == 1, clients.redis.giveBack(outcome, of: series) {
             writer.nullArray()
         } else if let reply = outcome.procedureReply, !reply.bytes.isEmpty || count > 1 {
             count = write(reply, of: series, to: &writer)
@@ -113,7 +114,7 @@ extension RedisConversation {
         writer.output.bytes.reserveCapacity(reply.bytes.count)
         while let bytes = reply.next(publish: { clients.redis.publishUnheard($0) }) {
             if bytes.first == UInt8(ascii: "-") { clients.redis.counters.fail(bytes) }
-            if let fault = series.timeoutFault {
+            if let fault = series.timeoutFault.take() {
                 writer.refuse(fault)
             } else {
                 bytes.withUnsafeBytes { writer.output.append($0) }

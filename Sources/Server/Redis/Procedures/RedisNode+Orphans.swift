@@ -23,10 +23,11 @@ extension RedisNode {
     /// - Returns: whether there was anything.
     func giveBack(_ outcome: Outcome, of series: CommandSeries) -> Bool {
         var reply = outcome.procedureReply
-        guard series.mayWait, let popped = reply?.next(publish: { _ in }),
-            let push = series.procedure.commands.first?.undoing(popped)
-        else { return false }
-        clients?.requests?.giveBack(Procedure([push], in: series.procedure.database, .two, isWrite: true), in: series.slot)
+        guard series.mayWait else { return false }
+        let pushes = series.procedure.commands.compactMap { reply?.next { _ in }.flatMap($0.undoing) }
+        guard !pushes.isEmpty else { return false }
+        clients?.requests?.giveBack(
+            Procedure(pushes.reversed(), in: series.procedure.database, .two, isWrite: true), in: series.slot)
         return true
     }
 
