@@ -49,6 +49,18 @@ class Databases(unittest.TestCase):
                 with contextlib.suppress(redis.WatchError): claim.execute()
             self.assertEqual(other.exists('claimed'), is_done)
 
+    def test_scan_finds_the_keys_of_a_type(self):
+        for client in (self.client(0), self.client(1)):
+            for number in range(30): client.set(f'string{number}', 1), client.rpush(f'list{number}', 1)
+            for kind in ('string', 'list'):
+                self.assertEqual(set(client.scan_iter(count=20, _type=kind)), {f'{kind}{number}' for number in range(30)})
+
+    def test_a_collection_with_pages_moves_to_another_database(self):
+        source, target, fields = self.client(1), self.client(2, 1), {f'field{number}': 'v' * 100 for number in range(3000)}
+        source.hset('hash', mapping=fields), source.expire('hash', 100)
+        self.assertTrue(source.move('hash', 2))
+        self.assertEqual((source.exists('hash'), target.hgetall('hash') == fields, target.ttl('hash') > 0), (0, True, True))
+
     def test_info_keyspace_of_all_nodes_adds_up_to_that_of_redis(self):
         def keyspace(clients):
             total = collections.Counter()

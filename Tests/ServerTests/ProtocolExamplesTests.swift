@@ -21,7 +21,8 @@ final class ProtocolExamplesTests: XCTestCase {
                 blocks[blocks.count - 1].append(line)
             }
         }
-        return blocks
+        // Commands need a node: `DocumentedExamplesTests` has one.
+        return blocks.filter { !$0.contains { $0.contains("\"COMMAND\"") } }
     }
 
     /// `"*"` stands for any string.

@@ -20,7 +20,7 @@ final class RESPReaderKeysTests: XCTestCase {
     }
 
     /// The law: they are the second words of the commands that are read next, all there are of those that have come whole
-    /// and have two to nine words, up to the first that is another; and nothing is taken.
+    /// and have two to 99 words, up to the first that is another; and nothing is taken.
     func test_anyCommands_cutAnywhere_keysAreTheSecondWordsOfWhatIsReadNext() throws {
         var random = SystemRandomNumberGenerator()
         for _ in 0..<500 {
@@ -35,7 +35,7 @@ final class RESPReaderKeysTests: XCTestCase {
             for _ in 0..<Int.random(in: 0...3, using: &random) { _ = try reader.next() }
             let found = keys(of: reader)
             var next: [[UInt8]] = []
-            while let command = try reader.next(), (2...9).contains(command.count) { next.append(command[1]) }
+            while let command = try reader.next(), (2...99).contains(command.count) { next.append(command[1]) }
             XCTAssertEqual(found, next)
         }
     }

@@ -50,7 +50,7 @@ final class ScanCursorTests: XCTestCase {
         XCTAssertEqual(try request("SCAN 0 COUNT 9223372036854775807").count, 100_000)
         XCTAssertTrue(try request("SCAN 0 MATCH a* COUNT 5").matches(Array("ab".utf8)))
         XCTAssertFalse(try request("SCAN 0 MATCH a*").matches(Array("b".utf8)))
-        XCTAssertFalse(try request("SCAN 0 TYPE list").matches(Array("b".utf8)))
+        XCTAssertEqual(try request("SCAN 0 TYPE List").type, "list")
         XCTAssertTrue(try request("SCAN 0 type STRING").matches(Array("b".utf8)))
         for line in ["SCAN x", "SCAN 18446744073709551616", "SCAN 0 COUNT", "SCAN 0 COUNT 0", "SCAN 0 COUNT x", "SCAN 0 FOO 1"] {
             XCTAssertThrowsError(try request(line), line)

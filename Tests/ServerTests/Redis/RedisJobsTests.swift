@@ -135,7 +135,7 @@ final class RedisJobsTests: RedisTestCase {
             XCTAssertGreaterThan(calls, 1)
         }
         XCTAssertEqual(scan("MATCH k1? COUNT 50", by: [client]).keys.sorted(), (10..<20).map { "k\($0)" })
-        XCTAssertEqual(scan("TYPE list", by: [client]).keys, [])
+
         XCTAssertEqual(keys(in: reply(to: "KEYS k{t}*", from: client)).count, 100)
     }
 

@@ -8,7 +8,7 @@ import TorcProtocol
 extension Coordinator {
     private static let sendsPerTurnMax = 64
     /// Of a reply for who takes no pieces.
-    private static let gatheredBytesMax = 4 * Limits.valueBytesMax
+    private static let gatheredBytesMax = Limits.valueBytesMax
 
     /// Tells the client, or goes on.
     func conclude(
@@ -63,9 +63,10 @@ extension Coordinator {
     func sendDueSequels() {
         for _ in 0..<min(sequels.woken.count, Self.sendsPerTurnMax) {
             guard let item = sequels.woken.popFirst() else { break }
-            // The primary looks at the line when its turn ends: by then it has the try too.
-            withdraw(item)
+            // It leaves behind its try: else the next in line could be woken, and be quicker.
+            let place = item.place.take()
             if item.isOver { endWithNothing(item) } else { send(item) }
+            if let place, place.node != item.place?.node { replicator.send(.waiter(.leave(item.token)), to: place.node) }
         }
         if let item = sequels.unfinished.popFirst() { send(item) }
     }
