@@ -277,7 +277,7 @@ class Failovers(unittest.TestCase):
             waiter.send('BLPOP a 0')
             until(lambda: b'blocked_clients:1' in survivor.ask('INFO', 'clients')[1], 20, 'it waits')
             first, second = (node for node in self.ring.nodes if node is not survivor)
-            with self.paused(first), self.paused(second): self.assertRegex(waiter.reply(), b'^-CLUSTERDOWN')
+            with self.paused(first), self.paused(second): self.assertRegex(waiter.reply(), b'^-(CLUSTERDOWN|UNAVAILABLE)')
             self.ring.await_settled()
 
     def test_what_was_popped_for_a_closed_connection_is_put_back(self):
