@@ -7,6 +7,7 @@ import signal
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 
 from wire import Link, tree
@@ -14,6 +15,7 @@ from wire import Link, tree
 HOST = '127.0.0.1'
 VALUE_MAX = 16 << 20
 _started, _folders = [], []
+_launching = threading.RLock()
 
 
 def kill(process):
@@ -34,6 +36,7 @@ def end_by_signal(number, frame):
     """At once: threads may be busy with servers for long, and atexit would wait for them."""
     # A second signal, as `timeout` sends one, would wait for ever for a lock that the first holds in `wait`.
     for other in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP): signal.signal(other, signal.SIG_IGN)
+    _launching.acquire()  # for good: a thread that restarts what has ended would leave it behind
     end_all()
     os._exit(128 + number)
 
@@ -98,11 +101,11 @@ class Server:
         os.makedirs(folder, exist_ok=True)
         self.out = os.path.join(folder, 'out')
         environment = dict(os.environ, SWIFT_BACKTRACE='enable=no') | (environment or {})
-        with open(self.out, 'w') as out, open(os.path.join(folder, 'log'), 'a') as log:
+        with _launching, open(self.out, 'w') as out, open(os.path.join(folder, 'log'), 'a') as log:
             self.process = subprocess.Popen(
                 command, stdout=out, stderr=log, stdin=subprocess.DEVNULL, cwd=folder, start_new_session=True,
                 env=environment)
-        _started.append(self.process)
+            _started.append(self.process)
 
     @property
     def pid(self): return self.process.pid
