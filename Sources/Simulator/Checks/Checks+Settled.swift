@@ -16,8 +16,7 @@ extension Checks {
         let days = world.settings.missetsClock ? (now + day)...(now + 3 * day) : 0...0
         for node in world.nodes where node.isUp {
             for slot in world.slots {
-                // A reply that nobody has fetched is kept for longer than a ring may take to settle.
-                let table = (node.disk.live.tables[slot] ?? [:]).filter { Space(of: $0.key, in: slot) != .replies }
+                let table = node.disk.live.tables[slot] ?? [:]
                 if table.values.contains(where: { $0.expiry.map { !days.contains($0.milliseconds) } ?? false }) {
                     return "\(node) has entries in slot \(slot) that expire"
                 }
