@@ -7,7 +7,7 @@ extension RESPReader {
     package func forEachKey(in bytes: UnsafeRawBufferPointer, _ found: (Range<Int>) -> Bool) {
         guard let start = nextStart else { return }
         var scanner = RESPScanner(bytes: bytes, position: start)
-        while let count = scanner.count(), scanner.bulk(max: bulkBytesMax) != nil,
+        while let count = scanner.count(), count > 1, scanner.bulk(max: bulkBytesMax) != nil,
             let key = scanner.bulk(max: Limits.keyBytesMax)
         {
             for _ in 2..<count where scanner.bulk(max: bulkBytesMax) == nil { return }

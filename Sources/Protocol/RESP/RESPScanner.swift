@@ -60,12 +60,12 @@ struct RESPScanner {
         return Range(uncheckedBounds: (index + 2, index + 2 + length))
     }
 
-    /// `*` and a count from 2 to 99, with their line's end.
+    /// `*` and a count from 1 to 99, with their line's end.
     mutating func count() -> Int? {
         guard bytes.count - position >= 5, bytes[position] == UInt8(ascii: "*") else { return nil }
         let (first, second) = (Int(bytes[position + 1] &- UInt8(ascii: "0")), Int(bytes[position + 2] &- UInt8(ascii: "0")))
         let (count, digits) = second <= 9 ? (10 * first + second, 2) : (first, 1)
-        guard (1...9).contains(first), count >= 2, endsLine(at: position + 1 + digits) else { return nil }
+        guard (1...9).contains(first), endsLine(at: position + 1 + digits) else { return nil }
         position += digits + 3
         return count
     }

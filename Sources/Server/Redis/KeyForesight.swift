@@ -9,6 +9,9 @@ struct KeyForesight {
     /// So many commands have been taken without a look.
     mutating func pass(_ count: Int) { foreseen = max(0, foreseen - count) }
 
+    /// The next command is likely to be of the slot that all the last ones were of.
+    mutating func skipNext() { foreseen = 1 }
+
     /// The reader's next command is about to be taken.
     mutating func look(into reader: RESPReader, by clients: Clients) {
         guard foreseen == 0 else { return foreseen -= 1 }

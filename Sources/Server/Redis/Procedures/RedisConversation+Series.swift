@@ -71,7 +71,7 @@ extension RedisConversation {
         guard let last = places.last, places.count + 1 >= Self.seriesCountMin || offset == reader.pendingBytes else { return }
         (series.procedure, series.mayWait) = (procedure, mayWait)
         reader.skip(bytes: offset)
-        foresight.pass(places.count)
+        foresight.skipNext()
         session.note(last)
         for place in places { clients.redis.counters.take(place, isRejected: false) }
     }
