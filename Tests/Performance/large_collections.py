@@ -161,7 +161,9 @@ def sorted_set(): alone('a sorted set', options.members, fillings.sorted_set, SO
 def queue(): alone('a list of jobs of 100 B', options.jobs, fillings.queue, QUEUE_STEPS, whole_range(b'LRANGE'))
 
 
-def large_hash(): alone(f'a hash of {options.mib:,} MiB', fields(options.mib), fillings.large_hash, HASH_STEPS, Client.check_hash)
+def large_hash():
+    room = f'{max(3 * options.mib, 128)}MiB'  # for the reply to HGETALL
+    alone(f'a hash of {options.mib:,} MiB', fields(options.mib), fillings.large_hash, HASH_STEPS, Client.check_hash, '-output-buffer', room)
 
 
 def bounded():
