@@ -66,6 +66,7 @@ let package = Package(
         // Debian's libtomlplusplus-dev: headers alone, nothing of it is linked.
         face("CTorcTOML"),
         face("CTorcDecimal"),
+        face("CTorcOpenSSL", linker: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
         face("CTorcHTTP", linker: [.linkedLibrary("http_parser")]),
         // Linked statically: who runs a node installs nothing for it.
         face("CTorcLua", linker: [.linkedLibrary(":liblua5.1-bitop.a"), .linkedLibrary(":liblua5.1.a"), .linkedLibrary("m")]),
@@ -76,8 +77,9 @@ let package = Package(
         layer("TorcCluster", on: ["TorcProtocol", "CTorcXXHash", "CTorcDecimal", "CTorcProcessor"]),
         layer(
             "TorcStorage", on: ["TorcCluster", "TorcProtocol", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
-        layer("TorcUV", on: ["CTorcUV"]),
-        layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcUV"]),
+        layer("TorcCrypto", on: ["CTorcOpenSSL"]),
+        layer("TorcUV", on: ["TorcCrypto", "CTorcUV"]),
+        layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcUV", "TorcCrypto"]),
         // What programs import that were written against the first release.
         .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
         layer("TorcFlags", on: ["CTorcGNU"]),
@@ -86,16 +88,21 @@ let package = Package(
         layer("TorcProcedures", on: ["TorcCollections", "TorcRedis", "TorcProtocol", "CTorcLua"]),
         layer(
             "TorcServer",
-            on: ["TorcProcedures", "TorcRedis", "TorcProtocol", "TorcCluster", "TorcStorage", "TorcUV", "CTorcBoard"]),
+            on: [
+                "TorcProcedures", "TorcRedis", "TorcProtocol", "TorcCluster", "TorcStorage", "TorcUV", "TorcCrypto", "CTorcBoard",
+            ]),
         layer("TorcHistory", on: ["TorcCluster"]),
         layer("TorcSimulator", on: ["TorcProcedures", "TorcHistory", "TorcCluster", "TorcProtocol"]),
-        layer("TorcBench", on: ["TorcCluster", "TorcProtocol", "TorcUV", "TorcFlags"]),
+        layer("TorcBench", on: ["TorcClient", "TorcCluster", "TorcProtocol", "TorcUV", "TorcCrypto", "TorcFlags"]),
         program(
             "torc-node", in: "Node",
             on: ["TorcServer", "TorcStorage", "TorcProtocol", "TorcUV", "TorcFlags", "CTorcGNU", "CTorcTOML"]),
         program(
             "torc", in: "CLI",
-            on: ["TorcBench", "TorcClient", "TorcRedis", "TorcProtocol", "TorcFlags", "CTorcEdit", "CTorcZstd"]),
+            on: [
+                "TorcBench", "TorcClient", "TorcRedis", "TorcProtocol", "TorcUV", "TorcCrypto", "TorcFlags", "CTorcEdit",
+                "CTorcZstd",
+            ]),
         program("torc-sim", in: "Sim", on: ["TorcSimulator", "TorcCluster", "TorcProtocol", "TorcFlags"]),
         program(
             "torc-torture", in: "Torture",
@@ -109,11 +116,11 @@ let package = Package(
         tests("HistoryTests", of: ["TorcHistory", "TorcCluster"]),
         tests("SimulatorTests", of: ["TorcSimulator", "TorcCluster", "TorcProtocol"]),
         tests("StorageTests", of: ["TorcStorage", "TorcCluster", "TorcProtocol"], linker: [faultyDisk]),
-        tests("UVTests", of: ["TorcUV"]),
-        tests("ServerTests", of: ["TorcServer", "TorcRedis", "TorcCluster", "TorcProtocol", "TorcUV"]),
+        tests("UVTests", of: ["TorcUV", "TorcCrypto"]),
+        tests("ServerTests", of: ["TorcServer", "TorcRedis", "TorcCluster", "TorcProtocol", "TorcUV", "TorcCrypto"]),
         tests("FlagsTests", of: ["TorcFlags"]),
         tests("ClientTests", of: ["TorcClient", "TorcProtocol"]),
-        tests("BenchTests", of: ["TorcBench", "TorcFlags", "TorcProtocol", "TorcUV"]),
+        tests("BenchTests", of: ["TorcBench", "TorcClient", "TorcFlags", "TorcProtocol", "TorcUV"]),
         tests("NodeTests", of: ["torc-node", "TorcServer", "TorcFlags", "TorcProtocol"]),
         tests("CLITests", of: ["torc", "TorcClient", "TorcProtocol"]),
         tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcCluster"]),

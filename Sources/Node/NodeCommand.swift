@@ -54,7 +54,15 @@ enum NodeCommand {
                     "names of this node for HTTP, besides those that the ring knows it by"),
                 .toggle("http-redirect", \.httpRedirect, "answers HTTP clients 307 where another node leads the key"),
                 .toggle("debug-command", \.debugCommand, "serves Redis's DEBUG SLEEP, for tests"),
-                .toggle("insecure", \.insecure, "listen beyond this machine although nothing protects the ring there"),
+                .value("secret-file", "FILE", \.secretFile, .text, "the secret that all nodes share; torc secret new makes one"),
+                .value("password-file", "FILE", \.passwordFile, .text, "the password that clients need, as the user default"),
+                .toggle(
+                    "reset-users", \.resetsUsers, "gives the user default all rights and the password of -password-file again"),
+                .value("tls-cert", "FILE", \.tlsCertificate, .text, "the certificate for clients that use TLS, with its chain"),
+                .value("tls-key", "FILE", \.tlsKey, .text, "the private key of that certificate"),
+                .value("tls-ca", "FILE", \.tlsAuthority, .text, "TLS clients must show a certificate from these authorities"),
+                .toggle("tls-only", \.tlsOnly, "refuses clients that do not use TLS"),
+                .toggle("insecure", \.insecure, "listen beyond this machine without a secret or without a password"),
                 .value(
                     "config", "FILE", \.config, .text,
                     "a TOML file with settings by the names of these flags; flags win over TORC_… variables, these over the file"),

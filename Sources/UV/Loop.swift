@@ -1,5 +1,6 @@
 import CTorcUV
 import Glibc
+import TorcCrypto
 
 /// One event loop. It belongs to the thread that made it: everything of it and of its handles is used there
 /// and nowhere else, except `Wakeup.wake()`. Nothing is global, so a process can have several.
@@ -32,6 +33,9 @@ package final class Loop {
     /// libuv's prepare phase is the one that comes after every other callback and before the wait.
     private let prepare: UnsafeMutablePointer<uv_prepare_t>
     private let readBuffer: UnsafeMutableRawPointer
+    /// What a read is decrypted into. The read may complete a record that began earlier.
+    let plainBuffer = UnsafeMutableRawBufferPointer.allocate(
+        byteCount: Loop.readBufferSize + TLSSession.recordBytesMax, alignment: 64)
 
     package init() throws(IOError) {
         native = .allocate(capacity: 1)
@@ -100,6 +104,7 @@ package final class Loop {
         native.deallocate()
         prepare.deallocate()
         readBuffer.deallocate()
+        plainBuffer.deallocate()
     }
 }
 

@@ -16,6 +16,13 @@ extension Stream {
     fileprivate func connected(_ code: Int32) {
         guard isOpen else { return }
         guard code == 0 else { return fail(code) }
+        guard isShakingHands else { return becomeReady() }
+        if phase == .connecting { phase = .open }
+        if !isPaused { startReading() }
+    }
+
+    /// The connection stands, with its handshake if it has one.
+    func becomeReady() {
         deadline?.stop()
         deadline = nil
         if phase == .finishing {

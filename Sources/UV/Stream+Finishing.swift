@@ -11,10 +11,10 @@ extension Stream {
     /// the peer has not read yet. The reason given to `onClose` is `local`, unless it breaks before.
     package func shutdownAfterWrites() {
         guard isOpen, phase != .finishing else { return }
-        let wasConnecting = phase == .connecting
+        if isShakingHands { resumeReading() }
+        let wasConnecting = !isConnected
         phase = .finishing
-        guard !wasConnecting else { return }
-        endWrites()
+        if !wasConnecting { endWrites() } else if deadline == nil { limit(Stream.writeTime) }
     }
 
     /// Sends the end, now or behind the pieces that are under way.
@@ -29,6 +29,8 @@ extension Stream {
 
     /// libuv sends it after the writes that it holds.
     func sendEnd() {
+        announceEnd()
+        guard isOpen else { return }
         let request = UnsafeMutablePointer<uv_shutdown_t>.allocate(capacity: 1)
         let code = uv_shutdown(request, stream, endSent)
         guard code == 0 else {

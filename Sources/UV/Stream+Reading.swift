@@ -16,6 +16,7 @@ extension Stream {
 
     func startReading() {
         guard isOpen, !isAtEnd else { return }
+        if let tls, !tls.unread.isEmpty { return scheduleUnread(tls) }
         let code = uv_read_start(stream, lendReadBuffer, readEnded)
         if code < 0, code != UV_EALREADY.rawValue { fail(code) }
     }
@@ -23,8 +24,9 @@ extension Stream {
     fileprivate func read(_ count: Int, _ base: UnsafePointer<CChar>?) {
         guard isOpen, count != 0 else { return }
         if count > 0 {
+            let bytes = UnsafeRawBufferPointer(start: base, count: count)
             // While finishing, bytes are taken in only so that the system does not answer them with a reset.
-            if phase == .open { onRead?(UnsafeRawBufferPointer(start: base, count: count)) }
+            if let tls { receive(bytes, tls) } else if phase == .open { onRead?(bytes) }
             if count == Loop.readBufferSize { boundReading() }
         } else if count == Int(UV_EOF.rawValue) {
             endReading()
@@ -53,7 +55,9 @@ extension Stream {
     private func endReading() {
         isAtEnd = true
         uv_read_stop(stream)
-        if phase == .finishing {
+        if isShakingHands {
+            close(because: .endOfFile)
+        } else if phase == .finishing {
             finishIfBothEnded()
         } else if let onEnd {
             onEnd()

@@ -5,7 +5,9 @@ extension Stream {
     private static let partBytesMax = 64 * 1024
 
     /// Bytes that the system has not taken yet: what back-pressure goes by. 0 once closed.
-    package var writeQueueBytes: Int { isOpen ? uv_stream_get_write_queue_size(stream) + pieces.bytes : 0 }
+    package var writeQueueBytes: Int {
+        isOpen ? uv_stream_get_write_queue_size(stream) + pieces.bytes + (tls?.unsent.count ?? 0) : 0
+    }
 
     /// What those bytes take of memory: small pieces take more than they have.
     package var writeQueueMemory: Int {
@@ -22,36 +24,48 @@ extension Stream {
     package func write(_ bytes: UnsafeRawBufferPointer) {
         guard isOpen, phase != .finishing, !bytes.isEmpty else { return }
         guard pieces.isEmpty else { return pieces.append(copyOf: bytes) }
+        if let tls { encrypt(bytes, tls) } else { send(bytes) }
+    }
+
+    /// Hands bytes to the socket as they are.
+    @inline(__always) func send(_ bytes: UnsafeRawBufferPointer) {
         var buffer = uv_buf_t(lending: bytes)
         // Refuses by itself while connecting or while earlier bytes wait.
         let taken = uv_try_write(stream, &buffer, 1)
         if taken == bytes.count { return }
         guard taken >= 0 || taken == UV_EAGAIN.rawValue else { return fail(taken) }
-        enqueue(UnsafeRawBufferPointer(rebasing: bytes[max(0, Int(taken))...]))
+        enqueue(UnsafeRawBufferPointer(rebasing: bytes[max(0, Int(taken))...]), writeEnded)
     }
 
     /// Sends `bytes` after everything before them, without a copy and a part in each turn: for many.
     package func write(shared bytes: [UInt8]) {
         guard isOpen, phase != .finishing, !bytes.isEmpty else { return }
+        guard !isShakingHands else { return write(bytes) }
         let isFirst = pieces.isEmpty
         pieces.append(bytes)
         if isFirst { writePart() }
     }
 
     /// One allocation: libuv's request, then the bytes.
-    private func enqueue(_ bytes: UnsafeRawBufferPointer) {
+    private func enqueue(_ bytes: UnsafeRawBufferPointer, _ ended: uv_write_cb) {
         let header = MemoryLayout<uv_write_t>.stride
         let memory = UnsafeMutableRawPointer.allocate(byteCount: header + bytes.count, alignment: 16)
         let body = UnsafeMutableRawBufferPointer(start: memory + header, count: bytes.count)
         body.copyMemory(from: bytes)
-        submit(memory, UnsafeRawBufferPointer(body), writeEnded)
+        submit(memory, UnsafeRawBufferPointer(body), ended)
     }
 
     /// The next part of the first piece.
     private func writePart() {
         turnOfPart = loop.turn
+        let part = pieces.takePart(bytesMax: Self.partBytesMax)
+        if let tls {
+            do { try tls.session.encrypt(part) } catch { return fail(error, tls) }
+            enqueue(tls.session.output, partEnded)
+            return tls.session.clearOutput()
+        }
         let memory = UnsafeMutableRawPointer.allocate(byteCount: MemoryLayout<uv_write_t>.stride, alignment: 16)
-        submit(memory, pieces.takePart(bytesMax: Self.partBytesMax), partEnded)
+        submit(memory, part, partEnded)
     }
 
     /// - Parameter memory: of the request, which is freed when it has ended.
@@ -71,7 +85,7 @@ extension Stream {
         writesEnded &+= 1
         guard isOpen else { return }
         guard code == 0 else { return fail(code) }
-        if writesUnderWay == 0, pieces.isEmpty, phase == .open { onDrained?() }
+        if writesUnderWay == 0, pieces.isEmpty, phase == .open, !isShakingHands { onDrained?() }
     }
 
     /// A new turn begins.

@@ -13,9 +13,9 @@ import Glibc
 package final class Stream: Handle {
     enum Phase { case connecting, open, finishing }
 
-    /// The connection stands. Not called for an accepted one, which already does.
+    /// The connection stands. Not called for an accepted one, which already does, unless it starts TLS.
     package var onConnect: (() -> Void)?
-    /// Bytes that came in, up to 64 KiB. They are gone when it returns.
+    /// Bytes that came in, up to 64 KiB, or 80 with TLS. They are gone when it returns.
     package var onRead: ((UnsafeRawBufferPointer) -> Void)?
     /// The peer sends no more but may still read. Without this closure the stream is then closed; with it,
     /// that is up to the owner: answer what is left, then `shutdownAfterWrites()`.
@@ -27,6 +27,7 @@ package final class Stream: Handle {
 
     let tcp: UnsafeMutablePointer<uv_tcp_t>
     var phase: Phase
+    var tls: TLSLayer?
     var isPaused = false
     /// The peer has sent its end.
     var isAtEnd = false
@@ -84,7 +85,7 @@ package final class Stream: Handle {
         isOpen ? SocketAddress.filled { uv_tcp_getsockname(tcp, $0, $1) } : nil
     }
 
-    package var isConnected: Bool { isOpen && phase != .connecting }
+    package var isConnected: Bool { isOpen && phase != .connecting && !isShakingHands }
 
     /// libuv keeps both until there is a socket.
     private func setOptions() {
@@ -111,6 +112,8 @@ package final class Stream: Handle {
     override func didClose() {
         let last = onClose
         pieces = SharedPieces()
+        tls?.reminder?.close()
+        tls = nil
         onConnect = nil
         onRead = nil
         onEnd = nil

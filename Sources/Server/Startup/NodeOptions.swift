@@ -59,6 +59,20 @@ package struct NodeOptions {
     package var httpHosts: [String] = []
     /// HTTP clients are told which node leads a key, and go there themselves.
     package var httpRedirect = false
+    /// The file with the secret that nodes prove to each other.
+    package var secretFile: String?
+    /// The file with the password of the default user.
+    package var passwordFile: String?
+    /// What that file holds; read at the start.
+    var password: [UInt8]?
+    /// The default user gets all rights and that password again.
+    package var resetsUsers = false
+    package var tlsCertificate: String?
+    package var tlsKey: String?
+    /// The authorities whose certificates clients must show; nil: none is asked for.
+    package var tlsAuthority: String?
+    /// Clients without TLS are refused.
+    package var tlsOnly = false
     package var insecure = false
     /// The file that other options come from.
     package var config: String?

@@ -1,5 +1,6 @@
 import Glibc
 import TorcCluster
+import TorcCrypto
 import TorcProtocol
 import TorcStorage
 import TorcUV
@@ -15,12 +16,15 @@ struct Startup {
     /// - Returns: the exit code.
     static func run(_ options: NodeOptions) -> Int32 {
         Signal.ignoreBrokenPipe()
+        // The data folder holds password hashes and secrets.
+        umask(0o077)
         // Until the node listens to them.
         for (number, _) in TorcNode.hints { Signal.ignore(number) }
         let descriptors = Descriptors(limit: raiseDescriptorLimit(), isOnDisk: options.storage == .rocksdb)
         let log = Logger(level: options.logLevel, format: options.logFormat)
         do throws(StartError) {
             var options = options
+            options.password = try readPassword(options)
             while true {
                 let loop = try make { () throws(IOError) in try Loop() }
                 defer { loop.close() }
@@ -219,6 +223,22 @@ struct Startup {
         let allowed = limit.rlim_cur
         limit.rlim_cur = limit.rlim_max
         return Int(clamping: setrlimit(resource, &limit) == 0 ? limit.rlim_max : allowed)
+    }
+
+    private static func readPassword(_ options: NodeOptions) throws(StartError) -> [UInt8]? {
+        guard let path = options.passwordFile else {
+            if options.resetsUsers { throw StartError("-reset-users needs -password-file", code: StartError.badUsage) }
+            return nil
+        }
+        let lines: [[UInt8]]
+        do { lines = try PrivateFile(path).lines() } catch {
+            throw StartError("-password-file \(error)", code: StartError.badUsage)
+        }
+        guard lines.count == 1 else {
+            throw StartError(
+                "-password-file \(path): expected one line with the password, found \(lines.count)", code: StartError.badUsage)
+        }
+        return lines[0]
     }
 
     private func checkOutputBuffer() throws(StartError) {

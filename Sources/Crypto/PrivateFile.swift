@@ -1,0 +1,78 @@
+import Glibc
+
+/// A small file with a password or with secrets. No error quotes its content.
+package struct PrivateFile: Sendable {
+    package struct Failure: Error, CustomStringConvertible {
+        package let description: String
+    }
+
+    private static let bytesMax = 16 * 1024
+
+    package let path: String
+
+    package init(_ path: String) { self.path = path }
+
+    package var exists: Bool { access(path, F_OK) == 0 }
+
+    package func failure(_ reason: String) -> Failure { Failure(description: "\(path): \(reason)") }
+
+    /// Its lines in UTF-8, without blank ones and without spaces around them, however an editor saved them.
+    package func lines() throws(Failure) -> [[UInt8]] {
+        let text = Self.decode(try content())
+        guard !text.contains(0) else { throw failure("not a text file; save it as UTF-8") }
+        let isBlank = { (byte: UInt8) in byte == 0x20 || byte == 0x09 }
+        return text.split { $0 == 0x0A || $0 == 0x0D }
+            .map { Array($0.drop(while: isBlank).reversed().drop(while: isBlank).reversed()) }.filter { !$0.isEmpty }
+    }
+
+    /// Writes a file that does not exist yet, durably and for its owner alone.
+    package func create(_ text: String) throws(Failure) {
+        let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { throw systemFailure }
+        defer { close(descriptor) }
+        // A short write sets no error.
+        errno = ENOSPC
+        guard write(descriptor, text, text.utf8.count) == text.utf8.count, fsync(descriptor) == 0 else {
+            defer { unlink(path) }
+            throw systemFailure
+        }
+    }
+
+    /// After a crash the file has either its old or its new content.
+    package func replace(with text: String) throws(Failure) {
+        let draft = PrivateFile(path + ".new")
+        unlink(draft.path)
+        try draft.create(text)
+        guard rename(draft.path, path) == 0 else { throw systemFailure }
+        let folder = open(path.lastIndex(of: "/").map { String(path[...$0]) } ?? ".", O_RDONLY | O_CLOEXEC)
+        guard folder >= 0 else { throw systemFailure }
+        defer { close(folder) }
+        guard fsync(folder) == 0 else { throw systemFailure }
+    }
+
+    private var systemFailure: Failure { failure(String(cString: strerror(errno)).lowercased()) }
+
+    private func content() throws(Failure) -> [UInt8] {
+        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw systemFailure }
+        defer { close(descriptor) }
+        var bytes: [UInt8] = []
+        var piece = [UInt8](repeating: 0, count: 4096)
+        while bytes.count <= Self.bytesMax {
+            let count = read(descriptor, &piece, piece.count)
+            if count == 0 { return bytes }
+            if count > 0 { bytes += piece[..<count] } else if errno != EINTR { throw systemFailure }
+        }
+        throw failure("larger than \(Self.bytesMax / 1024) KiB; is it the right file?")
+    }
+
+    private static func decode(_ bytes: [UInt8]) -> [UInt8] {
+        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
+        guard bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) else { return bytes }
+        let high = bytes[0] == 0xFF ? 1 : 0
+        let units = stride(from: 2, to: bytes.count - 1, by: 2).map {
+            UInt16(bytes[$0 + high]) << 8 | UInt16(bytes[$0 + 1 - high])
+        }
+        return Array(String(decoding: units, as: UTF16.self).utf8)
+    }
+}

@@ -1,0 +1,145 @@
+// A session reads from the caller's buffer and gathers its output, so that many records leave in one system call.
+//
+// Invariant: OpenSSL's queue of errors is empty between calls. Whoever fails empties it, so success does not pay for that.
+#include <pthread.h>
+
+#include "internal.h"
+
+enum { output_bytes_kept = 4096, record_bytes = 16384, record_overhead = 32 };
+
+static bool reserve(torc_tls *tls, size_t count) {
+    size_t needed = tls->output_count + count;
+    if (needed <= tls->output_capacity) return true;
+    uint8_t *larger = realloc(tls->output, needed);
+    if (!larger) return false;
+    tls->output = larger;
+    tls->output_capacity = needed;
+    return true;
+}
+
+void torc_tls_clear_output(torc_tls *tls) {
+    tls->output_count = 0;
+    if (tls->output_capacity <= output_bytes_kept) return;
+    free(tls->output);
+    tls->output = NULL;
+    tls->output_capacity = 0;
+}
+
+static int gather(BIO *bio, const char *bytes, size_t count, size_t *taken) {
+    torc_tls *tls = BIO_get_data(bio);
+    if (!reserve(tls, count)) return 0;
+    memcpy(tls->output + tls->output_count, bytes, count);
+    tls->output_count += count;
+    *taken = count;
+    return 1;
+}
+
+static int supply(BIO *bio, char *bytes, size_t capacity, size_t *given) {
+    torc_tls *tls = BIO_get_data(bio);
+    *given = capacity < tls->input_count ? capacity : tls->input_count;
+    if (*given == 0) {
+        BIO_set_retry_read(bio);
+        return 0;
+    }
+    memcpy(bytes, tls->input, *given);
+    tls->input += *given;
+    tls->input_count -= *given;
+    return 1;
+}
+
+static long control(BIO *bio, int command, long number, void *pointer) { return command == BIO_CTRL_FLUSH; }
+
+static BIO_METHOD *method;
+
+static void make_method(void) {
+    if (!(method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "torc"))) return;
+    BIO_meth_set_write_ex(method, gather);
+    BIO_meth_set_read_ex(method, supply);
+    BIO_meth_set_ctrl(method, control);
+}
+
+static bool expect_host(torc_tls *tls, const char *host) {
+    // An empty name would turn the check off.
+    if (!host || !*host || !(tls->host = strdup(host))) return false;
+    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls->ssl), host) == 1) return true;
+    SSL_set_hostflags(tls->ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+    return SSL_set1_host(tls->ssl, host) == 1 && SSL_set_tlsext_host_name(tls->ssl, host) == 1;
+}
+
+torc_tls *torc_tls_new(const torc_tls_context *context, const char *host) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, make_method);
+    torc_tls *tls = calloc(1, sizeof *tls);
+    BIO *bio = method ? BIO_new(method) : NULL;
+    // Out of memory, which ends the process wherever else it happens.
+    if (!tls || !bio || !(tls->ssl = SSL_new(context->native))) abort();
+    tls->context = context;
+    tls->shared_key = -1;
+    BIO_set_data(bio, tls);
+    BIO_set_init(bio, 1);
+    SSL_set_bio(tls->ssl, bio, bio);
+    SSL_set_app_data(tls->ssl, tls);
+    if (context->is_server) SSL_set_accept_state(tls->ssl); else SSL_set_connect_state(tls->ssl);
+    if (!context->is_server && !context->key_count && !expect_host(tls, host)) {
+        torc_complain(torc_first_problem(tls), "the server's certificate cannot be checked without a valid host name");
+        if (!tls->problem) abort();
+    }
+    return tls;
+}
+
+void torc_tls_free(torc_tls *tls) {
+    SSL_free(tls->ssl);
+    free(tls->output);
+    free(tls->host);
+    free(tls->problem);
+    free(tls);
+}
+
+static torc_tls_result judge(torc_tls *tls, int code) {
+    switch (SSL_get_error(tls->ssl, code)) {
+    case SSL_ERROR_WANT_READ: return torc_tls_needs_input;
+    case SSL_ERROR_ZERO_RETURN: return torc_tls_ended;
+    default: torc_complain_of_session(tls); return torc_tls_failed;
+    }
+}
+
+torc_tls_result torc_tls_handshake(torc_tls *tls) {
+    if (tls->problem) return torc_tls_failed;
+    int code = SSL_do_handshake(tls->ssl);
+    if (code != 1) return judge(tls, code);
+    ERR_clear_error();
+    if (!tls->context->key_count || (SSL_session_reused(tls->ssl) && tls->shared_key >= 0)) return torc_tls_done;
+    torc_complain(torc_first_problem(tls), "the other side did not prove that it has the secret");
+    return torc_tls_failed;
+}
+
+torc_tls_result torc_tls_read(torc_tls *tls, uint8_t *plain, size_t capacity, size_t *count) {
+    *count = 0;
+    if (tls->problem) return torc_tls_failed;
+    // OpenSSL does not read ahead, and each record fits: without input it has nothing more, and is not asked in vain.
+    while (tls->input_count > 0) {
+        size_t read;
+        if (SSL_read_ex(tls->ssl, plain + *count, capacity - *count, &read) != 1) {
+            torc_tls_result result = judge(tls, 0);
+            if (result != torc_tls_needs_input || tls->input_count == 0) return result;
+            torc_complain(torc_first_problem(tls), "TLS failed: a record was left unread");
+            return torc_tls_failed;
+        }
+        *count += read;
+    }
+    return torc_tls_needs_input;
+}
+
+bool torc_tls_write(torc_tls *tls, const void *plain, size_t count) {
+    size_t written;
+    if (!tls->problem && reserve(tls, count + (count / record_bytes + 1) * record_overhead)
+        && SSL_write_ex(tls->ssl, plain, count, &written) == 1)
+        return true;
+    torc_complain_of_session(tls);
+    return false;
+}
+
+void torc_tls_end(torc_tls *tls) {
+    if (tls->problem || SSL_get_shutdown(tls->ssl) & SSL_SENT_SHUTDOWN) return;
+    if (SSL_shutdown(tls->ssl) < 0) ERR_clear_error();
+}
