@@ -10,6 +10,7 @@ static const unsigned char page[] = {
 #embed "page/body.html" suffix(,)
 #embed "page/words.js" suffix(,)
 #embed "page/state.js" suffix(,)
+#embed "page/login.js" suffix(,)
 #embed "page/verdict.js" suffix(,)
 #embed "page/colors.js" suffix(,)
 #embed "page/ring.js" suffix(,)

@@ -19,7 +19,7 @@ class KeyBox {
             this.open(encodeURIComponent(this.input.value));
         });
         this.form.querySelector('.quiet').addEventListener('click', () => this.list(encodeURIComponent(this.input.value), '0'));
-        setInterval(() => { if (!document.hidden && state.lostAt === null && performance.now() > this.nextLook) this.look(); }, LOOK_INTERVAL);
+        setInterval(() => { if (!document.hidden && !login.isAsking && state.lostAt === null && performance.now() > this.nextLook) this.look(); }, LOOK_INTERVAL);
     }
 
     static readable(key) {
@@ -51,7 +51,7 @@ class KeyBox {
             return;
         }
         this.found.append(make('div', {className: 'invitation'}, make('p', {}, 'Nothing is stored yet. In a terminal:'),
-            make('pre', {}, `curl -X PUT ${location.origin}/kv/greeting -d 'hello ring'`)));
+            make('pre', {}, `curl ${login.session ? `-u ${login.session.user} ` : ''}-X PUT ${location.origin}/kv/greeting -d 'hello ring'`)));
     }
 
     /** Asks again; what has changed is shown. */
@@ -59,7 +59,7 @@ class KeyBox {
         if (this.key === null) return;
         const {key} = this, query = key.replaceAll('+', '%2B');
         try {
-            const answer = await fetch(`cluster/explain?key=${query}`, {signal: AbortSignal.timeout(5000)});
+            const answer = await login.fetch(`cluster/explain?key=${query}`, {signal: AbortSignal.timeout(5000)});
             const told = await answer.json();
             if (key !== this.key) return;
             if (!answer.ok) return this.fail(told.error);
@@ -72,18 +72,18 @@ class KeyBox {
             this.shown = name;
             this.show(told, value);
         } catch (error) {
-            if (key === this.key && !this.shown) this.fail(`no answer from ${state.node}: ${error.message}`);
+            if (key === this.key && !this.shown) this.fail(error.message.startsWith('NOPERM') ? error.message : `no answer from ${state.node ?? 'the node'}: ${error.message}`);
         }
     }
 
     fail(text) {
         this.onWay(null);
-        this.found.replaceChildren(make('p', {className: 'fault'}, text));
+        this.found.replaceChildren(make('p', {className: 'fault'}, login.words(text)));
     }
 
     /** The beginning of the value: no more of it is fetched than is shown. */
     async read(query) {
-        const answer = await fetch(`get?key=${query}`, {signal: AbortSignal.timeout(20000)});
+        const answer = await login.fetch(`get?key=${query}`, {signal: AbortSignal.timeout(20000)});
         if (answer.status === 404) return null;
         if (!answer.ok) throw new Error((await answer.json()).error);
         const reader = answer.body.getReader(), pieces = [];
@@ -98,7 +98,7 @@ class KeyBox {
 
     /** The first ones of a collection. */
     async readElements(query) {
-        const answer = await fetch(`collections/?key=${query}&limit=${ELEMENTS_SHOWN}`, {signal: AbortSignal.timeout(20000)});
+        const answer = await login.fetch(`collections/?key=${query}&limit=${ELEMENTS_SHOWN}`, {signal: AbortSignal.timeout(20000)});
         if (answer.status === 404) return null;
         const page = await answer.json();
         if (!answer.ok) throw new Error(page.error);
@@ -138,7 +138,7 @@ class KeyBox {
     /** Some keys that begin with what is written there. */
     async list(prefix, cursor) {
         this.open('');
-        const answer = await fetch(`kv?prefix=${prefix.replaceAll('+', '%2B')}&limit=40&cursor=${cursor}`).then(answer => answer.json()).catch(error => ({error: error.message}));
+        const answer = await login.fetch(`kv?prefix=${prefix.replaceAll('+', '%2B')}&limit=40&cursor=${cursor}`).then(answer => answer.json()).catch(error => ({error: error.message}));
         if (this.key !== null) return;
         if (answer.error) return this.fail(answer.error);
         const items = answer.keys.map(key => make('li', {}, make('button', {type: 'button', className: 'quiet', onclick: () => this.open(key)}, make('bdi', {}, KeyBox.readable(key)))));

@@ -10,6 +10,8 @@ const state = {
     cluster: null,
     /** Why the node cannot say how the ring is. */
     error: null,
+    /** Why this user is not told how the ring is. */
+    refusal: null,
     /** Who leads each slot: a place in `leaderNames`, or -1. */
     leaders: null,
     leaderNames: [],

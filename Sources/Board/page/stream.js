@@ -10,6 +10,7 @@
 const SILENCE = 5000;
 const PROBE_PATIENCE = 1500;
 const PROBES_MAX = 6;
+const REFUSAL_PAUSE = 5000;
 
 class Stream {
     constructor(onChange) {
@@ -28,25 +29,52 @@ class Stream {
     open() {
         this.close();
         state.openedAt = performance.now();
-        this.source = new EventSource('cluster/events');
-        this.source.addEventListener('node', event => {
-            const {id, version} = JSON.parse(event.data);
-            // The program is another one: so is its page.
-            if (state.version !== null && state.version !== version) location.reload();
-            Object.assign(state, {node: id, version});
-        });
-        for (const name of ['cluster', 'leaders']) {
-            this.source.addEventListener(name, event => {
-                Object.assign(state, {heardAt: performance.now(), lostAt: null});
-                this.losses = 0;
-                this.onChange(name, JSON.parse(event.data));
-            });
-        }
-        this.source.addEventListener('error', () => this.lose());
+        const source = this.source = new AbortController();
+        const onEnd = () => { if (this.source === source) this.lose(); };
+        this.listen(source.signal).then(onEnd, onEnd);
     }
 
+    /** Until the stream ends. An EventSource could not say who asks. */
+    async listen(signal) {
+        const answer = await login.fetch('cluster/events', {signal});
+        if (answer.status === 401) return this.close();
+        if (answer.status === 403) return this.onRefusal((await answer.json()).error);
+        if (!answer.ok) return;
+        const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+        let rest = '';
+        for (let step = await reader.read(); !step.done; step = await reader.read()) {
+            const events = (rest + step.value).split('\n\n');
+            rest = events.pop();
+            for (const event of events) {
+                const [name, data] = ['event: ', 'data: '].map(field => event.split('\n').find(line => line.startsWith(field))?.slice(field.length));
+                if (data) this.onEvent(name, JSON.parse(data));
+            }
+        }
+    }
+
+    onEvent(name, data) {
+        if (name === 'node') {
+            // The program is another one: so is its page.
+            if (state.version !== null && state.version !== data.version) location.reload();
+            Object.assign(state, {node: data.id, version: data.version});
+        } else if (name === 'cluster' || name === 'leaders') {
+            Object.assign(state, {heardAt: performance.now(), lostAt: null, refusal: null});
+            this.losses = 0;
+            this.onChange(name, data);
+        }
+    }
+
+    onRefusal(refusal) {
+        this.close();
+        Object.assign(state, {refusal, lostAt: null});
+        this.onChange('lost');
+        this.openAfter(REFUSAL_PAUSE);
+    }
+
+    openAfter(delay) { setTimeout(() => { if (!document.hidden && !this.source) this.open(); }, delay); }
+
     close() {
-        this.source?.close();
+        this.source?.abort();
         this.source = null;
     }
 
@@ -71,7 +99,8 @@ class Stream {
         const asked = others.sort(() => Math.random() - 0.5).slice(0, PROBES_MAX);
         const own = this.probe('').then(answers => answers && {address: ''});
         const other = Promise.any(asked.map(async node => {
-            if (await this.probe(`http://${node.addr}/`)) return {address: `http://${node.addr}/`};
+            const address = `${location.protocol}//${node.addr}/`;
+            if (await this.probe(address)) return {address};
             throw new Error('silent');
         })).catch(() => null);
         // One that answers and says nothing of the ring is no better than a dead one.
@@ -81,7 +110,7 @@ class Stream {
         if (!found) setTimeout(() => this.search(), 1000);
         else if (found.address) location.replace(found.address + farewell());
         // It may take no more clients: not at once again.
-        else setTimeout(() => { if (!document.hidden && !this.source) this.open(); }, this.losses > 1 ? 1000 : 0);
+        else this.openAfter(this.losses > 1 ? 1000 : 0);
     }
 
     /** Whether anybody answers there. */

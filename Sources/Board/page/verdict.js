@@ -9,6 +9,7 @@ const NOTICE_PATIENCE = 20000;
 function verdict() {
     const {cluster, error, node} = state;
     if (state.lostAt !== null) return lostVerdict();
+    if (state.refusal) return {tone: 'busy', title: 'This user may not look at the ring.', text: `${login.words(state.refusal)}. The page goes on when that is allowed.`};
     if (error) return {tone: 'busy', title: `${node ?? 'This node'} is not in a ring yet.`, text: `It says: ${error}.`};
     if (!cluster) return {tone: 'busy', title: 'Looking at the ring …', text: ''};
     return troubleVerdict(cluster) ?? changeVerdict(cluster) ?? calmVerdict(cluster);
@@ -92,10 +93,11 @@ function showVerdict() {
     const element = $('#verdict');
     element.dataset.tone = tone;
     document.body.classList.toggle('lost', tone === 'lost');
+    document.body.classList.toggle('refused', state.refusal !== null);
     write(element.querySelector('h1'), title);
     write(element.querySelector('p'), text);
     // Read out when it is another, not whenever a figure in the text changes.
     if (element.querySelector('.spoken').title !== title) Object.assign(element.querySelector('.spoken'), {title, textContent: `${title} ${text}`});
     if (state.former && tone === 'good' && performance.now() > NOTICE_PATIENCE) { state.former.remove(); state.former = null; }
-    document.title = tone === 'good' ? 'Torc' : `${title} Torc`;
+    if (!login.isAsking) document.title = tone === 'good' ? 'Torc' : `${title} Torc`;
 }
