@@ -17,12 +17,15 @@ package struct Answer: Sendable {
     package var error: TorcError? {
         guard !response.isSuccess, !isNotFound, !isConflict else { return nil }
         let message = response.error ?? "an error without a word"
-        return TorcError(Answer.code(of: message), message)
+        return TorcError(Answer.code(of: message), message, denial: TorcError.Denial(ofAnswer: message))
     }
+
+    /// Whether the node did not let the request in, and so has not looked whether the ring knows it already.
+    var isTurnedAway: Bool { error.map { $0.denial != nil || $0.message.hasPrefix("TRYAGAIN") } ?? false }
 
     /// The public protocol says by the first words of an error what kind it is (docs/json.md).
     private static func code(of message: String) -> TorcError.Code {
-        if message.hasPrefix("busy") { return .busy }
+        if message.hasPrefix("busy") || message.hasPrefix("TRYAGAIN") { return .busy }
         // It may end with words of the request.
         if message.hasPrefix("refused") { return .refused }
         if message.hasSuffix(Outcome.unknownEnd) { return .outcomeUnknown }

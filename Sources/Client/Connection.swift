@@ -46,7 +46,9 @@ final class Connection {
         self.isProven = isProven
         stream.onRead = { [unowned self] bytes in onBytes(bytes) }
         stream.onClose = { [unowned self] reason in
-            self.session.onBroken(self, reason.description, mayTryAgain: hasAnswered)
+            let error = TorcError(reason)
+            guard error.denial == nil else { return onTurnedAway(error) }
+            self.session.onBroken(self, error.message, mayTryAgain: hasAnswered)
         }
     }
 
@@ -61,7 +63,7 @@ final class Connection {
         var batch: [UInt8] = []
         while sent.count < Connection.sentMax, var exchange = waiting.popFirst() {
             exchange.write(to: &batch, seen: session.seen)
-            exchange.wasSent = true
+            exchange.sendings += 1
             sent.append(exchange)
         }
         stream.write(batch)
@@ -101,6 +103,7 @@ final class Connection {
                 if let error = answer.response.error, error.hasPrefix(JSONFault.tooManyClients) {
                     return session.onBroken(self, error)
                 }
+                if !hasAnswered, let error = answer.error, error.denial == .tlsRequired { return onTurnedAway(error) }
                 guard let exchange = sent.popFirst() else { throw JSONFault("an answer to no request") }
                 if exchange.isFromCaller { hasAnswered = true }
                 session.onAnswer(answer, to: exchange, from: self)
@@ -108,6 +111,12 @@ final class Connection {
         } catch {
             session.onBroken(self, "it does not answer as a node does: \(error.message)", cause: error)
         }
+    }
+
+    /// The node has read no request. In TLS 1.3 a client hears only after its handshake that its certificate is refused.
+    private func onTurnedAway(_ error: TorcError) {
+        if !hasAnswered { sent.change { $0.sendings -= 1 } }
+        session.onBroken(self, error.message, denial: error.denial)
     }
 
     private func nextAnswer() throws(JSONFault) -> Answer? {

@@ -14,10 +14,11 @@ struct Engine: Sendable {
     private let wakeup: Wakeup
 
     init(servers: [NodeAddress], options: ClientOptions) throws(TorcError) {
+        let access = try Access(options)
         let cargo: Cargo
         do throws(IOError) {
             let loop = try Loop()
-            let session = Session(loop, servers: servers, options: options)
+            let session = Session(loop, servers: servers, options: options, access: access)
             cargo = Cargo(loop: loop, session: session)
             wakeup = try Wakeup(loop) { [inbox] in Engine.onWake(inbox, session, loop) }
         } catch {

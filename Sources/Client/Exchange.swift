@@ -46,8 +46,8 @@ struct Exchange {
     var asker: Asker
     /// Milliseconds on the loop's clock; set when the loop takes it.
     var deadline: UInt64 = 0
-    /// Whether a server may have it.
-    var wasSent = false
+    /// How often a server may have got it.
+    var sendings = 0
     /// How far its slot had been seen by this client when a read at `one` was sent.
     private(set) var floor = Version.zero
 
@@ -91,6 +91,8 @@ struct Exchange {
         return Array(",\"seen\":\"".utf8) + seen.only(slot).text + [UInt8(ascii: "\"")]
     }
 
+    var wasSent: Bool { sendings > 0 }
+
     /// A read at `one`.
     var readsAnyCopy: Bool { slot != nil && !needsLeader }
 
@@ -111,11 +113,10 @@ struct Exchange {
 
     /// Ends it without an answer: of a write or an order that was sent nobody knows the outcome.
     func giveUp(_ code: TorcError.Code, _ reason: String, cause: (any Error)? = nil) {
-        guard isWrite || isOrder, wasSent else { return fail(TorcError(code, reason, cause: cause)) }
-        let what = reason.hasPrefix("unavailable: ") ? String(reason.dropFirst(13)) : reason
-        fail(
-            TorcError(
-                .outcomeUnknown, "outcome unknown: \(what); the \(isWrite ? "write" : "order") may or may not have taken effect",
-                cause: cause))
+        giveUp(TorcError(code, reason, cause: cause))
+    }
+
+    func giveUp(_ error: TorcError) {
+        fail((isWrite || isOrder) && wasSent ? error.leavingUnknown(isWrite ? "write" : "order") : error)
     }
 }

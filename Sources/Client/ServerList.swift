@@ -5,9 +5,12 @@ import TorcProtocol
 /// A round begins with a request that finds no connection and ends with an answer: in a round each server is
 /// tried once, those that were given first, then those learned from the ring.
 struct ServerList {
+    /// All nodes have the same users, so after so many the others are spared. One alone may be cut off, with an old password.
+    private static let wrongPasswordsMax = 2
+
     private let given: [NodeAddress]
     private var learned: [NodeAddress] = []
-    private var failures: [(server: NodeAddress, reason: String)] = []
+    private var failures: [(server: NodeAddress, reason: String, denial: TorcError.Denial?)] = []
 
     init(_ given: [NodeAddress]) { self.given = given }
 
@@ -21,22 +24,28 @@ struct ServerList {
     func hasOther(than server: NodeAddress) -> Bool { untried.contains { $0 != server } }
 
     private var untried: [NodeAddress] {
-        (given + learned).filter { server in !failures.contains { $0.server == server } }
+        guard failures.count(where: { $0.denial == .wrongPassword }) < Self.wrongPasswordsMax else { return [] }
+        return (given + learned).filter { server in !failures.contains { $0.server == server } }
     }
 
     mutating func beginRound() { failures = [] }
 
-    mutating func fail(_ server: NodeAddress, _ reason: String) {
-        failures.append((server, reason))
+    mutating func fail(_ server: NodeAddress, _ reason: String, _ denial: TorcError.Denial?) {
+        failures.append((server, reason, denial))
     }
 
     mutating func learn(_ servers: [NodeAddress]) {
         learned = servers.filter { !given.contains($0) }
     }
 
+    /// The first of this round. It says more than that other servers are away.
+    var denial: TorcError? {
+        failures.first { $0.denial != nil }.map { TorcError(.refused, "\($0.server): \($0.reason)", denial: $0.denial) }
+    }
+
     /// Why no server is left, in one line.
-    var complaint: String {
+    var complaint: TorcError {
         let reasons = failures.map { "\($0.server): \($0.reason)" }
-        return "unavailable: no server answers (\(reasons.joined(separator: "; ")))"
+        return denial ?? TorcError(.unavailable, "unavailable: no server answers (\(reasons.joined(separator: "; ")))")
     }
 }

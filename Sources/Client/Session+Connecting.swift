@@ -7,7 +7,7 @@ extension Session {
     func connectIfNeeded() {
         guard case .none = home, hasWaiting else { return }
         guard let server = servers.next else { return giveUpWaiting(servers.complaint) }
-        let dial = Dial(loop, to: server, timeout: options.connectTimeout) { [unowned self] outcome in
+        let dial = dial(server, isUrgent: servers.hasOther(than: server)) { [unowned self] outcome in
             switch outcome {
             case .connected(let stream):
                 // Behind an address that the ring has told there may be another ring for this client.
@@ -15,13 +15,31 @@ extension Session {
                 let connection = Connection(self, to: server, stream, isProven: isProven)
                 connections.append(connection)
                 if isProven { settle(at: connection) } else { ask(.name, connection, about: [UInt8(ascii: "?")]) }
-            case .failed(let reason):
+            case .failed(let error):
                 home = .none
-                servers.fail(server, reason)
+                servers.fail(server, error.message, error.denial)
                 connectIfNeeded()
             }
         }
         home = .connecting(dial)
+    }
+
+    /// Every connection of the client begins here.
+    /// - Parameter isUrgent: requests wait that could go to another server in time.
+    func dial(
+        _ server: NodeAddress, speaking language: Language = .json, isUrgent: Bool = false,
+        finish: @escaping (Dial.Outcome) -> Void
+    ) -> Dial {
+        Dial(
+            loop, to: server, access, speaking: language, timeout: options.connectTimeout,
+            loginTimeout: isUrgent ? options.timeout / 2 : Dial.loginTimeoutMax, finish: finish)
+    }
+
+    /// Whether its time is over. Then certificates are read anew: they may have been renewed.
+    func mayTry(after lockout: Lockout) -> Bool {
+        guard now >= lockout.end else { return false }
+        access = (try? Access(options)) ?? access
+        return true
     }
 
     /// Makes it the home.
@@ -34,13 +52,16 @@ extension Session {
 
     /// The connection is gone, or this side gives it up. What has no answer goes on elsewhere, before all that came later.
     /// - Parameter mayTryAgain: whether the same server may take the next one.
-    func onBroken(_ connection: Connection, _ reason: String, mayTryAgain: Bool = false, cause: (any Error)? = nil) {
+    func onBroken(
+        _ connection: Connection, _ reason: String, mayTryAgain: Bool = false, denial: TorcError.Denial? = nil,
+        cause: (any Error)? = nil
+    ) {
         guard let place = connections.firstIndex(where: { $0 === connection }) else { return }
         connections.remove(at: place)
         let unanswered = connection.close()
         if let node = connection.node { leave(node, connection) }
         let wasToBeHome = !connection.isProven && connection.node == nil
-        if connection.isProven && !mayTryAgain || wasToBeHome { servers.fail(connection.server, reason) }
+        if connection.isProven && !mayTryAgain || wasToBeHome { servers.fail(connection.server, reason, denial) }
         if homeConnection === connection || wasToBeHome && homeConnection == nil { leaveHome() }
         let held = release(unanswered)
         for exchange in unanswered where exchange.isFromCaller {

@@ -32,7 +32,7 @@ extension Session {
         }
         let opening = routes.values.count { if case .opening = $0 { true } else { false } }
         guard opening < Session.openingMax, connections.count < Session.connectionsMax else { return false }
-        let dial = Dial(loop, to: node.address, timeout: options.connectTimeout) { [unowned self] outcome in
+        let dial = dial(node.address) { [unowned self] outcome in
             // It may have turned out to be the home.
             guard case .opening = routes[node.id] else { return outcome.dismiss() }
             switch outcome {

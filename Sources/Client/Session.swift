@@ -22,6 +22,9 @@ final class Session {
 
     let loop: Loop
     let options: ClientOptions
+    var access: Access
+    /// Nil once a server has answered.
+    var lockout: Lockout?
     var servers: ServerList
     var home = Home.none
     /// All that stand, the home's too.
@@ -40,9 +43,10 @@ final class Session {
     private(set) var ticker: Timer?
     private(set) var learner: Timer?
 
-    init(_ loop: Loop, servers: [NodeAddress], options: ClientOptions) {
+    init(_ loop: Loop, servers: [NodeAddress], options: ClientOptions, access: Access) {
         self.loop = loop
         self.options = options
+        self.access = access
         self.servers = ServerList(servers)
         ticker = Timer(loop) { [unowned self] in onTick() }
         learner = Timer(loop) { [unowned self] in learn() }
@@ -62,7 +66,10 @@ final class Session {
     func onRequest(_ exchange: Exchange) {
         var exchange = exchange
         exchange.deadline = now + options.timeout.milliseconds
-        if case .none = home, waiting.isEmpty { servers.beginRound() }
+        if case .none = home, waiting.isEmpty {
+            if let lockout, !mayTry(after: lockout) { return exchange.fail(lockout.error) }
+            servers.beginRound()
+        }
         dispatch(exchange)
         if hasHadRequest, askedAt == 0 { map.expire() }
         hasHadRequest = true
@@ -113,11 +120,16 @@ extension Session {
 
     func onAnswer(_ answer: Answer, to exchange: Exchange, from connection: Connection) {
         servers.beginRound()
+        lockout = nil
         let answer = seen.take(answer, to: exchange)
         switch exchange.asker {
         case .caller(let finish):
             connection.failures = 0
-            finish(.success(answer))
+            if exchange.sendings > 1, answer.isTurnedAway, let error = answer.error {
+                exchange.giveUp(error)
+            } else {
+                finish(.success(answer))
+            }
         case .session(let question): onAnswer(answer, to: question, from: connection)
         case .sideLines: sideLines.onAlive(connection)
         case .nobody: break
@@ -130,13 +142,14 @@ extension Session {
     /// Ends what nobody could be asked in time.
     func giveUpWaiting(at time: UInt64) {
         for exchange in waiting.remove(where: { $0.deadline <= time }) + order.removeHeld(where: { $0.deadline <= time }) {
-            exchange.giveUp(.unavailable, timedOut("no server could be asked"))
+            exchange.giveUp(servers.denial ?? lockout?.error ?? TorcError(.unavailable, timedOut("no server could be asked")))
         }
     }
 
     /// Ends all that waits for a home.
-    func giveUpWaiting(_ complaint: String) {
-        for exchange in waiting.remove() { exchange.giveUp(.unavailable, complaint) }
+    func giveUpWaiting(_ complaint: TorcError) {
+        if complaint.denial != nil { lockout = Lockout(complaint, at: now, after: lockout) }
+        for exchange in waiting.remove() { exchange.giveUp(complaint) }
     }
 
     var hasWaiting: Bool { !waiting.isEmpty }

@@ -7,6 +7,7 @@ extension TorcClient {
     private static let lastTicket = Atomic<UInt64>(0)
 
     /// Runs any command of Redis on keys: `command(["ZUNIONSTORE", "{a}all", 2, "{a}x", "{a}y"])`. In database 0 they are of one `{tag}`.
+    /// `ACL` is taken too.
     ///
     /// One that waits does so for as long as it says, or until the task is cancelled.
     /// - Parameter consistency: `one` counts as `quorum`.
@@ -14,7 +15,7 @@ extension TorcClient {
     @discardableResult
     public func command(_ words: [any TorcElement], consistency: TorcConsistency = .quorum) async throws(TorcError) -> TorcReply {
         guard !words.isEmpty else { throw TorcError(.invalidRequest, "a command without words") }
-        let command = try checked(RESPCommand(words.map { $0.torcBytes }))
+        let command = RESPCommand(words.map { $0.torcBytes })
         let ticket = newTicket()
         let outcome: Exchange.Outcome = await cancelling(ticket) { submit(command, consistency.word, ticket, finish: $0) }
         return try TorcReply(try outcome.get())
@@ -23,7 +24,7 @@ extension TorcClient {
     /// For a thread that may be blocked: never from async code.
     package func awaitAnswer(to words: RESPCommand, consistency: Consistency) throws(TorcError) -> Answer {
         let reply = Reply<Exchange.Outcome>()
-        submit(try checked(words), consistency, newTicket()) { reply.deliver($0) }
+        submit(words, consistency, newTicket()) { reply.deliver($0) }
         guard let outcome = reply.wait() else { throw TorcError(.closed, "the client was closed") }
         return try outcome.get()
     }
@@ -47,11 +48,18 @@ extension TorcClient {
         }
     }
 
-    private func checked(_ words: RESPCommand) throws(TorcError) -> LoneCommand {
+    private func submit(
+        _ words: RESPCommand, _ consistency: Consistency, _ ticket: UInt64, finish: @escaping @Sendable (Exchange.Outcome) -> Void
+    ) {
+        if words.slice(0).elementsEqual("acl".utf8, by: { $0 | 0x20 == $1 }) {
+            let isTaken = engine.run { $0.sideLines.add(ACLCommand(words, finish: finish), as: ticket) }
+            if !isTaken { finish(.failure(TorcError(.closed, "the client was closed"))) }
+            return
+        }
         do throws(RedisFault) {
-            return try LoneCommand(words, in: database)
+            submit(try LoneCommand(words, in: database), consistency, ticket, finish: finish)
         } catch {
-            throw TorcError(.invalidRequest, String(decoding: error.bytes, as: UTF8.self))
+            finish(.failure(TorcError(.invalidRequest, String(decoding: error.bytes, as: UTF8.self))))
         }
     }
 

@@ -12,6 +12,7 @@ import TorcRedis
 /// Every write bears the client's name and a number, so the ring knows it again when it is sent again: a write
 /// whose server dies goes on with another one and takes effect once.
 public final class TorcClient: Sendable {
+    package let options: ClientOptions
     let engine: Engine
     private let name: [UInt8]
     let database: Database
@@ -19,6 +20,7 @@ public final class TorcClient: Sendable {
 
     /// Connects with the first request.
     /// - Parameter servers: `host:port` of members of the ring, at least one; the first that answers tells of the others.
+    /// - Throws: `invalidRequest`, also where a file of `options.tls` cannot be used.
     public convenience init(
         servers: [String], options: ClientOptions = ClientOptions()
     ) throws(TorcError) {
@@ -28,6 +30,7 @@ public final class TorcClient: Sendable {
 
     /// - Parameter name: no other client has ever had it.
     init(servers: [String], options: ClientOptions, name: String) throws(TorcError) {
+        self.options = options
         self.name = Array(name.utf8)
         guard let database = Database(options.database) else {
             throw TorcError(.invalidRequest, "there is no database \(options.database): they are 0 to \(Database.count - 1)")

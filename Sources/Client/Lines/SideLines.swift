@@ -31,6 +31,8 @@ final class SideLines: @unchecked Sendable {
     private var idle: [SideLine] = []
     private var timer: Timer?
     private var isAsking = false
+    /// The home may still serve a client whose password or certificate opens no new line.
+    private var lockout: Lockout?
 
     init(_ session: Session) { self.session = session }
 
@@ -77,11 +79,13 @@ final class SideLines: @unchecked Sendable {
 
     func onAlive(_ home: Connection) {
         isAsking = false
+        if let lockout, !homeless.isEmpty, !session.mayTry(after: lockout) { return onNoServer(lockout.error) }
         for ticket in homeless {
-            let dial = Dial(session.loop, to: home.server, timeout: session.options.connectTimeout) { [unowned self] outcome in
+            let language: Language = items[ticket]?.task.speaksJSON == true ? .json : .resp
+            let dial = session.dial(home.server, speaking: language) { [unowned self] outcome in
                 switch outcome {
                 case .connected(let stream): begin(ticket, on: SideLine(stream, beside: home))
-                case .failed(let reason): lose(ticket, reason)
+                case .failed(let error): lose(ticket, to: error)
                 }
             }
             items[ticket]?.place = .dialing(dial, beside: home)
@@ -111,12 +115,13 @@ final class SideLines: @unchecked Sendable {
     private func begin(_ ticket: UInt64, on line: SideLine) {
         items[ticket]?.place = .connected(line, since: session.now)
         line.stream.onRead = { [unowned self] in take($0, ticket) }
-        line.stream.onClose = { [unowned self] in lose(ticket, $0.description) }
+        line.stream.onClose = { [unowned self] in lose(ticket, to: TorcError($0)) }
         items[ticket]?.task.begin(on: line)
     }
 
     private func take(_ bytes: UnsafeRawBufferPointer, _ ticket: UInt64) {
         guard let item = items[ticket], case .connected(let line, _) = item.place else { return }
+        lockout = nil
         switch item.task.take(bytes) {
         case .goesOn: break
         case .broken(let reason): lose(ticket, reason)
@@ -131,6 +136,12 @@ final class SideLines: @unchecked Sendable {
     private func dropIdle(where isLost: (SideLine) -> Bool) {
         for line in idle where isLost(line) { line.close() }
         idle.removeAll(where: isLost)
+    }
+
+    private func lose(_ ticket: UInt64, to error: TorcError) {
+        guard error.denial != nil else { return lose(ticket, error.message) }
+        lockout = Lockout(error, at: session.now, after: lockout)
+        remove(ticket)?.fail(error)
     }
 
     private func lose(_ ticket: UInt64, _ reason: String) {

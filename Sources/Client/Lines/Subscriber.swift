@@ -48,7 +48,9 @@ final class Subscriber: SideTask {
 
     private func take(_ value: ArraySlice<UInt8>) throws(TorcError) {
         var tokens = RESPTokens(value)
-        if case .error(let words) = tokens.next() { throw TorcError(.refused, "refused: \(Self.text(words))") }
+        if case .error(let words) = tokens.next() {
+            throw TorcError(.refused, "refused: \(Self.text(words))", denial: TorcError.Denial(ofAnswer: Self.text(words)))
+        }
         var words: [ArraySlice<UInt8>] = []
         while case .string(let word) = tokens.next() { words.append(word) }
         switch (words.first.map(Self.text), words.count) {

@@ -40,7 +40,7 @@ final class WaitingCommand: SideTask {
         }
         var output: [UInt8] = []
         exchange?.write(to: &output, seen: session.seen)
-        exchange?.wasSent = true
+        exchange?.sendings += 1
         framer = JSONFramer(readsAnswers: true)
         line.stream.write(output)
         if isCancelled { Self.hurry(line.stream) }
@@ -78,6 +78,6 @@ final class WaitingCommand: SideTask {
     }
 
     func fail(_ error: TorcError) {
-        if let exchange { exchange.giveUp(error.code, error.message) } else { finish(.failure(error)) }
+        if let exchange { exchange.giveUp(error) } else { finish(.failure(error)) }
     }
 }
