@@ -1,3 +1,4 @@
+import TorcClient
 import TorcFlags
 import TorcProtocol
 import TorcUV
@@ -5,10 +6,13 @@ import TorcUV
 /// `torc bench` from its arguments to its exit code: 0 when it has measured, 2 for a command line that cannot be used, 3
 /// when servers do not answer.
 package enum BenchCommand {
+    package typealias Prepare = (AccessFlags) throws(TorcError) -> ClientOptions
+
     /// - Parameters:
     ///   - arguments: those behind `bench`.
     ///   - defaults: what flags before `bench` said.
-    package static func run(_ arguments: [String], defaults: BenchOptions) -> Int32 {
+    ///   - prepare: finds the password and the files that flags name.
+    package static func run(_ arguments: [String], defaults: BenchOptions, prepare: Prepare) -> Int32 {
         let output = Output()
         let flags = BenchOptions.flags
         do throws(FlagError) {
@@ -19,7 +23,7 @@ package enum BenchCommand {
             case .version:
                 output.say(["torc bench \(Product.version)"])
                 return 0
-            case .run(let options, _): return run(options, output)
+            case .run(let options, _): return run(options, output, prepare)
             }
         } catch {
             output.complain("\(error); torc bench -help shows all flags")
@@ -27,7 +31,7 @@ package enum BenchCommand {
         }
     }
 
-    private static func run(_ options: BenchOptions, _ output: Output) -> Int32 {
+    private static func run(_ options: BenchOptions, _ output: Output, _ prepare: Prepare) -> Int32 {
         Signal.ignoreBrokenPipe()
         let loop: Loop
         do throws(IOError) {
@@ -39,14 +43,31 @@ package enum BenchCommand {
         defer { loop.close() }
         if let address = options.nullServer { return serveNothing(on: address, options, loop, output) }
         do throws(BenchError) {
-            let plan = try options.plan()
+            var plan = try options.plan()
             try plan.check()
-            let peer = options.peerPlan(of: plan)
+            var peer = options.peerPlan(of: plan)
             try peer?.check()
+            let access = try access(options, prepare)
+            plan.access = access.ours
+            peer?.access = access.theirs
             return try BenchRun(loop, options, output).run(plan, peer)
         } catch {
             output.complain(error.message)
             return error.isUsage ? 2 : 3
+        }
+    }
+
+    /// `-against` is somebody else's server: it gets the password only where that is asked for.
+    private static func access(_ options: BenchOptions, _ prepare: Prepare) throws(BenchError) -> (ours: Access, theirs: Access) {
+        do throws(TorcError) {
+            var flags = options.access
+            if options.target.usesTLS { flags.usesTLS = true }
+            let ours = try prepare(flags)
+            var theirs = options.logsInAgainst ? ours : ClientOptions()
+            theirs.tls = options.against?.usesTLS == true ? ours.tls ?? TorcTLS() : nil
+            return (try Access(ours), try Access(theirs))
+        } catch {
+            throw .usage(error.message)
         }
     }
 

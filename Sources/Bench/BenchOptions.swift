@@ -7,7 +7,9 @@ package struct BenchOptions {
     package enum Level: String, CaseIterable { case one, quorum, all }
 
     package var target = Target(kind: .torc, addresses: [NodeAddress(host: "localhost", port: 8081)])
+    package var access = AccessFlags()
     var against: Target?
+    var logsInAgainst = false
     var wire: WireProtocol?
     var clients = 50
     var pipeline = 16
@@ -38,10 +40,12 @@ package struct BenchOptions {
             program: "torc bench", summary: "loads servers with requests and measures them", operands: nil,
             flags: [
                 .value(
-                    "server", "ADDR[,ADDR…]", \.target, .target, "what to measure; redis://ADDR or etcd://ADDR if it is no Torc"),
+                    "server", "ADDR[,ADDR…]", \.target, .target,
+                    "what to measure; redis://ADDR, rediss://ADDR or etcd://ADDR if it is no Torc"),
                 .value(
                     "against", "redis://ADDR|etcd://ADDR", \.against, .target,
-                    "alternates runs with another server and prints ratios"),
+                    "alternates runs with another server and prints ratios; rediss:// and torcs:// use TLS"),
+                .toggle("against-login", \.logsInAgainst, "logs in at -against too, with the same user and password"),
                 .value(
                     "protocol", "resp|json|http", \.wire, .name, "what -server is spoken to in (default resp)"),
                 .value("clients", "N", \.clients, .integer(in: 1...10_000), "connections"),
@@ -75,7 +79,7 @@ package struct BenchOptions {
                 .value(
                     "null-server", "ADDR", \.nullServer, .address,
                     "does nothing but answer Redis's protocol there, to measure torc bench"),
-            ])
+            ] + AccessFlags.flags(at: \.access))
     }
 }
 

@@ -72,7 +72,7 @@ struct BenchRun {
     private func measure(_ plan: RunPlan, _ addresses: [SocketAddress]) throws(BenchError) -> RunResult {
         let onProgress = output.showsProgress ? { (generator: Generator) in show(generator) } : nil
         // Asked before each run: primaries may change in between.
-        let layout = plan.isRouted ? try LayoutQuery.ask(addresses, on: loop) : nil
+        let layout = plan.isRouted ? try LayoutQuery.ask(plan.target.addresses, plan.access, on: loop) : nil
         let generator = try Generator(loop, plan, layout: layout, onProgress: onProgress)
         defer { output.endProgress() }
         let places = plan.isRouted ? try AddressLookup.resolve(generator.servers, on: loop) : addresses

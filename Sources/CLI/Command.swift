@@ -31,7 +31,7 @@ enum Command: Equatable {
     case exit
 
     private static let ownNames = [
-        "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
+        "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
         "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
         "RESTORE", "HELP", "EXIT", "QUIT",
     ]
@@ -108,6 +108,12 @@ enum Command: Equatable {
         REPAIR -accept-incomplete    … also from copies that are not complete, the most advanced ones
         REPAIR -take id              where copies differ makes all others equal to that node's
 
+        Users, by the rules of Redis; type passwords here or pipe them in, since others can see a command line:
+        ACL SETUSER name rule …      makes or changes a user: ACL SETUSER shop on >password ~shop:* +@read +@write
+        ACL LIST                     all users and their rules; GETUSER name: one; WHOAMI: who you are
+        ACL DELUSER name             removes a user
+        ACL HELP                     the others: CAT, DRYRUN, GENPASS, LOG
+
         Backups:
         BACKUP file                  writes all keys of the running ring to a file; -: to standard output
         BACKUP file -since older     … only what changed since that backup
@@ -169,6 +175,8 @@ extension Command {
         case "REPAIR": self = try Command.repair(rest)
         case "HELP", "?": self = try Command.help(rest)
         case "EXIT", "QUIT": self = try Command.bare(.exit, rest, name)
+        case "ACL": self = rest.isEmpty ? .help(about: "ACL") : .redis(RESPCommand(words))
+        case "AUTH": throw UsageError("torc logs in when it starts: torc -user NAME asks for the password")
         case "MSET": self = .setAll(try WriteWords(rest).setAll())
         default:
             guard let write = try WriteWords(rest).write(name.uppercased()) else {

@@ -67,6 +67,8 @@ struct Executor {
                     showsOld
                     ? Executor.old(answer.response) : Executor.result(answer.response, of: operation, showsVersion: showsVersion)
                 printer.line(line)
+            } else if let error = answer.error, error.denial != nil {
+                printer.error(error.advised)
             } else {
                 printer.error(Executor.complaint(answer.response))
             }
@@ -140,7 +142,7 @@ struct Executor {
             let answer = try client.awaitAnswer(to: JSONRequest(kind: .administration(text)))
             if printsJSON { printer.line(answer.text) }
             if let error = answer.error {
-                if !printsJSON { printer.error(error.message) }
+                if !printsJSON { printer.error(error.advised) }
                 return Executor.code(of: error)
             }
             if !printsJSON { printer.line(answer.response.value ?? []) }
@@ -168,7 +170,7 @@ struct Executor {
     }
 
     private func report(_ error: TorcError) -> ExitCode {
-        printer.error(error.message)
+        printer.error(error.advised)
         return Executor.code(of: error)
     }
 

@@ -17,6 +17,15 @@ enum HistoryFile {
         return fchmod(descriptor, 0o600) == 0
     }
 
+    /// Not a line that may hold a password, though it is mistyped or is no command here.
+    static func mayKeep(_ line: [UInt8]) -> Bool {
+        let words = ((try? Words.split(line)) ?? line.split { $0 <= 0x20 }.map(Array.init)).map { Command.text($0).uppercased() }
+        if ["AUTH", "HELLO", "MIGRATE"].contains(words.first) { return false }
+        if words.contains(where: ["SETUSER", "REQUIREPASS", "MASTERAUTH", "DRYRUN"].contains) { return false }
+        let isOfUsers = words.first.map { $0 == "ACL" || !Command.names.contains($0) } ?? false
+        return !isOfUsers || !line.contains(where: "<>#!".utf8.contains)
+    }
+
     private static func environment(_ name: String) -> String? {
         guard let value = getenv(name), value[0] != 0 else { return nil }
         return String(cString: value)

@@ -20,7 +20,7 @@ struct LeaveCommand {
             if !printsJSON { printer.line(answer.response.value ?? []) }
             return try follow(node)
         } catch {
-            printer.error(error.message)
+            printer.error(error.advised)
             return Executor.code(of: error)
         }
     }
@@ -44,7 +44,7 @@ struct LeaveCommand {
                 }
             } catch {
                 failures += 1
-                guard failures < Self.failuresMax else { throw error }
+                guard failures < Self.failuresMax, error.denial == nil else { throw error }
             }
             poll(nil, 0, WatchCommand.interval)
         }

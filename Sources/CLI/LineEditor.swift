@@ -36,7 +36,7 @@ struct LineEditor {
         }
         defer { free(line) }
         let bytes = Array(UnsafeRawBufferPointer(start: line, count: strlen(line)))
-        if !bytes.allSatisfy({ $0 == 0x20 || $0 == 0x09 }) { remember(line) }
+        if !bytes.allSatisfy({ $0 == 0x20 || $0 == 0x09 }), HistoryFile.mayKeep(bytes) { remember(line) }
         return bytes
     }
 

@@ -32,8 +32,11 @@ enum Program {
         let printer = Printer(names: !isInteractive)
         let client: TorcClient
         do throws(TorcError) {
-            client = try TorcClient(
-                servers: settings.servers, options: ClientOptions(timeout: settings.timeout, database: settings.database ?? 0))
+            var options = try ClientOptions(settings.access)
+            (options.timeout, options.database) = (settings.timeout, settings.database ?? 0)
+            // A handshake waits for a busy node; a plain connection is accepted by its kernel.
+            if options.tls != nil { options.connectTimeout = max(options.connectTimeout, settings.timeout / 2) }
+            client = try TorcClient(servers: settings.servers, options: options)
         } catch {
             printer.error(error.message)
             return error.code == .invalidRequest ? .usage : .unavailable
@@ -57,8 +60,10 @@ enum Program {
         var defaults = BenchOptions()
         let addresses = settings.servers.compactMap { NodeAddress($0) }
         defaults.target = Target(kind: .torc, addresses: addresses)
+        defaults.access = settings.access
         defaults.consistency = BenchOptions.Level(rawValue: settings.consistency.rawValue) ?? .quorum
-        return ExitCode(rawValue: BenchCommand.run(arguments, defaults: defaults)) ?? .unavailable
+        return ExitCode(rawValue: BenchCommand.run(arguments, defaults: defaults, prepare: ClientOptions.init(_:)))
+            ?? .unavailable
     }
 
     /// The arguments as bytes: Swift's strings would replace what is not UTF-8 in a value.

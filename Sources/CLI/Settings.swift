@@ -10,6 +10,7 @@ struct Settings {
     var printsJSON = false
     var consistency = TorcConsistency.quorum
     var timeout = Duration.seconds(5)
+    var access = AccessFlags()
 
     static var flags: FlagSet<Settings> {
         FlagSet(
@@ -23,6 +24,8 @@ struct Settings {
                 .toggle("json", \.printsJSON, "prints answers as JSON, one object a line"),
                 .value("consistency", "one|quorum|all", \.consistency, .name, "what reads and writes wait for"),
                 .value("timeout", "TIME", \.timeout, .duration, "how long to wait for an answer"),
-            ])
+                // An abbreviation that worked before there was -tls.
+                .value("t", "TIME", \.timeout, .duration, "short for -timeout"),
+            ] + AccessFlags.flags(at: \.access))
     }
 }

@@ -19,7 +19,7 @@ struct StatusCommand {
             show(try status(), question)
             return .ok
         } catch {
-            printer.error(error.message)
+            printer.error(error.advised)
             return Executor.code(of: error)
         }
     }
@@ -33,7 +33,7 @@ struct StatusCommand {
         for line in StatusTable.lines(of: status, showsDetails: question.showsDetails) { printer.line(Array(line.utf8)) }
     }
 
-    /// Nodes may come and go meanwhile, the one that is asked too: only the time ends it.
+    /// Nodes may come and go meanwhile, the one that is asked too: only the time ends it, or being turned away.
     private func waitForRest(_ question: StatusQuestion) -> ExitCode {
         let end = ContinuousClock.now + question.timeout
         var looks = 0
@@ -49,6 +49,10 @@ struct StatusCommand {
                 }
                 failure = ("not settled: \(unrest ?? "just now it was not")", .keyNotFound)
             } catch {
+                guard error.denial == nil else {
+                    printer.error(error.advised)
+                    return Executor.code(of: error)
+                }
                 looks = 0
                 failure = (error.message, Executor.code(of: error))
             }

@@ -17,7 +17,7 @@ struct WatchCommand {
             do throws(TorcError) {
                 finding = try watch.look(client)
             } catch {
-                printer.error(error.message)
+                printer.error(error.advised)
                 return Executor.code(of: error)
             }
             if printsJSON { printer.line(watch.json) }

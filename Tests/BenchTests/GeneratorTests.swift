@@ -1,3 +1,4 @@
+import TorcClient
 import TorcProtocol
 import TorcUV
 import XCTest
@@ -271,13 +272,17 @@ final class GeneratorTests: XCTestCase {
             asked.append(words)
             return "$\(text.utf8.count)\r\n\(text)\r\n"
         }
-        XCTAssertEqual(try LayoutQuery.ask([node], on: madeLoop()).primaries, [NodeAddress(host: "127.0.0.1", port: 7)])
+        XCTAssertEqual(
+            try LayoutQuery.ask([NodeAddress(host: "127.0.0.1", port: node.port)], Access(), on: madeLoop()).primaries,
+            [NodeAddress(host: "127.0.0.1", port: 7)])
         XCTAssertEqual(asked, [["CLUSTER", "NODES"]])
         for (server, words) in [
             (try serve { _ in "-ERR unknown command\r\n" }, "CLUSTER NODES: ERR unknown command"),
             (try serve { _ in nil }, "CLUSTER NODES: closed by the peer"), (try serve { _ in "+OK\r\n" }, "CLUSTER NODES: +OK"),
         ] {
-            XCTAssertThrowsError(try LayoutQuery.ask([server], on: madeLoop())) { error in
+            XCTAssertThrowsError(
+                try LayoutQuery.ask([NodeAddress(host: "127.0.0.1", port: server.port)], Access(), on: madeLoop())
+            ) { error in
                 let message = (error as? BenchError)?.message ?? ""
                 XCTAssertTrue(message.hasSuffix(words) && message.contains("\(server)"), message)
             }

@@ -1,3 +1,4 @@
+import TorcClient
 import TorcProtocol
 import TorcUV
 
@@ -7,9 +8,9 @@ enum LayoutQuery {
     private static let question = Array("*2\r\n$7\r\nCLUSTER\r\n$5\r\nNODES\r\n".utf8)
 
     /// Asks the first one that is named. Runs the loop until the answer is there.
-    static func ask(_ addresses: [SocketAddress], on loop: Loop) throws(BenchError) -> Layout {
+    static func ask(_ addresses: [NodeAddress], _ access: Access, on loop: Loop) throws(BenchError) -> Layout {
         guard let address = addresses.first else { throw BenchError("-cluster: -server names no node") }
-        switch answer(of: address, on: loop) {
+        switch answer(of: address, access, on: loop) {
         case .text(let text): return try Layout(nodes: text)
         case .refused(let words): throw BenchError("-cluster: \(address) does not answer CLUSTER NODES: \(words)")
         case .incomplete: throw BenchError("-cluster: no answer of \(address) to CLUSTER NODES within \(patience)")
@@ -17,7 +18,14 @@ enum LayoutQuery {
     }
 
     /// `incomplete`: none came in time.
-    private static func answer(of address: SocketAddress, on loop: Loop) -> BulkReply.Outcome {
+    private static func answer(of address: NodeAddress, _ access: Access, on loop: Loop) -> BulkReply.Outcome {
+        switch Dial.wait(on: loop, for: address, access, speaking: .resp, timeout: patience) {
+        case .connected(let stream): answer(on: stream, loop)
+        case .failed(let error): .refused(error.message)
+        }
+    }
+
+    private static func answer(on stream: Stream, _ loop: Loop) -> BulkReply.Outcome {
         var (reply, outcome) = (BulkReply(), BulkReply.Outcome.incomplete)
         var isOver = false
         func end() {
@@ -26,7 +34,6 @@ enum LayoutQuery {
         }
         let timer = Timer(loop, onFire: end)
         timer.start(after: patience)
-        let stream = Stream(loop, connectingTo: address, timeout: patience)
         stream.onRead = { bytes in
             outcome = reply.append(bytes)
             if outcome != .incomplete { end() }

@@ -3,6 +3,15 @@ extension Connection {
     func onReply(_ kind: ReplyKind, _ now: UInt64) -> Bool {
         guard let next = queue.nextAnswered else { return false }
         switch next.role {
+        case .login:
+            _ = queue.takeAnswered()
+            if kind != .error {
+                chooseConsistency()
+            } else if scanner.errorText.contains("TRYAGAIN") {
+                breakOff(scanner.errorText)
+            } else {
+                generator.giveUp("\(generator.plan.target.description) refuses the login: \(scanner.errorText)")
+            }
         case .setup:
             _ = queue.takeAnswered()
             if kind == .error {

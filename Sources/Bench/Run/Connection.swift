@@ -1,9 +1,10 @@
+import TorcClient
 import TorcProtocol
 import TorcUV
 
 /// One connection of the load, and what is under way on it.
 ///
-///     connecting ── CLIENT CONSISTENCY answered, or none needed ──▶ ready ⇄ busy
+///     connecting ── AUTH and CLIENT CONSISTENCY answered if any ──▶ ready ⇄ busy
 ///         ▲──────────────────── the connection breaks ─────────────────┘
 ///
 /// In a closed loop it sends a batch of `pipeline` requests, and the next one when all of it is answered. In an open loop
@@ -42,7 +43,10 @@ final class Connection {
     }
 
     func connect() {
-        let stream = Stream(generator.loop, connectingTo: addresses[index % addresses.count], timeout: Connection.connectTime)
+        let servers = generator.servers
+        let stream = generator.plan.access.connect(
+            generator.loop, to: addresses[index % addresses.count], of: servers[index % servers.count].host,
+            timeout: Connection.connectTime)
         self.stream = stream
         scanner = ReplyScanner(generator.dialect)
         stream.onConnect = { [unowned self] in onConnect() }
@@ -60,6 +64,12 @@ final class Connection {
     }
 
     private func onConnect() {
+        guard let login = generator.plan.access.login(in: generator.dialect.language) else { return chooseConsistency() }
+        queue.append(InFlight(intended: 0, key: 0, verb: .ping, role: .login))
+        stream?.write(login)
+    }
+
+    func chooseConsistency() {
         if generator.dialect == .resp, generator.plan.consistency != .quorum {
             var text = TemplateText()
             RESPForms.addWords(["CLIENT", "CONSISTENCY", generator.plan.consistency.name], 3, to: &text)
@@ -98,7 +108,7 @@ final class Connection {
         kind == .error ? "it says \(scanner.errorText)" : "a reply that nothing was asked for"
     }
 
-    private func breakOff(_ words: String) {
+    func breakOff(_ words: String) {
         brokenBecause = words
         stream?.close()
     }
@@ -112,8 +122,9 @@ final class Connection {
         output.removeAll()
         var lost = 0
         while let request = queue.takeFirst() {
-            if request.role != .wait, request.role != .setup, !request.hasFailed { lost += 1 }
+            if request.role == .operation || request.role == .secondStep, !request.hasFailed { lost += 1 }
         }
+        if TorcError(reason).denial != nil { generator.giveUp("cannot talk to \(addresses[index % addresses.count]): \(words)") }
         generator.onBroken(lost, words, stood: stood, address: addresses[index % addresses.count])
         guard !generator.isOver else { return }
         let retry = Timer(generator.loop) { [unowned self] in connect() }

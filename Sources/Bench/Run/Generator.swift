@@ -58,7 +58,7 @@ final class Generator {
         self.plan = plan
         self.onProgress = onProgress
         dialect = try plan.target.dialect(plan.wire)
-        forms = RequestForms(dialect, valueSize: plan.valueSize, consistency: plan.consistency)
+        forms = RequestForms(dialect, valueSize: plan.valueSize, consistency: plan.consistency, httpField: plan.access.httpField)
         tally = RunTally(verbs: plan.verbs)
         patience = Patience(plan.drainTime)
         random = Random(seed: plan.seed)

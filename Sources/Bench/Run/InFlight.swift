@@ -7,6 +7,8 @@ struct InFlight {
         case secondStep
         /// CLIENT CONSISTENCY, before the load begins.
         case setup
+        /// AUTH, before all else.
+        case login
         /// WAIT, behind writes that end with it.
         case wait
     }

@@ -1,3 +1,4 @@
+import TorcClient
 import TorcProtocol
 
 /// One run: what is sent to whom, how fast and for how long.
@@ -9,6 +10,7 @@ package struct RunPlan: Sendable {
     }
 
     package var target: Target
+    var access = Access()
     package var wire: WireProtocol?
     package var load: Load
     package var connections = 50

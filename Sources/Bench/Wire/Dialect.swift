@@ -1,3 +1,5 @@
+import TorcClient
+
 /// The requests that are sent, and how replies are read.
 enum Dialect: Equatable {
     /// Redis's protocol.
@@ -8,4 +10,12 @@ enum Dialect: Equatable {
     case http
     /// etcd's gateway of JSON over HTTP/1.1, API v3.
     case etcd
+
+    var language: Language {
+        switch self {
+        case .resp: .resp
+        case .json: .json
+        case .http, .etcd: .http
+        }
+    }
 }

@@ -1,8 +1,11 @@
 import TorcProtocol
 
 /// Requests to a Torc node over HTTP (docs/http.md).
-enum HTTPForms {
-    static func template(_ verb: Verb, _ valueSize: Int, _ consistency: Consistency) -> RequestTemplate {
+struct HTTPForms {
+    /// A line for each head, or nothing.
+    let login: String
+
+    func template(_ verb: Verb, _ valueSize: Int, _ consistency: Consistency) -> RequestTemplate {
         let level = consistency == .quorum ? "" : "consistency=\(consistency.name)"
         switch verb {
         case .get, .rmw, .ping: return request("GET", verb, query: level)
@@ -14,13 +17,13 @@ enum HTTPForms {
         }
     }
 
-    private static func request(
+    private func request(
         _ method: String, _ verb: Verb, query: String, _ valueSize: Int = 0, field: String = ""
     ) -> RequestTemplate {
         var text = TemplateText()
         text.add("\(method) /kv/")
         text.addKey(of: verb)
-        text.add("\(query.isEmpty ? "" : "?\(query)") HTTP/1.1\r\nHost: torc\r\n\(field)")
+        text.add("\(query.isEmpty ? "" : "?\(query)") HTTP/1.1\r\nHost: torc\r\n\(login)\(field)")
         if method != "GET" { text.add("Content-Length: \(valueSize)\r\n") }
         text.add("\r\n")
         if valueSize > 0 { text.addValue(valueSize) }

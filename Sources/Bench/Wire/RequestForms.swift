@@ -10,13 +10,13 @@ struct RequestForms {
 
     static let conditionEnd: StaticString = "\"}\n"
 
-    init(_ dialect: Dialect, valueSize: Int, consistency: Consistency) {
+    init(_ dialect: Dialect, valueSize: Int, consistency: Consistency, httpField: String = "") {
         self.dialect = dialect
         templates = Verb.allCases.map { verb in
             switch dialect {
             case .resp: RESPForms.template(verb, valueSize)
             case .json: JSONForms.template(verb, valueSize, consistency)
-            case .http: HTTPForms.template(verb, valueSize, consistency)
+            case .http: HTTPForms(login: httpField).template(verb, valueSize, consistency)
             case .etcd: EtcdForms.template(verb, valueSize, consistency)
             }
         }

@@ -8,8 +8,11 @@ package struct Target: Equatable, Sendable {
     package let kind: Kind
     /// Connections go to them in turn.
     package let addresses: [NodeAddress]
+    /// Its scheme has an `s` more.
+    let usesTLS: Bool
 
-    package init(kind: Kind, addresses: [NodeAddress]) {
+    package init(kind: Kind, addresses: [NodeAddress], usesTLS: Bool = false) {
+        self.usesTLS = usesTLS
         self.kind = kind
         self.addresses = addresses
     }
@@ -17,7 +20,7 @@ package struct Target: Equatable, Sendable {
     /// As it is written on the command line.
     package var description: String {
         let list = addresses.map(\.description).joined(separator: ",")
-        return kind == .torc ? list : "\(kind.rawValue)://\(list)"
+        return kind == .torc && !usesTLS ? list : "\(kind.rawValue)\(usesTLS ? "s" : "")://\(list)"
     }
 
     /// What it is to be spoken to in.
@@ -43,12 +46,13 @@ extension ValueKind where Value == Target {
     }
 
     private static func parseTarget(_ text: String) throws(InvalidValue) -> Target {
-        var (kind, rest) = (Target.Kind.torc, text[...])
+        var (kind, rest, usesTLS) = (Target.Kind.torc, text[...], false)
         if let scheme = text.firstRange(of: "://") {
-            guard let named = Target.Kind(rawValue: text[..<scheme.lowerBound].lowercased()) else {
+            let name = text[..<scheme.lowerBound].lowercased()
+            guard let named = Target.Kind.allCases.first(where: { [$0.rawValue, $0.rawValue + "s"].contains(name) }) else {
                 throw InvalidValue("not ADDR, redis://ADDR or etcd://ADDR")
             }
-            (kind, rest) = (named, text[scheme.upperBound...])
+            (kind, rest, usesTLS) = (named, text[scheme.upperBound...], name != named.rawValue)
         }
         if rest.hasSuffix("/") { rest.removeLast() }
         let texts = try ValueKind<[String]>.list(of: .address).parse(String(rest))
@@ -56,6 +60,6 @@ extension ValueKind where Value == Target {
         guard addresses.count == texts.count else {
             throw InvalidValue("not an address host:port, such as localhost:8081 or [::1]:8081")
         }
-        return Target(kind: kind, addresses: addresses)
+        return Target(kind: kind, addresses: addresses, usesTLS: usesTLS)
     }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import TorcClient
 import TorcProtocol
 
 /// A connection to some server of a ring: where one fails, to the next, for a while.
@@ -8,6 +9,7 @@ final class RingLine {
     private static let pauseMilliseconds: Int32 = 200
 
     private var servers: [NodeAddress]
+    private let access: Access
     private let patience: Duration
     private var line: ServerLine?
     /// Since when nothing has succeeded.
@@ -16,14 +18,15 @@ final class RingLine {
     private(set) var number = 0
 
     /// - Parameter servers: at least one.
-    init(_ servers: [NodeAddress], patience: Duration) {
+    init(_ servers: [NodeAddress], _ access: Access, patience: Duration) {
+        self.access = access
         self.servers = servers
         self.patience = patience
     }
 
     func current() throws(BackupError) -> ServerLine {
         if let line { return line }
-        let new = try ServerLine(to: servers[0], patience: patience)
+        let new = try ServerLine(to: servers[0], access, patience: patience)
         line = new
         number += 1
         return new

@@ -7,13 +7,15 @@ struct RingPlace {
     /// Those that the user named, then the others.
     let servers: [NodeAddress]
     let timeout: Duration
+    private let access: Access
 
     init(client: TorcClient, servers: [NodeAddress], timeout: Duration) throws(BackupError) {
         let status: TorcStatus
         do throws(TorcError) {
+            access = try Access(client.options)
             status = try client.awaitAnswer(to: JSONRequest(kind: .status)).status()
         } catch {
-            throw BackupError(message: error.message, code: Executor.code(of: error))
+            throw BackupError(message: error.advised, code: Executor.code(of: error))
         }
         id = status.ring.first { $0.name == "id" }?.value ?? ""
         let others = status.nodes.filter { $0.liveness == "alive" }.compactMap { NodeAddress($0.addr) }
@@ -21,5 +23,5 @@ struct RingPlace {
         self.timeout = timeout
     }
 
-    func connect() -> RingLine { RingLine(servers, patience: timeout) }
+    func connect() -> RingLine { RingLine(servers, access, patience: timeout) }
 }

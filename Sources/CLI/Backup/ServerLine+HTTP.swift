@@ -6,7 +6,7 @@ extension ServerLine {
     /// - Parameter body: nil: it has none.
     func ask(_ method: String, _ target: String, _ body: [UInt8]? = nil) throws(BackupError) {
         let length = body.map { "Content-Length: \($0.count)\r\n" } ?? ""
-        try send(Array("\(method) \(target) HTTP/1.1\r\nHost: localhost\r\n\(length)\r\n".utf8) + (body ?? []))
+        try send(Array("\(method) \(target) HTTP/1.1\r\nHost: localhost\r\n\(login)\(length)\r\n".utf8) + (body ?? []))
     }
 
     /// - Returns: the body of an answer that succeeded; nil: `410 Gone`.
