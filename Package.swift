@@ -116,6 +116,7 @@ let package = Package(
         tests("HistoryTests", of: ["TorcHistory", "TorcCluster"]),
         tests("SimulatorTests", of: ["TorcSimulator", "TorcCluster", "TorcProtocol"]),
         tests("StorageTests", of: ["TorcStorage", "TorcCluster", "TorcProtocol"], linker: [faultyDisk]),
+        tests("CryptoTests", of: ["TorcCrypto"]),
         tests("UVTests", of: ["TorcUV", "TorcCrypto"]),
         tests("ServerTests", of: ["TorcServer", "TorcRedis", "TorcCluster", "TorcProtocol", "TorcUV", "TorcCrypto"]),
         tests("FlagsTests", of: ["TorcFlags"]),

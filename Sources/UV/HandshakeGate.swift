@@ -2,7 +2,8 @@
 ///
 /// A handshake costs as much as hundreds of requests, and anybody may start one. So handshakes wait here and run in short
 /// slices, each followed by a rest of the same length: however many there are, they take about half of the time at most.
-/// Those that have begun go first, so that work already done is not lost to a timeout.
+/// Those that have begun go first, so that work already done is not lost to a timeout. Of the others the oldest and the
+/// newest take turns, so that a newcomer does not wait behind a whole flood.
 package final class HandshakeGate {
     private static let sliceNanoseconds: UInt64 = 2_000_000
     /// A slice that took longer was interrupted by the system.
@@ -11,6 +12,7 @@ package final class HandshakeGate {
     private let loop: Loop
     private var begun: ArraySlice<Stream> = []
     private var fresh: ArraySlice<Stream> = []
+    private var takesNewest = false
     private var isDue = false
     /// Time that handshakes have taken since the last rest.
     private var spent: UInt64 = 0
@@ -25,9 +27,15 @@ package final class HandshakeGate {
         timer.start(after: .zero)
     }
 
+    private func next() -> Stream? {
+        if let stream = begun.popFirst() { return stream }
+        takesNewest.toggle()
+        return takesNewest ? fresh.popLast() : fresh.popFirst()
+    }
+
     private func runSlice() {
         while spent < Self.sliceNanoseconds {
-            guard let stream = begun.popFirst() ?? fresh.popFirst() else {
+            guard let stream = next() else {
                 (begun, fresh, isDue) = ([], [], false)
                 return
             }

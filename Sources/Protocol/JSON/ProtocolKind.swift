@@ -6,7 +6,7 @@ package enum ProtocolKind: Sendable, CaseIterable {
     case resp
     /// HTTP/1.1.
     case http
-    /// Not served yet.
+    /// A handshake, after which one of the above follows.
     case tls
     /// Another node.
     case peer

@@ -5,7 +5,7 @@
 /// | `{`, or what else can begin a JSON text but a letter | JSON (only objects are served) |
 /// | a letter | HTTP where a method and a path follow, or `HTTP/1.x` ends the line; else RESP, as a line |
 /// | 0xF5, which no text in UTF-8 can contain | a peer |
-/// | 0x16 | TLS, which is not served |
+/// | 0x16 | TLS, inside which the first bytes are judged again |
 /// | any other | RESP, which refuses what it is not |
 ///
 /// What begins as HTTP never becomes anything else: `HTTPLine` says why.

@@ -53,10 +53,12 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     package static let channels = PeerFeatures(rawValue: 1 << 14)
     /// `RingSettings.keyEvents`, and its changes in the ring's history.
     package static let keyEvents = PeerFeatures(rawValue: 1 << 15)
+    /// `PeerMessage.secret`.
+    package static let secrets = PeerFeatures(rawValue: 1 << 17)
 
     /// All that this program understands.
     package static let own: PeerFeatures = [
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
-        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents,
+        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .secrets,
     ]
 }

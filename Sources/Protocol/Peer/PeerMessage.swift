@@ -94,6 +94,8 @@ package enum PeerMessage: Equatable, Sendable {
 
     /// Whether the receiver was found where it says; only to who has `PeerFeatures.respondents`.
     case addressReport(AddressReport)
+    /// Only to who has `PeerFeatures.secrets`.
+    indirect case secret(SecretMessage)
 
     // What time it is (`PeerFeatures.clocks`)
     /// Answered at once, under the same number.
@@ -127,7 +129,7 @@ extension PeerMessage: WireFormat {
         case request = 40, response = 41, requests = 42, responses = 43
         case farewell = 45, farewellHeard = 46, disk = 47
         case statusRequest = 50, statusReport = 51, notedStatusReport = 52, versionedStatusReport = 53
-        case addressReport = 55
+        case addressReport = 55, secret = 56
         case repairQuery = 60, repairReport = 61, repair = 62
         case clockQuestion = 70, clock = 71
         case question = 80, answer = 81
@@ -194,6 +196,7 @@ extension PeerMessage: WireFormat {
         case .answer(let number, let answer):
             Self.write(.answer, number, to: &writer)
             writer.write(answer)
+        case .secret(let body): Self.write(.secret, body, to: &writer)
         case .addressReport(let body): Self.write(.addressReport, body, to: &writer)
         case .clockQuestion(let number): Self.write(.clockQuestion, number, to: &writer)
         case .clock(let word): Self.write(.clock, word, to: &writer)
@@ -282,6 +285,7 @@ extension PeerMessage: WireFormat {
         case .answer:
             let number = try reader.readUInt64()
             self = .answer(number: number, try reader.read())
+        case .secret: self = .secret(try reader.read())
         case .addressReport: self = .addressReport(try reader.read())
         case .clockQuestion: self = .clockQuestion(number: try reader.readUInt64())
         case .clock: self = .clock(try reader.read())

@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcCrypto
 import TorcProtocol
 import TorcUV
 
@@ -11,6 +12,8 @@ final class AddressCheck: PeerLinkOwner {
     let record: RingRecord
     private let loop: Loop
     private let hello: Hello
+    private let keys: LinkKeys
+    private let secret: RingSecret
     private let clock: () -> Instant
     /// Nil: it was found.
     private let onEnd: (String?) -> Void
@@ -25,12 +28,14 @@ final class AddressCheck: PeerLinkOwner {
     ///   - clock: the time of the turn.
     ///   - onEnd: is called once, unless `cancel` was called before.
     init(
-        of record: RingRecord, _ loop: Loop, hello: Hello, clock: @escaping () -> Instant,
+        of record: RingRecord, _ loop: Loop, hello: Hello, keys: LinkKeys, secret: RingSecret, clock: @escaping () -> Instant,
         onEnd: @escaping (String?) -> Void
     ) {
         self.record = record
         self.loop = loop
         self.hello = hello
+        self.keys = keys
+        self.secret = secret
         self.clock = clock
         self.onEnd = onEnd
     }
@@ -64,8 +69,8 @@ final class AddressCheck: PeerLinkOwner {
     private func tryNext() {
         guard !isOver else { return }
         guard !rest.isEmpty else { return end(problem) }
-        let stream = Stream(loop, connectingTo: rest.removeFirst(), timeout: AddressCheck.patience)
-        let link = PeerLink(stream: stream, isDialled: true, intended: record.node, firstBytes: [], owner: self)
+        let stream = keys.connect(loop, to: rest.removeFirst(), with: secret, timeout: AddressCheck.patience)
+        let link = PeerLink(stream: stream, secret: secret, isDialled: true, intended: record.node, firstBytes: [], owner: self)
         self.link = link
         link.introduce(hello)
         let deadline =

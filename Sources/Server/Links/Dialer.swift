@@ -31,6 +31,8 @@ final class Dialer {
     var metOthers = false
     /// Whether somebody of the ring has answered there.
     var wasReached = false
+    /// Of two secrets the other side may have only the one that is not in use here, so they are tried in turn.
+    var triesOtherSecret = false
     /// What was logged last, so that the same is not said again and again.
     var lastComplaint: String?
 
@@ -73,6 +75,7 @@ final class Dialer {
 
     /// To be tried at the next opportunity.
     func hurry() {
+        triesOtherSecret = false
         resets = 0
         delay = Dialer.firstDelay
         dueAt = .zero

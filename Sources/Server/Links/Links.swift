@@ -1,28 +1,7 @@
 import TorcCluster
+import TorcCrypto
 import TorcProtocol
 import TorcUV
-
-/// What the node decides for its links, and what it hears from them.
-protocol LinksOwner: AnyObject {
-    var now: Instant { get }
-    var log: Logger { get }
-    var ownID: NodeID { get }
-    func hello(to node: NodeID?) -> Hello
-    func judge(_ hello: Hello) -> Welcome
-    /// Nil: go on. Else why not.
-    func objection(to ring: RingID, of record: RingRecord, _ features: PeerFeatures) -> String?
-    /// - Parameter features: what the other side understands.
-    func linkOpened(with record: RingRecord, features: PeerFeatures)
-    func linkClosed(with node: NodeID)
-    /// Nobody accepts connections where the node should be.
-    func connectionRefused(by node: NodeID)
-    func received(_ message: PeerMessage, from node: NodeID)
-    /// The other side will not have this node, in its words.
-    /// - Parameter incarnation: with which this node introduced itself.
-    func refused(by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64)
-    /// An address that was given to join by was tried, and nobody there has let this node in.
-    func seedAnswered(_ respondents: [Respondent], at address: NodeAddress, askedAt: Instant)
-}
 
 /// The connections to all other nodes: exactly one for each pair of nodes.
 ///
@@ -41,6 +20,7 @@ final class Links {
     private unowned let owner: any LinksOwner
     private let loop: Loop
     private let book: AddressBook
+    private let trust: Trust
     private var open = NodeTable<PeerLink>()
     private var dialers: [NodeID: Dialer] = [:]
     private var seeds: [Dialer] = []
@@ -50,9 +30,10 @@ final class Links {
     private var checks = AddressChecks()
     private var isClosed = false
 
-    init(loop: Loop, book: AddressBook, owner: any LinksOwner) {
+    init(loop: Loop, book: AddressBook, trust: Trust, owner: any LinksOwner) {
         self.loop = loop
         self.book = book
+        self.trust = trust
         self.owner = owner
     }
 
@@ -65,6 +46,18 @@ final class Links {
 
     /// What waits for the system to take it to `node`; nil: there is no link.
     func unsentBytes(to node: NodeID) -> Int? { open[node]?.unsentBytes }
+
+    /// Whether nobody on the network can read what is sent to `node`.
+    func isConfidential(to node: NodeID) -> Bool {
+        open[node].map { $0.stream.isEncrypted || $0.stream.remoteAddress?.isLoopback == true } ?? false
+    }
+
+    /// Of two secrets, the one that the node at this address is known to accept.
+    func secret(for address: NodeAddress) -> RingSecret {
+        let keyring = trust.keyring
+        guard let other = keyring.other else { return keyring.current }
+        return open.values.contains { $0.secret == other && $0.peer?.address == address } ? other : keyring.current
+    }
 
     // MARK: Whom to be connected to
 
@@ -101,7 +94,11 @@ final class Links {
         }
         for node in nodes {
             guard let link = open[node] else { continue }
-            if now.since(link.lastHeard) > Links.silenceMax {
+            if !trust.keyring.accepts(link.secret) {
+                // Its secret was retired. Both sides dial again at once.
+                link.flush()
+                link.stream.close()
+            } else if now.since(link.lastHeard) > Links.silenceMax {
                 link.close(fault: "silent for too long")
             } else if now.since(link.lastSent) >= Links.keepAliveInterval {
                 send(.keepAlive, to: node)
@@ -155,9 +152,10 @@ final class Links {
     private func dialNext(_ dialer: Dialer) {
         guard !dialer.rest.isEmpty else { return }
         let address = dialer.rest.removeFirst()
-        let stream = Stream(loop, connectingTo: address, timeout: Links.connectTimeout)
+        let secret = (dialer.triesOtherSecret ? trust.keyring.other : nil) ?? trust.keyring.current
+        let stream = trust.keys.connect(loop, to: address, with: secret, timeout: Links.connectTimeout)
         let link = PeerLink(
-            stream: stream, isDialled: true, intended: dialer.intended, firstBytes: [], owner: self)
+            stream: stream, secret: secret, isDialled: true, intended: dialer.intended, firstBytes: [], owner: self)
         dialer.link = link
         link.introduce(owner.hello(to: dialer.intended))
     }
@@ -178,7 +176,10 @@ final class Links {
 
     private func check(_ record: RingRecord) {
         let hello = owner.hello(to: record.node).looking
-        let check = AddressCheck(of: record, loop, hello: hello, clock: { [unowned owner] in owner.now }) { [weak self] problem in
+        let check = AddressCheck(
+            of: record, loop, hello: hello, keys: trust.keys, secret: secret(for: record.address),
+            clock: { [unowned owner] in owner.now }
+        ) { [weak self] problem in
             guard let self, !isClosed else { return }
             checks.forget(record.node)
             send(.addressReport(AddressReport(address: record.address, problem: problem ?? "")), to: record.node)
@@ -199,10 +200,10 @@ final class Links {
 
     // MARK: Links that others make
 
-    func accept(_ stream: Stream, firstBytes: [UInt8]) {
+    func accept(_ stream: Stream, firstBytes: [UInt8], secret: RingSecret) {
         guard !isClosed else { return stream.close() }
         let link = PeerLink(
-            stream: stream, isDialled: false, intended: nil, firstBytes: firstBytes, owner: self)
+            stream: stream, secret: secret, isDialled: false, intended: nil, firstBytes: firstBytes, owner: self)
         arriving[ObjectIdentifier(link)] = link
         link.begin()
     }
@@ -260,6 +261,7 @@ extension Links: PeerLinkOwner {
 
     func link(_ link: PeerLink, received hello: Hello) {
         arriving[ObjectIdentifier(link)] = nil
+        guard trust.keyring.accepts(link.secret) else { return link.abandon() }
         var welcome = owner.judge(hello)
         if case .accepted = welcome, let existing = open[hello.record.node],
             !mayReplace(existing, by: hello.record)
@@ -281,6 +283,7 @@ extension Links: PeerLinkOwner {
     }
 
     func link(_ link: PeerLink, received welcome: Welcome) {
+        guard trust.keyring.accepts(link.secret) else { return link.close(fault: "the secret has just changed") }
         let dialer = dialer(of: link)
         switch welcome {
         case .accepted(let ring, _, let record, let features):
@@ -296,6 +299,7 @@ extension Links: PeerLinkOwner {
             install(link, with: record, features: features)
         case .refused(let reason, let isFinal, let respondent):
             link.abandon()
+            if reason == LinkKeys.secretNeeded { dialer?.triesOtherSecret.toggle() }
             let isConnected = KnownRefusal(reason) == .alreadyConnected
             if isConnected { dialer?.wasReached = true }
             if let dialer { refused(dialer, respondent, because: reason) }
@@ -359,6 +363,7 @@ extension Links: PeerLinkOwner {
         if !reason.isRefusal { dialer.allRefused = false }
         if !dialer.rest.isEmpty, !isClosed { return dialNext(dialer) }
         if reason.isReset, dialer.intended != nil, !isClosed, dialer.shouldInsist() { return dial(dialer) }
+        if !dialer.allRefused { dialer.triesOtherSecret.toggle() }
         guard dialer.intended != nil else {
             if dialer.respondents.isEmpty { complain(dialer, words) }
             return seedEnded(dialer)

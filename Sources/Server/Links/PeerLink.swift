@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcCrypto
 import TorcProtocol
 import TorcUV
 
@@ -28,6 +29,8 @@ final class PeerLink {
 
     private(set) var phase = Phase.handshaking
     let stream: Stream
+    /// What both sides have proved before anything is read.
+    let secret: RingSecret
     /// Which side made the connection.
     let isDialled: Bool
     /// Whom it was made to reach; nil: whoever answers.
@@ -49,9 +52,10 @@ final class PeerLink {
 
     /// Takes over a stream: one that is connecting, or an accepted one that has already said `firstBytes`.
     init(
-        stream: Stream, isDialled: Bool, intended: NodeID?, firstBytes: [UInt8], owner: any PeerLinkOwner
+        stream: Stream, secret: RingSecret, isDialled: Bool, intended: NodeID?, firstBytes: [UInt8], owner: any PeerLinkOwner
     ) {
         self.stream = stream
+        self.secret = secret
         self.isDialled = isDialled
         self.intended = intended
         self.owner = owner
@@ -215,7 +219,7 @@ final class PeerLink {
 
 extension ByteWriter {
     /// A length of 32 bits, then the value.
-    fileprivate mutating func writeFramed(_ value: some WireFormat) {
+    mutating func writeFramed(_ value: some WireFormat) {
         let start = count
         write(UInt32(0))
         write(value)

@@ -1,3 +1,4 @@
+import TorcCrypto
 import TorcProtocol
 import TorcUV
 
@@ -5,12 +6,16 @@ import TorcUV
 ///
 /// A connection that has said nothing may stay silent, while there is room for it: beyond `silentMax` of them the one that
 /// has been silent for the longest time hears that and makes room for the next, so that silence keeps nobody out, and least
-/// of all another node. One that has said a part of something must go on within `decisionTime`; blank lines say nothing.
+/// of all another node. One that has said a part of something must go on in time (`Arrival`); blank lines say nothing.
+/// Connections in a handshake, and those that were refused and have not gone yet, count as silent.
 final class Acceptor {
-    private static let decisionTime = Duration.seconds(10)
-    private let loop: Loop
+    let log: Logger
+    let trust: Trust
+    /// One each, so that no link waits behind clients.
+    let clientGate: HandshakeGate, peerGate: HandshakeGate
+    let onPeer: (Stream, [UInt8], RingSecret) -> Void
+    let onKnown: (Stream, [UInt8], ProtocolKind) -> Void
     private let listeners: [Listener]
-    private let onKnown: (Stream, [UInt8], ProtocolKind) -> Void
     /// How many clients may still come.
     private let clientsToCome: () -> Int
     private let silentMin: Int
@@ -24,51 +29,43 @@ final class Acceptor {
     ///   - silentMin: so many may be silent whoever else is there.
     ///   - clientsToCome: for how many clients more there is room: so many connections may be silent, for a program may open
     ///     all that it will need before it uses the first.
-    ///   - onKnown: takes the stream over, with what has been read of it.
+    ///   - onPeer: takes a node's stream over, with what has been read of it and the secret that it has proved.
+    ///   - onKnown: takes a client's stream over, with what has been read of it.
     init(
-        _ loop: Loop, _ listeners: [Listener], log: Logger, silentMin: Int,
-        clientsToCome: @escaping () -> Int, onKnown: @escaping (Stream, [UInt8], ProtocolKind) -> Void
+        _ loop: Loop, _ listeners: [Listener], log: Logger, trust: Trust, silentMin: Int,
+        clientsToCome: @escaping () -> Int, onPeer: @escaping (Stream, [UInt8], RingSecret) -> Void,
+        onKnown: @escaping (Stream, [UInt8], ProtocolKind) -> Void
     ) {
         self.clientsToCome = clientsToCome
         self.silentMin = silentMin
-        self.loop = loop
+        self.log = log
+        self.trust = trust
+        (clientGate, peerGate) = (HandshakeGate(loop), HandshakeGate(loop))
+        self.onPeer = onPeer
         self.listeners = listeners
         self.onKnown = onKnown
         for listener in listeners {
-            listener.onConnection = { [unowned self] in listen(to: $0) }
+            listener.onConnection = { [unowned self] in Arrival($0, number: remember($0), self).begin() }
             listener.onFailure = { error in log.warning("\(error)") }
         }
     }
 
     func close() { listeners.forEach { $0.close() } }
 
-    private func listen(to stream: Stream) {
+    /// Lets a refused connection read its answer, unless its descriptor is needed before.
+    func dismiss(_ stream: Stream) {
+        let number = remember(stream)
+        stream.onClose = { [unowned self] _ in forget(number) }
+        stream.shutdownAfterWrites()
+    }
+
+    func forget(_ number: UInt64) { undecided[number] = nil }
+
+    private func remember(_ stream: Stream) -> UInt64 {
         if undecided.count >= silentMax { closeOldest() }
-        let number = nextNumber
-        nextNumber += 1
-        undecided[number] = stream
-        let deadline = Timer(loop) { [unowned stream] in stream.close() }
-        var first: [UInt8] = []
-        stream.onClose = { [unowned self] _ in
-            undecided[number] = nil
-            deadline.close()
-        }
-        stream.onRead = { [unowned self, unowned stream] bytes in
-            let isFirst = first.isEmpty
-            first.append(contentsOf: bytes)
-            first.removeFirst(ProtocolSniffer.blankLines(first))
-            if isFirst, !first.isEmpty { deadline.start(after: Acceptor.decisionTime) }
-            switch ProtocolSniffer.sniff(first) {
-            case .undecided: break
-            case .known(let kind):
-                undecided[number] = nil
-                deadline.close()
-                let read = first
-                stream.onClose = nil
-                stream.onRead = nil
-                onKnown(stream, read, kind)
-            }
-        }
+        defer { nextNumber += 1 }
+        undecided[nextNumber] = stream
+        return nextNumber
     }
 
     private var silentMax: Int { max(silentMin, clientsToCome()) }

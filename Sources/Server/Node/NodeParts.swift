@@ -14,6 +14,7 @@ struct NodeParts {
     let sockets: NodeSockets
     let store: any Store
     let descriptors: Descriptors
+    let trust: Trust
 
     var clientLimits: ClientLimits {
         var limits = ClientLimits()

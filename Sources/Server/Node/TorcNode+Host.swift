@@ -10,10 +10,6 @@ extension TorcNode: NodeHost {
 
     func unsentBytes(to node: NodeID) -> Int { links.unsentBytes(to: node) ?? 0 }
 
-    func sendPacket(_ bytes: [UInt8], to address: NodeAddress) {
-        if let target = book.first(of: address) { sockets.send(bytes, to: target) }
-    }
-
     func keepLink(to node: NodeID, at address: NodeAddress) { links.keep(node, at: address) }
 
     func forgetLink(to node: NodeID) { links.forget(node) }

@@ -35,6 +35,7 @@ extension TorcNode: LinksOwner {
 
     func received(_ message: PeerMessage, from node: NodeID) {
         _ = now
+        if case .secret(let body) = message { return secretDesk.receive(body, from: node) }
         ringNode.onMessage(message, from: node)
     }
 

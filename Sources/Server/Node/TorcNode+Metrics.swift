@@ -7,6 +7,7 @@ extension TorcNode {
     func measure(_ text: inout MetricsText) {
         measureRequests(&text)
         measureCopies(&text)
+        trust.measure(&text)
         if let counters = ringNode.membership?.counters { measure(counters, &text) }
         text.add(
             "torc_slow_turns_total", .counter, "Turns of the event loop that took 0.2 s or more: all clients waited.", slowTurns)

@@ -14,6 +14,7 @@ extension TorcNode {
         for (number, name) in TorcNode.hints {
             signals.append(
                 try Signal(loop, number) { [unowned self] in
+                    if number == SIGHUP, let certificates = trust.certificates { return certificates.reload() }
                     log.info("\(name) changes nothing: the log goes to stderr, and settings are read at a start")
                 })
         }

@@ -95,6 +95,7 @@ extension TorcNode: NodeDesk {
 
     func administer(_ text: String, token: UInt64) {
         _ = now
+        if secretDesk.administer(text, token: token) { return }
         do throws(BadCommand) {
             if let change = try RingChange.read(text) { return requestPlan(of: change, token: token) }
             if let node = DepartureQuestion.read(text) { return requestDeparture(of: node, token: token) }

@@ -1,5 +1,6 @@
 import Glibc
 import TorcCluster
+import TorcCrypto
 import TorcProtocol
 import TorcStorage
 import TorcUV
@@ -23,12 +24,16 @@ final class TorcNode {
     let sockets: NodeSockets
     let store: any Store
     let descriptors: Descriptors
+    let trust: Trust
     let book: AddressBook
     let clients: Clients
     // They speak to this object, so they are made when it is there (`wire`).
     private(set) lazy var ringNode = makeRingNode()
-    private(set) lazy var links = Links(loop: loop, book: book, owner: self)
-    private lazy var acceptor = makeAcceptor()
+    private(set) lazy var links = Links(loop: loop, book: book, trust: trust, owner: self)
+    private(set) lazy var acceptor = makeAcceptor()
+    private(set) lazy var secretDesk = SecretDesk(self)
+    /// Not made without a secret, so that OpenSSL is not set up.
+    lazy var seal = PacketSeal(ownAddress: address.description)
     private lazy var ticker = Timer(loop) { [unowned self] in onTick() }
     /// Goes off where the node wants a turn and nothing else brings one.
     private let turner: Timer
@@ -37,6 +42,7 @@ final class TorcNode {
     var latestLeaders: (text: [UInt8], madeAt: Instant)?
     /// Whether a plan is being computed.
     var isPlanning = false
+    var protectionTold = ""
     var signals: [Signal] = []
     private var largePages = LargePages()
     private var clock = TurnClock()
@@ -52,6 +58,7 @@ final class TorcNode {
         sockets = parts.sockets
         store = parts.store
         descriptors = parts.descriptors
+        trust = parts.trust
         book = AddressBook(parts.loop)
         clients = Clients(parts.loop, node: parts.identity.node, limits: parts.clientLimits)
         turner = Timer(parts.loop) {}
@@ -60,8 +67,9 @@ final class TorcNode {
 
     private func makeAcceptor() -> Acceptor {
         Acceptor(
-            loop, sockets.listeners, log: log, silentMin: descriptors.doorMax,
+            loop, sockets.listeners, log: log, trust: trust, silentMin: descriptors.doorMax,
             clientsToCome: { [unowned self] in clients.clientsMax - clients.count },
+            onPeer: { [unowned self] in links.accept($0, firstBytes: $1, secret: $2) },
             onKnown: { [unowned self] in take($0, $1, $2) })
     }
 
@@ -104,10 +112,7 @@ final class TorcNode {
         clients.http.redirects = options.httpRedirect
         ringNode.onAdministered = { [unowned self] in clients.complete($0, with: $1) }
         for datagram in sockets.datagrams {
-            datagram.onReceive = { [unowned self] bytes, _ in
-                _ = now
-                ringNode.onPacket(Array(bytes))
-            }
+            datagram.onReceive = { [unowned self] in receivePacket(Array($0), from: $1) }
         }
         loop.onTurnEnd = { [unowned self] in endTurn() }
         _ = acceptor
@@ -116,10 +121,8 @@ final class TorcNode {
 
     private func take(_ stream: Stream, _ firstBytes: [UInt8], _ kind: ProtocolKind) {
         _ = now
-        switch kind {
-        case .peer: links.accept(stream, firstBytes: firstBytes)
-        case .json, .resp, .http, .tls: clients.admit(stream, firstBytes: firstBytes, kind: kind)
-        }
+        guard stream.isEncrypted || !options.tlsOnly else { return takePlain(stream, firstBytes, kind) }
+        clients.admit(stream, firstBytes: firstBytes, kind: kind)
     }
 
     /// As bound, for the ready line.
@@ -144,6 +147,8 @@ final class TorcNode {
         guard ringNode.phase != .over else { return }
         if ringNode.mayFound { foundRing() }
         links.onTick()
+        secretDesk.onTick()
+        trust.certificates?.onTick()
         largePages.look(loop) { (store as? any MeasuredStore)?.ownMemory ?? [] }
         (store as? DiskStore)?.lend(bytes: clients.room.unreadBytes)
         // Each member that comes takes some from the clients.

@@ -1,6 +1,5 @@
 import Glibc
 import TorcCluster
-import TorcCrypto
 import TorcProtocol
 import TorcStorage
 import TorcUV
@@ -11,6 +10,7 @@ struct Startup {
     let log: Logger
     let loop: Loop
     let descriptors: Descriptors
+    let trust: Trust
 
     /// Runs a node with these options until it ends.
     /// - Returns: the exit code.
@@ -25,10 +25,12 @@ struct Startup {
         do throws(StartError) {
             var options = options
             options.password = try readPassword(options)
+            let trust = Trust(try readKeyring(options))
             while true {
                 let loop = try make { () throws(IOError) in try Loop() }
                 defer { loop.close() }
-                let code = try Startup(options: options, log: log, loop: loop, descriptors: descriptors).run(&options)
+                let code = try Startup(options: options, log: log, loop: loop, descriptors: descriptors, trust: trust).run(
+                    &options)
                 guard code == RingNode.startsAnew else { return code }
             }
         } catch {
@@ -45,9 +47,13 @@ struct Startup {
         let seeds = try options.join.map { text throws(StartError) in try Startup.address(text, of: "-join") }
         let advertised = try options.advertise.map { text throws(StartError) in try Startup.advertised(text) }
         let wanted = try Startup.address(options.address, of: "-addr")
+        trust.certificates = try Certificates(options, loop, log: log)
         let sockets = try listen(on: wanted)
         let identity = try openIdentity(port: sockets.address.port)
         defer { identity.folder?.close() }
+        if let folder = identity.folder { try loadSecrets(from: folder.path) }
+        // The folder may hold a change that was interrupted while nodes without a secret were still accepted.
+        try checkExposure(of: sockets.listeners.map(\.address))
         next.data = identity.folder?.path ?? next.data
         next.address = NodeAddress(host: wanted.host, port: sockets.address.port).description
         let wakeup = WakeupRelay()
@@ -59,13 +65,14 @@ struct Startup {
         let node = TorcNode(
             NodeParts(
                 options: options, log: log, loop: loop, identity: identity, address: announcement.address,
-                sockets: sockets, store: store, descriptors: descriptors))
+                sockets: sockets, store: store, descriptors: descriptors, trust: trust))
         defer { (store as? DiskStore)?.close() }
         try Startup.make { () throws(IOError) in
             wakeup.set(try Wakeup(loop) { [unowned node] in node.onDurable() })
             try node.listenToSignals()
         }
         try begin(node, seeds: seeds)
+        node.tellProtection()
         let code = node.run()
         node.links.close()
         node.clients.closeAll()
@@ -103,12 +110,7 @@ struct Startup {
                 "-addr \(options.address): say on which interface, such as [\(wanted.host)%eth0]:\(wanted.port)",
                 code: StartError.badUsage)
         }
-        if !addresses.allSatisfy(\.isLoopback), !options.insecure {
-            throw StartError(
-                "-addr \(options.address) can be reached by other machines, and nothing protects the ring "
-                    + "there yet: give -insecure to say that the network is trusted",
-                code: StartError.badUsage)
-        }
+        try checkExposure(of: addresses)
         return try Startup.make { () throws(IOError) in
             try NodeSockets.open(loop, on: addresses) { log.info("-addr \(options.address): \($0.text); left out") }
         }
@@ -223,22 +225,6 @@ struct Startup {
         let allowed = limit.rlim_cur
         limit.rlim_cur = limit.rlim_max
         return Int(clamping: setrlimit(resource, &limit) == 0 ? limit.rlim_max : allowed)
-    }
-
-    private static func readPassword(_ options: NodeOptions) throws(StartError) -> [UInt8]? {
-        guard let path = options.passwordFile else {
-            if options.resetsUsers { throw StartError("-reset-users needs -password-file", code: StartError.badUsage) }
-            return nil
-        }
-        let lines: [[UInt8]]
-        do { lines = try PrivateFile(path).lines() } catch {
-            throw StartError("-password-file \(error)", code: StartError.badUsage)
-        }
-        guard lines.count == 1 else {
-            throw StartError(
-                "-password-file \(path): expected one line with the password, found \(lines.count)", code: StartError.badUsage)
-        }
-        return lines[0]
     }
 
     private func checkOutputBuffer() throws(StartError) {

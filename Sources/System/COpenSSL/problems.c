@@ -91,7 +91,7 @@ void torc_complain_of_session(torc_tls *tls) {
     // A server that does not know the key looks for a certificate, has none, and sends this alert.
     if (context->key_count && !context->is_server && reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE) tls->lacks_key = true;
     if (tls->lacks_key) {
-        torc_complain(problem, "the other side has a different secret");
+        torc_complain(problem, context->is_server ? "it has a different secret" : "it does not accept the secret of this node (-secret-file)");
     } else if (conduct(reason)) {
         torc_complain(problem, "the %s %s", context->is_server ? "client" : "server", conduct(reason));
     } else {

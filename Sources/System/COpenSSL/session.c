@@ -58,33 +58,34 @@ static void make_method(void) {
     BIO_meth_set_ctrl(method, control);
 }
 
-static bool expect_host(torc_tls *tls, const char *host) {
+static bool expect_host(SSL *ssl, const char *host) {
     // An empty name would turn the check off.
-    if (!host || !*host || !(tls->host = strdup(host))) return false;
-    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls->ssl), host) == 1) return true;
-    SSL_set_hostflags(tls->ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-    return SSL_set1_host(tls->ssl, host) == 1 && SSL_set_tlsext_host_name(tls->ssl, host) == 1;
+    if (!host || !*host) return false;
+    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host) == 1) return true;
+    SSL_set_hostflags(ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+    return SSL_set1_host(ssl, host) == 1 && SSL_set_tlsext_host_name(ssl, host) == 1;
 }
 
 torc_tls *torc_tls_new(const torc_tls_context *context, const char *host) {
+    torc_tls *tls = calloc(1, sizeof *tls);
+    if (tls) *tls = (torc_tls){.context = context, .shared_key = -1, .host = host ? strdup(host) : NULL};
+    return tls;
+}
+
+/// Not before the first step, so that a handshake costs nothing while it waits for its turn.
+static bool begin(torc_tls *tls) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, make_method);
-    torc_tls *tls = calloc(1, sizeof *tls);
-    BIO *bio = method ? BIO_new(method) : NULL;
-    // Out of memory, which ends the process wherever else it happens.
-    if (!tls || !bio || !(tls->ssl = SSL_new(context->native))) abort();
-    tls->context = context;
-    tls->shared_key = -1;
+    const torc_tls_context *context = tls->context;
+    BIO *bio = method && (tls->ssl = SSL_new(context->native)) ? BIO_new(method) : NULL;
+    if (!bio) return torc_complain(torc_first_problem(tls), "no memory for TLS");
     BIO_set_data(bio, tls);
     BIO_set_init(bio, 1);
     SSL_set_bio(tls->ssl, bio, bio);
     SSL_set_app_data(tls->ssl, tls);
     if (context->is_server) SSL_set_accept_state(tls->ssl); else SSL_set_connect_state(tls->ssl);
-    if (!context->is_server && !context->key_count && !expect_host(tls, host)) {
-        torc_complain(torc_first_problem(tls), "the server's certificate cannot be checked without a valid host name");
-        if (!tls->problem) abort();
-    }
-    return tls;
+    return context->is_server || context->key_count || expect_host(tls->ssl, tls->host)
+        || torc_complain(torc_first_problem(tls), "the server's certificate cannot be checked without a valid host name");
 }
 
 void torc_tls_free(torc_tls *tls) {
@@ -104,7 +105,7 @@ static torc_tls_result judge(torc_tls *tls, int code) {
 }
 
 torc_tls_result torc_tls_handshake(torc_tls *tls) {
-    if (tls->problem) return torc_tls_failed;
+    if (tls->problem || (!tls->ssl && !begin(tls))) return torc_tls_failed;
     int code = SSL_do_handshake(tls->ssl);
     if (code != 1) return judge(tls, code);
     ERR_clear_error();
@@ -140,6 +141,6 @@ bool torc_tls_write(torc_tls *tls, const void *plain, size_t count) {
 }
 
 void torc_tls_end(torc_tls *tls) {
-    if (tls->problem || SSL_get_shutdown(tls->ssl) & SSL_SENT_SHUTDOWN) return;
+    if (tls->problem || !tls->ssl || SSL_get_shutdown(tls->ssl) & SSL_SENT_SHUTDOWN) return;
     if (SSL_shutdown(tls->ssl) < 0) ERR_clear_error();
 }

@@ -18,7 +18,9 @@ final class AcceptorTests: XCTestCase {
         loop = try Loop()
         listener = try Listener(loop, on: try XCTUnwrap(SocketAddress(ip: "127.0.0.1", port: 0)))
         acceptor = Acceptor(
-            loop, [listener], log: TestLinksOwner().log, silentMin: 2, clientsToCome: { [unowned self] in places - known.count },
+            loop, [listener], log: TestLinksOwner().log, trust: Trust(), silentMin: 2,
+            clientsToCome: { [unowned self] in places - known.count },
+            onPeer: { stream, _, _ in stream.close() },
             onKnown: { [unowned self] stream, _, _ in known.append(stream) })
     }
 

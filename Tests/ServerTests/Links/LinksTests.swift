@@ -19,9 +19,9 @@ final class LinksTests: XCTestCase {
         Signal.ignoreBrokenPipe()
         loop = try Loop()
         owner = TestLinksOwner()
-        links = Links(loop: loop, book: AddressBook(loop), owner: owner)
+        links = Links(loop: loop, book: AddressBook(loop), trust: Trust(), owner: owner)
         listener = try Listener(loop, on: try XCTUnwrap(SocketAddress(ip: "127.0.0.1", port: 0)))
-        listener.onConnection = { [unowned self] stream in links.accept(stream, firstBytes: []) }
+        listener.onConnection = { [unowned self] stream in links.accept(stream, firstBytes: [], secret: .plain) }
         loop.onTurnEnd = { [unowned self] in links.flush() }
         peer = try TestClient(connectedTo: listener.address)
         peer.reads = false

@@ -1,0 +1,24 @@
+import TorcCluster
+import TorcProtocol
+
+/// What the node decides for its links, and what it hears from them.
+protocol LinksOwner: AnyObject {
+    var now: Instant { get }
+    var log: Logger { get }
+    var ownID: NodeID { get }
+    func hello(to node: NodeID?) -> Hello
+    func judge(_ hello: Hello) -> Welcome
+    /// Nil: go on. Else why not.
+    func objection(to ring: RingID, of record: RingRecord, _ features: PeerFeatures) -> String?
+    /// - Parameter features: what the other side understands.
+    func linkOpened(with record: RingRecord, features: PeerFeatures)
+    func linkClosed(with node: NodeID)
+    /// Nobody accepts connections where the node should be.
+    func connectionRefused(by node: NodeID)
+    func received(_ message: PeerMessage, from node: NodeID)
+    /// The other side will not have this node, in its words.
+    /// - Parameter incarnation: with which this node introduced itself.
+    func refused(by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64)
+    /// An address that was given to join by was tried, and nobody there has let this node in.
+    func seedAnswered(_ respondents: [Respondent], at address: NodeAddress, askedAt: Instant)
+}

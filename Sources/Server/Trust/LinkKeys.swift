@@ -1,0 +1,40 @@
+import TorcCrypto
+import TorcProtocol
+import TorcUV
+
+/// The TLS contexts for links between nodes, made from one keyring.
+///
+/// A link with a secret begins with the peers' magic byte, and TLS follows at once. These contexts have no certificate and accept
+/// none, and the one for clients has no shared key.
+struct LinkKeys {
+    /// Why a node without a secret is refused. On the wire: do not change.
+    static let secretNeeded = "this ring has a secret: start the node with -secret-file"
+    /// Read as a plain hello this would be a length over `Hello.bytesMax`, so an older node closes the connection at once.
+    static let opening: [UInt8] = [Hello.magic, 0x16, 3, 1]
+
+    let keyring: Keyring
+    /// Nil without a secret.
+    let server: TLSContext?
+    private let secrets: [RingSecret]
+    private let clients: [TLSContext]
+
+    init(_ keyring: Keyring) {
+        self.keyring = keyring
+        secrets = keyring.secrets.filter { !$0.isPlain }
+        server = secrets.isEmpty ? nil : .server(sharedKeys: secrets.map(\.linkKey))
+        clients = secrets.map { .client(sharedKey: $0.linkKey) }
+    }
+
+    /// What the other side has proved in a complete handshake with `server`.
+    func secret(of session: TLSSession) -> RingSecret? { session.sharedKeyIndex.map { secrets[$0] } }
+
+    /// - Parameter secret: one of the keyring's.
+    func connect(_ loop: Loop, to address: SocketAddress, with secret: RingSecret, timeout: Duration) -> Stream {
+        precondition(keyring.accepts(secret))
+        let stream = Stream(loop, connectingTo: address, timeout: timeout)
+        guard let index = secrets.firstIndex(of: secret) else { return stream }
+        stream.write([Hello.magic])
+        stream.startTLS(TLSSession(clients[index]))
+        return stream
+    }
+}

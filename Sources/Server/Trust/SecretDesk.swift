@@ -1,0 +1,79 @@
+import TorcCluster
+import TorcCrypto
+import TorcProtocol
+
+/// Carries out `SECRET node order` for an operator: here, or over the link to that node. `torc secret` decides the steps.
+///
+/// Invariants: each token is answered once. No order is logged or echoed, and none with a secret crosses a plain link
+/// beyond loopback.
+final class SecretDesk {
+    private static let patience = Duration.seconds(2)
+
+    private unowned let node: TorcNode
+    private var waiting: [UInt64: (peer: NodeID, token: UInt64, deadline: Instant)] = [:]
+    private var lastNumber: UInt64 = 0
+
+    init(_ node: TorcNode) { self.node = node }
+
+    /// - Returns: false: the text is about something else.
+    func administer(_ text: String, token: UInt64) -> Bool {
+        let words = text.split(maxSplits: 2, whereSeparator: \.isWhitespace)
+        guard words.first?.uppercased() == "SECRET" else { return false }
+        if words.count == 3, text.utf8.count <= SecretMessage.textBytesMax, let peer = NodeID(String(words[1])),
+            let order = SecretOrder(words[2])
+        {
+            if peer == node.ownID {
+                complete(token, with: answer(to: order, number: 0))
+            } else {
+                send(order, to: peer, token: token)
+            }
+        } else {
+            node.clients.complete(token, with: .refused("not a valid order about secrets: use torc secret"))
+        }
+        return true
+    }
+
+    func receive(_ message: SecretMessage, from peer: NodeID) {
+        if message.kind == .order {
+            node.links.send(.secret(answer(to: SecretOrder(message.text), number: message.number)), to: peer)
+        } else if let asked = waiting[message.number], asked.peer == peer {
+            waiting[message.number] = nil
+            complete(asked.token, with: message)
+        }
+    }
+
+    func onTick() {
+        for (number, asked) in waiting where node.now >= asked.deadline || !node.links.isOpen(to: asked.peer) {
+            waiting[number] = nil
+            node.clients.complete(asked.token, with: .refused("it does not answer"))
+        }
+    }
+
+    private func send(_ order: SecretOrder, to peer: NodeID, token: UInt64) {
+        if let obstacle = obstacle(to: order, for: peer) { return node.clients.complete(token, with: .refused(obstacle)) }
+        lastNumber += 1
+        waiting[lastNumber] = (peer, token, node.now + Self.patience)
+        node.links.send(.secret(SecretMessage(.order, number: lastNumber, order.text)), to: peer)
+    }
+
+    private func obstacle(to order: SecretOrder, for peer: NodeID) -> String? {
+        guard node.links.isOpen(to: peer) else { return "it is not connected" }
+        guard node.ringNode.features(of: peer).contains(.secrets) else { return "it runs an older version" }
+        guard order.carriesSecret, !node.links.isConfidential(to: peer) else { return nil }
+        return "its link is not encrypted yet: restart each node with a -secret-file of two lines, none and the secret"
+    }
+
+    private func answer(to order: SecretOrder?, number: UInt64) -> SecretMessage {
+        guard let order else { return SecretMessage(.refusal, number: number, "it does not understand the order") }
+        do {
+            if try node.trust.follow(order) { node.tellProtection() }
+            return SecretMessage(.state, number: number, node.trust.secrets.state.text)
+        } catch {
+            return SecretMessage(.refusal, number: number, error.reason)
+        }
+    }
+
+    private func complete(_ token: UInt64, with answer: SecretMessage) {
+        node.clients.complete(token, with: answer.kind == .state ? .done(answer.text) : .refused(answer.text))
+    }
+}

@@ -1,0 +1,161 @@
+"""The ring's secret with real nodes: strangers, recordings played again, and changes under load."""
+import contextlib
+import json
+import signal
+import socket
+import ssl
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from certificates import Authority
+from guarded import GuardedCase, talk
+from processes import HOST, free_ports, until
+from relay import Relay
+from wire import Link
+
+OK = ('+', b'OK')
+MEMORY = ('-storage', 'memory')
+
+
+class SecretTests(GuardedCase):
+    def relayed(self, *flags):
+        """A node that the others reach through a relay."""
+        port, door = free_ports(2)
+        node = self.node(port)
+        node.relay = Relay(door, port)
+        self.addCleanup(node.relay.close)
+        node.door = f'{HOST}:{door}'
+        node.flags = ['-advertise', node.door, *flags]
+        return node.start(*node.flags).await_ready()
+
+    def ring(self, count, *flags):
+        first = self.relayed(*flags)
+        nodes = [first] + [self.relayed(*flags, '-join', first.door) for _ in range(count - 1)]
+        self.settle(nodes)
+        return nodes
+
+    def accepted(self, node):
+        return [item['accepts'] for item in json.loads(self.torc(node, '-json', 'secret', 'status'))['nodes']]
+
+    @contextlib.contextmanager
+    def load(self, nodes):
+        """Counts at every node meanwhile: no write may fail, be lost or be done twice."""
+        over = threading.Event()
+
+        def count(node):
+            with contextlib.closing(Link(node.address)) as link:
+                done = 0
+                while not over.is_set() or done % 32 or done < 64:
+                    self.assertEqual(link.ask(b'INCR', b'%d:%d' % (node.port, done % 32)), b':%d\r\n' % (done // 32 + 1))
+                    done += 1
+                for key in range(32): self.assertEqual(int(node.ask('GETDEL', f'{node.port}:{key}')[1]), done // 32)
+
+        with ThreadPoolExecutor() as pool:
+            writers = [pool.submit(count, node) for node in nodes]
+            try: yield
+            finally: over.set()
+            for writer in writers: writer.result()
+
+    def test_files(self):
+        path = self.secret('ring')
+        text = path.read_text()
+        self.assertEqual(path.stat().st_mode & 0o777, 0o600)
+        self.assertIn('exists', self.torc(None, 'secret', 'new', path, code=2))
+        self.assertEqual(path.read_text(), text)
+        for content, words in (('', 'found 0'), ('hunter2\n', '32 to 256'), ('none\n', '32 to 256'), (text * 3, 'found 3')):
+            path.write_text(content)
+            self.assertNotRegex(self.assert_no_start(['-secret-file', path], words), f'hunter2|{text.strip()}')
+        self.assert_no_start(['-secret-file', self.folder], 'is a directory')
+        self.assert_no_start(['-secret-file', 'absent'], 'no such file')
+
+    def test_strangers_are_told_and_learn_nothing(self):
+        authority = Authority(self.folder)
+        member = self.relayed(*MEMORY, '-secret-file', self.secret('ring'), *authority.issue().flags)
+        wrong = self.node().start(*MEMORY, '-secret-file', self.secret('other'), '-join', member.door)
+        wrong.await_log('does not accept the secret of this node')
+        member.await_log('it has a different secret')
+        self.assertLessEqual({len(answer) for _, answer in member.relay.streams}, {0, 7}, 'an alert and no more')
+        plain = self.node().start(*MEMORY, '-join', member.door)
+        plain.await_log('this ring has a secret')
+        hello = next(bytes(sent) for sent, _ in member.relay.streams if plain.name.encode() in sent and sent[1:3] != b'\x16\3')
+        self.assertEqual(talk(member.address, hello, authority.client_context()), b'')
+        with socket.create_connection(member.address, 20) as link, self.assertRaises(ssl.SSLError):
+            link.sendall(b'\xf5')
+            authority.client_context().wrap_socket(link, server_hostname='localhost')
+        self.assertEqual([node['id'] for node in member.status()['nodes']], [member.name])
+        self.assertLess(member.log.count('refused a node'), member.metric('rejected_peers_total'))
+        self.assertTrue(wrong.is_alive() and plain.is_alive(), 'a refusal that nobody vouches for ends no node')
+
+    def test_a_recording_tells_nothing_and_changes_nothing(self):
+        nodes = self.ring(2, '-secret-file', self.secret('ring'))
+        first, second = nodes
+        for value in ('confidential-old', 'confidential-new'): self.assertEqual(first.ask('SET', 'key', value), OK)
+        until(lambda: all(node.metric('gossip_received_packets_total') > 2 for node in nodes), 20, 'gossip')
+        for node in nodes: self.assertNotRegex(node.relay.recording(), rb'confidential|TSWM\x01|127\.0\.0\.1')
+        # Those for the other node too. Without that node, whatever is delivered comes from the recording.
+        packets = first.relay.packets[:40] + second.relay.packets[:40]
+        streams = [bytes(sent[:4000]) for node in nodes for sent, _ in node.relay.streams if len(sent) > 300]
+        self.assertTrue(streams)
+        second.end(signal.SIGTERM)
+        first.await_log(f'no answer from {second.name}')
+        self.replay(first, packets, streams)
+        first.end(signal.SIGTERM)
+        first.start(*first.flags).await_log(f'no answer from {second.name}', first.log.count('no answer from') + 1)
+        self.replay(first, packets, streams)
+        second.start(*second.flags)
+        self.settle(nodes)
+        self.assertEqual(second.ask('GET', 'key'), ('$', b'confidential-new'))
+
+    def replay(self, node, packets, streams):
+        names = ('gossip_received_packets_total', 'rejected_packets_total', 'rejected_peers_total')
+        delivered, dropped, refused = map(node.metric, names)
+        with socket.socket(type=socket.SOCK_DGRAM) as link:
+            for packet in packets: link.sendto(packet, node.address)
+        for stream in streams: talk(node.address, stream)
+        until(lambda: node.metric(names[2]) == refused + len(streams), 20, 'each stream is refused')
+        self.assertGreater(node.metric(names[1]), dropped)
+        self.assertEqual(node.metric(names[0]), delivered)
+
+    def test_a_running_ring_gets_a_secret_and_changes_it(self):
+        nodes = self.ring(3)
+        first, _, last = nodes
+        one, two, three = map(self.secret, ('one', 'two', 'three'))
+        for path in (one, two):
+            links = [(node.relay, stream) for node in nodes for stream in node.relay.streams]
+            with self.load(nodes):
+                self.assertIn('step 3 of 3, retire the other: n3 (3 of 3)', self.torc(first, 'secret', 'change', path))
+                until(lambda links=links: all(stream in relay.ended for relay, stream in links), 20, 'the old links end')
+        self.assertEqual([node.metric('gossip_deaths_total') for node in nodes], [0, 0, 0])
+        for flags, words in (([], 'this ring has a secret'), (['-secret-file', one], 'does not accept the secret')):
+            self.node().start(*MEMORY, *flags, *first.seed).await_log(words)
+
+        # A change that got no further than its first node, and a crash. The flags still name no secret.
+        with socket.create_connection(first.address, 20) as link:
+            link.sendall(json.dumps({'type': 'ADMIN', 'value': f'SECRET n1 ADD {three.read_text().strip()}'}).encode())
+            self.assertIn(b'folder', link.recv(1000))
+        first.end()
+        first.start(*first.flags).await_ready()
+        self.assertEqual([len(item) for item in self.accepted(first)], [2, 1, 1])
+        last.end()
+        until(lambda: first.status()['nodes'][2]['liveness'] == 'dead', 30, 'n3 is dead')
+        self.assertIn('stopped at n3', self.torc(first, 'secret', 'change', three, code=3))
+        self.assertIn('n3: locked out', self.torc(first, 'secret', 'change', three, '-skip-dead'))
+        last.start(*last.flags, '-secret-file', three).await_ready()
+        self.assertEqual(self.accepted(last), [self.accepted(first)[0][:1]] * 3)
+        for node in nodes:
+            for path in (two, three): self.assertNotIn(path.read_bytes().strip(), node.log.encode() + node.relay.recording())
+
+    def test_an_upgrade_by_restarts_never_sends_the_secret(self):
+        nodes = self.ring(3)
+        secret, both = self.secret('ring'), Path(self.folder, 'both')
+        both.write_text('none\n' + secret.read_text())
+        for node in nodes:
+            with self.load([other for other in nodes if other is not node]):
+                node.end(signal.SIGTERM)
+                node.start(*node.flags, '-secret-file', both)
+                self.settle(nodes)
+        with self.load(nodes): self.assertNotIn('step 1', self.torc(nodes[0], 'secret', 'change', secret))
+        for node in nodes:
+            self.assertEqual(node.metric('ring_protected'), 1)
+            self.assertNotIn(secret.read_bytes().strip(), node.relay.recording())
