@@ -21,6 +21,7 @@ enum Command: Equatable {
     case query(Int)
     case leave(NodeID, isCancelled: Bool)
     case watch
+    case secret(SecretQuestion)
     case backup(BackupQuestion)
     case restore(BackupQuestion)
     case forget(id: String, evenIfAlive: Bool)
@@ -33,7 +34,7 @@ enum Command: Equatable {
     private static let ownNames = [
         "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
         "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
-        "RESTORE", "HELP", "EXIT", "QUIT",
+        "RESTORE", "SECRET", "HELP", "EXIT", "QUIT",
     ]
 
     /// Names that can be typed, for completion.
@@ -114,6 +115,12 @@ enum Command: Equatable {
         ACL DELUSER name             removes a user
         ACL HELP                     the others: CAT, DRYRUN, GENPASS, LOG
 
+        The secret that nodes prove to each other:
+        SECRET NEW file              writes a new one, for torc-node -secret-file
+        SECRET STATUS                which secrets each node accepts, by their fingerprints
+        SECRET CHANGE file           changes the running ring to that one, node by node; can be run again if interrupted
+        SECRET CHANGE file -skip-dead  … and locks out nodes that are down
+
         Backups:
         BACKUP file                  writes all keys of the running ring to a file; -: to standard output
         BACKUP file -since older     … only what changed since that backup
@@ -171,6 +178,7 @@ extension Command {
         case "WATCH": self = try Command.bare(.watch, rest, name)
         case "BACKUP": self = try BackupQuestion.backup(rest).map(Command.backup) ?? .help(about: "BACKUP")
         case "RESTORE": self = try BackupQuestion.restore(rest).map(Command.restore) ?? .help(about: "RESTORE")
+        case "SECRET": self = try SecretQuestion.read(rest).map(Command.secret) ?? .help(about: "SECRET")
         case "FORGET": self = try Command.forget(rest)
         case "REPAIR": self = try Command.repair(rest)
         case "HELP", "?": self = try Command.help(rest)

@@ -41,6 +41,8 @@ struct Executor {
         case .leave(let node, true): return administer("LEAVE \(node) -cancel")
         case .leave(let node, false): return LeaveCommand(client: client, printsJSON: printsJSON, printer: printer).run(node)
         case .watch: return WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
+        case .secret(let question):
+            return SecretCommand(client: client, servers: servers, printsJSON: printsJSON, printer: printer).run(question)
         case .backup(let question): return transfer { place throws(BackupError) in try BackupCommand(question, place).run() }
         case .restore(let question):
             return transfer { place throws(BackupError) in try RestoreCommand(question, place, only: database).run() }

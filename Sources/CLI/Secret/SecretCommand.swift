@@ -1,0 +1,186 @@
+import Glibc
+import TorcClient
+import TorcCrypto
+import TorcProtocol
+import TorcUV
+
+/// SECRET: makes a ring secret, shows which secrets the nodes accept, or changes them node by node (`SecretStep`).
+///
+/// It speaks to one node, which passes each order on over the ring's own links.
+struct SecretCommand {
+    private struct Failure: Error {
+        let message: String
+        let code: ExitCode
+    }
+
+    private struct Survey {
+        var states: [String: SecretState] = [:]
+        var silent: [(node: TorcStatus.Node, reason: String)] = []
+    }
+
+    /// Links are made anew when a secret is retired, so a living node may be out of reach for a moment.
+    private static let patience = Duration.seconds(3)
+    /// A change takes three, or five behind an unfinished one. Nodes that join meanwhile add some.
+    private static let stepsMax = 20
+
+    let client: TorcClient
+    /// That the user named.
+    let servers: [NodeAddress]
+    let printsJSON: Bool
+    let printer: Printer
+
+    func run(_ question: SecretQuestion) -> ExitCode {
+        do throws(Failure) {
+            switch question {
+            case .new(let path): try make(PrivateFile(path))
+            case .status: show(try survey())
+            case .change(let path, let skipsDead): try change(to: try read(PrivateFile(path)), skipsDead: skipsDead)
+            }
+            return .ok
+        } catch {
+            printer.error(error.message)
+            return error.code
+        }
+    }
+
+    // MARK: Files
+
+    private func make(_ file: PrivateFile) throws(Failure) {
+        guard !file.exists else {
+            throw Failure(message: "\(file.path) exists, and is left as it is: name a new file", code: .usage)
+        }
+        let secret = RingSecret.random()
+        do { try file.create(secret.text + "\n") } catch { throw Failure(message: "cannot write \(error)", code: .usage) }
+        printer.line(
+            printsJSON ? "{\"fingerprint\":\"\(secret)\"}" : "wrote a secret with the fingerprint \(secret) to \(file.path)")
+    }
+
+    private func read(_ file: PrivateFile) throws(Failure) -> RingSecret {
+        do throws(PrivateFile.Failure) {
+            let secrets = try Keyring(reading: file).secrets.filter { !$0.isPlain }
+            guard secrets.count == 1 else { throw file.failure("holds two secrets; name a file with the new one alone") }
+            return secrets[0]
+        } catch {
+            throw Failure(message: "\(error)", code: .usage)
+        }
+    }
+
+    // MARK: A change
+
+    private func change(to secret: RingSecret, skipsDead: Bool) throws(Failure) {
+        for _ in 0..<Self.stepsMax {
+            let survey = try survey()
+            if let (node, reason) = survey.silent.first(where: { !skipsDead || $0.node.liveness != "dead" }) {
+                throw stopped(at: node.id, reason + (node.liveness == "dead" ? "; start it, or lock it out with -skip-dead" : ""))
+            }
+            let step: SecretStep?
+            do { step = try .next(towards: secret, from: survey.states) } catch {
+                throw Failure(message: error.reason, code: .unavailable)
+            }
+            guard let step else { return conclude(survey, secret) }
+            try take(step, among: survey.states.count)
+        }
+        throw Failure(message: "the nodes' secrets keep changing: is another torc secret change running?", code: .unavailable)
+    }
+
+    private func take(_ step: SecretStep, among count: Int) throws(Failure) {
+        let client = step.order.carriesSecret ? try confidentialClient() : client
+        for (index, node) in step.nodes.enumerated() {
+            do { _ = try ask(node, step.order, through: client, insists: true) } catch { throw stopped(at: node, error.advised) }
+            if !printsJSON {
+                printer.line("\(Self.words(of: step.order)): \(node) (\(count - step.nodes.count + index + 1) of \(count))")
+            }
+        }
+    }
+
+    private static func words(of order: SecretOrder) -> String {
+        switch order {
+        case .show: "asked"
+        case .add(let secret): "step 1 of 3, accept \(secret)"
+        case .use(let fingerprint): "step 2 of 3, use \(fingerprint)"
+        case .keep: "step 3 of 3, retire the other"
+        }
+    }
+
+    private func stopped(at node: String, _ reason: String) -> Failure {
+        Failure(message: "stopped at \(node): \(reason). Run the command again to go on", code: .unavailable)
+    }
+
+    private func conclude(_ survey: Survey, _ secret: RingSecret) {
+        guard !printsJSON else { return show(survey) }
+        printer.line("done: the ring accepts only \(secret)")
+        func advise(_ nodes: some Collection<String>, _ advice: String) {
+            if !nodes.isEmpty { printer.line("\(nodes.sorted().joined(separator: ", ")): \(advice)") }
+        }
+        advise(
+            survey.states.filter { $0.value.source == .folder }.keys,
+            "kept in the data folder; update -secret-file when convenient")
+        advise(
+            survey.states.filter { $0.value.source == .memory }.keys, "kept in memory only; update -secret-file before a restart")
+        advise(survey.silent.map(\.node.id), "locked out until restarted with the new -secret-file")
+    }
+
+    /// Without TLS: one that stays with the named servers on this machine, and never moves on to another node.
+    private func confidentialClient() throws(Failure) -> TorcClient {
+        guard client.options.tls == nil else { return client }
+        let local = servers.filter { $0.host == "localhost" || SocketAddress(ip: $0.host, port: $0.port)?.isLoopback == true }
+        var options = client.options
+        options.learnDelay = .seconds(86_400)
+        guard !local.isEmpty, let client = try? TorcClient(servers: local.map(\.description), options: options) else {
+            throw Failure(
+                message: "the secret would cross the network unencrypted: use -tls, or a -server on localhost", code: .usage)
+        }
+        return client
+    }
+
+    // MARK: Asking
+
+    private func survey() throws(Failure) -> Survey {
+        var survey = Survey()
+        do throws(TorcError) {
+            for node in try client.awaitAnswer(to: JSONRequest(kind: .status)).status().nodes where node.status != "gone" {
+                do throws(TorcError) {
+                    survey.states[node.id] = try ask(node.id, .show, through: client, insists: node.liveness != "dead")
+                } catch {
+                    guard error.denial == nil else { throw error }
+                    survey.silent.append((node, error.message))
+                }
+            }
+        } catch {
+            throw Failure(message: error.advised, code: Executor.code(of: error))
+        }
+        return survey
+    }
+
+    private func ask(_ node: String, _ order: SecretOrder, through client: TorcClient, insists: Bool) throws(TorcError)
+        -> SecretState
+    {
+        let end = ContinuousClock.now + Self.patience
+        while true {
+            do throws(TorcError) {
+                let answer = try client.awaitAnswer(to: JSONRequest(kind: .administration("SECRET \(node) \(order.text)")))
+                if let state = SecretState(Command.text(answer.response.value ?? [])) { return state }
+                throw answer.error ?? TorcError(.invalidRequest, "its answer is unreadable")
+            } catch {
+                guard insists, error.denial == nil, ContinuousClock.now < end else { throw error }
+                poll(nil, 0, 50)
+            }
+        }
+    }
+
+    private func show(_ survey: Survey) {
+        let states = survey.states.sorted { $0.key < $1.key }
+        guard !printsJSON else {
+            // Ids and fingerprints have no character that JSON would escape.
+            let quoted = { (texts: [String]) in texts.map { "\"\($0)\"" }.joined(separator: ",") }
+            let nodes = states.map {
+                "{\"id\":\"\($0)\",\"accepts\":[\(quoted($1.fingerprints))],\"kept_in\":\"\($1.source.rawValue)\"}"
+            }
+            return printer.line(
+                "{\"nodes\":[\(nodes.joined(separator: ","))],\"silent\":[\(quoted(survey.silent.map(\.node.id)))]}")
+        }
+        let rows = states.map { [$0, $1.fingerprints[0], $1.fingerprints.dropFirst().first ?? "-", $1.source.rawValue] }
+        for line in Columns.lines([["node", "uses", "also accepts", "kept in"]] + rows, firstNumber: 4) { printer.line(line) }
+        for (node, reason) in survey.silent { printer.line("\(node.id): \(reason)") }
+    }
+}
