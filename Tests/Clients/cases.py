@@ -217,7 +217,7 @@ class Maker:
             elif kind < 11: self.add(b'SELECT', *p.bent([number()]), link=link)
             elif kind < 13: self.add(b'MOVE', *p.bent([p.key(), number()]), link=link)
             elif kind < 15: self.add(b'COPY', p.key(), p.key(), b'DB', number(), *p.options(b'REPLACE', most=1), link=link)
-            elif kind < 16: self.add(b'SWAPDB', number(others[:1]), number(others[:1]), link=link)  # Torc swaps no two
+            elif kind < 16: self.add(b'SWAPDB', number(others), number(others), link=link)  # database 0 takes too long here
             elif kind < 17: self.add(p.one([b'FLUSHDB', b'FLUSHDB', b'FLUSHALL', b'RESET']), link=link)
             elif kind < 18: self.add(b'DBSIZE', link=link)
             else:

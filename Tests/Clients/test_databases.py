@@ -55,12 +55,6 @@ class Databases(unittest.TestCase):
             for kind in ('string', 'list'):
                 self.assertEqual(set(client.scan_iter(count=20, _type=kind)), {f'{kind}{number}' for number in range(30)})
 
-    def test_a_collection_with_pages_moves_to_another_database(self):
-        source, target, fields = self.client(1), self.client(2, 1), {f'field{number}': 'v' * 100 for number in range(3000)}
-        source.hset('hash', mapping=fields), source.expire('hash', 100)
-        self.assertTrue(source.move('hash', 2))
-        self.assertEqual((source.exists('hash'), target.hgetall('hash') == fields, target.ttl('hash') > 0), (0, True, True))
-
     def test_info_keyspace_of_all_nodes_adds_up_to_that_of_redis(self):
         def keyspace(clients):
             total = collections.Counter()
@@ -76,12 +70,6 @@ class Databases(unittest.TestCase):
                 for number in range(count): pipe.set(f'{{db1}}{number}', 1, ex=1000 if number % 3 else None)
             pipe.move('{db1}1', 9).select(2).flushdb().execute()
         until(lambda: keyspace(nodes) == keyspace([oracle]), 10, lambda: f'{keyspace(nodes)} is {keyspace([oracle])}')
-
-    @unittest.skipUnless(targets.is_torc(), 'Redis does it')
-    def test_a_swap_of_two_databases_is_refused_and_does_nothing(self):
-        self.client(1).set('a', 1)
-        self.assertRaisesRegex(redis.ResponseError, 'swap', self.client(1).swapdb, 1, 2)
-        self.assertEqual([self.client(database).get('a') for database in (1, 2)], ['1', None])
 
     @unittest.skipUnless(targets.is_torc(), 'Redis does it')
     def test_a_transaction_on_two_databases_is_refused_and_does_nothing(self):

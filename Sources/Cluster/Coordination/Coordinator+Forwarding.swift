@@ -72,8 +72,12 @@ extension Coordinator {
             case .view(let answer) where item.request?.onEnd != nil: item.request?.onEnd?(Outcome(answer))
             case .view(let answer): replies.answer(item.token, answer, servedBy: node)
             case .added(let version, let timestamp, let sum):
-                replies.complete(
-                    item.token, with: .written(version: version, timestamp: timestamp, number: sum), servedBy: node)
+                let outcome = Outcome.written(version: version, timestamp: timestamp, number: sum)
+                if let onEnd = item.request?.onEnd {
+                    onEnd(outcome)
+                } else {
+                    replies.complete(item.token, with: outcome, servedBy: node)
+                }
             }
             if let request = item.request { goOnBehind(request) }
         }

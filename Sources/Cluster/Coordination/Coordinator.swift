@@ -30,6 +30,8 @@ package final class Coordinator {
     var routes = Routes()
     var fetched = FetchedReplies()
     var sequels = Sequels()
+    var drivers: [RelocationDriver] = []
+    lazy var lockWatch = LockWatch(at: self)
     /// For so long a request is tried, in microseconds.
     private let patience: UInt64
     /// Of each slot the requests that wait to be sent, and have a place in its order: those without a target.
@@ -91,6 +93,7 @@ package final class Coordinator {
         if operation.needsProcedures(key: key, in: slot), let reason = replicator.procedures.obstacle {
             return conclude(token, operation, in: slot, consistency, with: .unavailable(reason), servedBy: replicator.me.node)
         }
+        if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
         if case .get = operation, let outcome = readAtOnce(key, slot, consistency) {
             return replies.complete(token, with: outcome, servedBy: replicator.me.node)
         }
@@ -369,6 +372,7 @@ package final class Coordinator {
         let now = replicator.now
         if !replicator.peers.order.isEmpty { calls.onTick() }
         watchWaiters()
+        watchRelocations()
         deleteFetchedReplies()
         // Of what came a moment ago nothing is hopeless (`isHopeless`).
         let due = now + replicator.settings.requestTimeout * 3 / 4

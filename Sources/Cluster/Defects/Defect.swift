@@ -94,6 +94,12 @@ package enum Defect: String, CaseIterable, Sendable {
     case leaveSilently = "leave-silently"
     case hideDecisions = "hide-decisions"
 
+    // Relocations
+    case servePastLocks = "serve-past-locks"
+    case unlockUnasked = "unlock-unasked"
+    case forgetDecisions = "forget-decisions"
+    case decideWithoutTheLock = "decide-without-the-lock"
+
     // Settings of the ring
     case changeSettingsBlindly = "change-settings-blindly"
 

@@ -35,6 +35,7 @@ package final class Replicator {
     private(set) var notesEvents = false
     var pendingEvents: [PendingEvents] = []
     package var procedures = Procedures()
+    var locks = Locks()
     private(set) lazy var view = ProcedureView(at: self)
     /// What another node understands.
     package var features: (NodeID) -> PeerFeatures = { _ in .own }

@@ -69,6 +69,8 @@ package struct ReplicatorSettings: Sendable {
 
     /// Pages of one collection that one write removes.
     package var garbagePagesMax = 256
+    /// Entries that one step of a relocation goes through.
+    package var relocationEntriesMax = 1_024
 
     package init() {}
 

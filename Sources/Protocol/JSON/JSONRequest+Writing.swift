@@ -37,7 +37,7 @@ extension JSONRequest {
         case .command: JSONText.append("COMMAND", to: &output)
         case .operation(.get): JSONText.append("GET", to: &output)
         case .operation(.batch): JSONText.append("BATCH", to: &output)
-        case .operation(.query), .operation(.transaction), .operation(.procedure): break
+        case .operation(.query), .operation(.transaction), .operation(.procedure), .operation(.relocation): break
         case .operation(.write(let write)): JSONText.append(write.jsonType, to: &output)
         }
     }
@@ -108,7 +108,7 @@ extension JSONRequest {
         guard case .operation(let operation) = kind else { return }
         switch operation {
         case .batch(let items): return try check(items)
-        case .query, .transaction, .procedure: throw JSONFault("this operation has no form in JSON")
+        case .query, .transaction, .procedure, .relocation: throw JSONFault("this operation has no form in JSON")
         case .get, .write: break
         }
         try JSONRequestDraft.checkKey(key)

@@ -17,6 +17,9 @@ extension Operation: WireFormat {
         case .procedure(let procedure):
             writer.write(UInt8(6))
             writer.write(procedure)
+        case .relocation(let step):
+            writer.write(UInt8(7))
+            writer.write(step)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -30,6 +33,7 @@ extension Operation: WireFormat {
         case 4: self = .transaction(try reader.read())
         case 5: self = .query(try reader.read())
         case 6: self = .procedure(try reader.read())
+        case 7: self = .relocation(try reader.read())
         default: throw .invalid("operation")
         }
     }

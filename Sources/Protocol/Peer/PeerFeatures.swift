@@ -56,9 +56,12 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// `PeerMessage.secret`.
     package static let secrets = PeerFeatures(rawValue: 1 << 17)
 
+    /// `Operation.relocation`, and its spaces.
+    package static let relocations = PeerFeatures(rawValue: 1 << 18)
+
     /// All that this program understands.
     package static let own: PeerFeatures = [
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
-        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .secrets,
+        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .secrets, .relocations,
     ]
 }

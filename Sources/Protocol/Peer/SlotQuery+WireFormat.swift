@@ -116,7 +116,7 @@ extension ByteWriter {
         for entry in entries { write(Present(entry)) }
     }
 
-    fileprivate mutating func write(_ key: [UInt8]?) {
+    mutating func write(_ key: [UInt8]?) {
         write(key != nil)
         if let key { write(key) }
     }
@@ -141,7 +141,7 @@ extension ByteReader {
         return keys
     }
 
-    fileprivate mutating func readOptionalKey() throws(DecodeError) -> [UInt8]? {
+    mutating func readOptionalKey() throws(DecodeError) -> [UInt8]? {
         try readBool() ? try readBytes(max: Limits.nameBytesMax) : nil
     }
 }

@@ -34,7 +34,7 @@ package struct Database: Hashable, Sendable {
         switch Space(of: name, in: slot) {
         case nil where name.count <= Limits.keyBytesMax: self = .zero
         case .database: self.init(in: slot)
-        case nil, .scripts, .replies, .pages, .garbage: return nil
+        case nil, .scripts, .replies, .pages, .garbage, .lock, .staged, .decisions: return nil
         }
     }
 

@@ -6,6 +6,8 @@ package struct KeyEvent: Equatable, Sendable {
         case copyTo = "copy_to"
         case renameFrom = "rename_from"
         case renameTo = "rename_to"
+        case moveFrom = "move_from"
+        case moveTo = "move_to"
         case lpush, rpush, lpop, rpop, linsert, lset, lrem, ltrim, sortstore
         case sadd, srem, spop, sinterstore, sunionstore, sdiffstore
         case hset, hdel, hincrby, hincrbyfloat

@@ -51,7 +51,7 @@ package struct KeyEventClasses: OptionSet, Sendable {
     package func includes(_ kind: KeyEvent.Kind) -> Bool {
         switch kind {
         case .set, .setrange, .setbit, .incrby, .incrbyfloat, .append, .pfadd: contains(.string)
-        case .del, .expire, .persist, .copyTo, .renameFrom, .renameTo: contains(.generic)
+        case .del, .expire, .persist, .copyTo, .renameFrom, .renameTo, .moveFrom, .moveTo: contains(.generic)
         case .expired: contains(.expired)
         case .new: contains(.new)
         case .lpush, .rpush, .lpop, .rpop, .linsert, .lset, .lrem, .ltrim, .sortstore: contains(.list)

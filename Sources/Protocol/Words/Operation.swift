@@ -8,12 +8,14 @@ package enum Operation: Equatable, Sendable {
     case batch([KeyedWrite])
     case transaction(Transaction)
     indirect case procedure(Procedure)
+    indirect case relocation(RelocationStep)
 
     package var isWrite: Bool {
         switch self {
         case .get, .query: false
         case .write, .batch, .transaction: true
         case .procedure(let procedure): procedure.isWrite
+        case .relocation(let step): step.isWrite
         }
     }
 
@@ -25,6 +27,7 @@ package enum Operation: Equatable, Sendable {
         case .query: true
         case .procedure(let procedure):
             procedure.isOf(slot)
+        case .relocation(let step): step.isOf(slot)
         case .write(let write): write.source.map(slot.mayHold) ?? true
         case .batch(let items): items.allSatisfy { $0.isOf(slot) }
         case .transaction(let transaction):
@@ -59,7 +62,7 @@ extension Operation {
     /// Whether all nodes must have `PeerFeatures.procedures` for it: any may come to keep what it leaves.
     package func needsProcedures(key: [UInt8], in slot: Slot) -> Bool {
         switch self {
-        case .procedure: true
+        case .procedure, .relocation: true
         case .get: Space(of: key, in: slot) != nil
         case .write(let write): Space(of: key, in: slot) != nil || write.setsCollection
         case .batch(let items): items.contains { Space(of: $0.key, in: slot) != nil || $0.write.setsCollection }

@@ -9,7 +9,8 @@ package enum Shortage: UInt8, Sendable, CaseIterable {
     /// Whether a node that has it takes no such write. One that deletes it always takes.
     package func forbids(_ operation: Operation) -> Bool {
         switch operation {
-        case .get, .query: false
+        case .relocation(.stage): true
+        case .get, .query, .relocation: false
         case .procedure(let procedure): procedure.need == .room
         case .write(let write): forbids(write)
         case .batch(let items): items.contains { forbids($0.write) }

@@ -61,7 +61,7 @@ package struct SlotPiece: Equatable, Sendable {
         case nil: name.count <= Limits.keyBytesMax
         case .database, .scripts: name.count <= Space.prefixBytes + Limits.keyBytesMax
         case .pages: name.count == CollectionID.pageNameBytes
-        case .replies, .garbage: false
+        case .replies, .garbage, .lock, .staged, .decisions: false
         }
     }
 

@@ -18,6 +18,12 @@ package enum Space: UInt8, Sendable {
     case pages = 4
     /// Ids whose pages are to be removed; not before the `Timestamp` that is the value, where there is one.
     case garbage = 5
+    /// The slot's `SlotLock`, if it has one.
+    case lock = 6
+    /// Keys that the relocation of that lock brings, behind the number of their database.
+    case staged = 7
+    /// Of relocations whose home the slot is (`SlotLock.ID.nameOfDecision`).
+    case decisions = 8
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -72,13 +78,14 @@ package enum Space: UInt8, Sendable {
 }
 
 extension Slot {
-    /// Whether an entry of that name may be in this slot.
+    /// Whether an entry of that name may be written or read in this slot by a request.
     package func mayHold(_ name: [UInt8]) -> Bool {
         switch Space(of: name, in: self) {
         case nil: Slot(key: name) == self
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
         case .replies, .pages, .garbage: true
+        case .lock, .staged, .decisions: false
         }
     }
 }

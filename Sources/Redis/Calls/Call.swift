@@ -14,8 +14,7 @@ package struct Call: Equatable, Sendable {
     package let unity: Unity
     package let reply: Reply
     package private(set) var database = Database.zero
-    /// Of COPY and MOVE: where the key is to go.
-    var destination: Database?
+    var elsewhere: Elsewhere?
 
     package init(_ steps: [Step], _ unity: Unity = .loose, reply: Reply) {
         self.steps = steps
@@ -38,7 +37,7 @@ package struct Call: Equatable, Sendable {
 
     /// Has it be about the keys of that database.
     package mutating func place(in database: Database) throws(RedisFault) {
-        guard destination ?? database == database else { throw .otherDatabase }
+        guard elsewhere == nil || elsewhere == .destination(database) else { throw .otherDatabase }
         if case .write(let item)? = steps.first, let source = item.write.source {
             guard source != item.key else { throw RedisFault("ERR source and destination objects are the same") }
             guard database.slot(of: source) == database.slot(of: item.key) else { throw .crossSlot }

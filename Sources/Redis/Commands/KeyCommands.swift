@@ -45,14 +45,14 @@ enum KeyCommands {
         let source = try command.key(1)
         let key = try command.key(2)
         var call = Call.write(key, Write(.copy(of: source), if: condition, for: .kept), reply: .flag)
-        call.destination = destination
+        call.elsewhere = destination.map { .destination($0) }
         return call
     }
 
     private static func move(_ command: RESPCommand) throws(RedisFault) -> Call {
         let key = try command.key(1)
         var call = renaming(key, to: key, if: .absent, reply: .allOrNone)
-        call.destination = try command.database(2)
+        call.elsewhere = .destination(try command.database(2))
         return call
     }
 
@@ -61,8 +61,10 @@ enum KeyCommands {
         where command.slice(index).integer.flatMap(Int32.init(exactly:)) == nil {
             throw RedisFault("ERR invalid \(which) DB index")
         }
-        guard try command.database(1) == command.database(2) else { throw Unsupported.swap }
-        return Call([], reply: .constant(.ok))
+        let (one, other) = try (command.database(1), command.database(2))
+        var call = Call([], reply: .constant(.ok))
+        if one != other { call.elsewhere = .swap(one, other) }
+        return call
     }
 
     private static func rename(

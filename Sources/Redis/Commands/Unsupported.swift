@@ -60,5 +60,4 @@ enum Unsupported {
         return RedisFault(bytes: fault.bytes + Array(" \(reason)".utf8))
     }
 
-    static let swap = RedisFault("ERR two databases are in different slots, and Torc cannot swap them in one step (\(manual))")
 }

@@ -19,7 +19,7 @@ package struct RedisSession {
         case collection(CommandInfo, Slot)
         /// EVAL or its kin; nil: it names no key.
         case script(CommandInfo, Slot?)
-        indirect case transfer(Transfer)
+        indirect case relocation(Relocation)
         case watch([[UInt8]])
         /// - Parameter patience: nil: without end.
         case wait(replicas: Int64, patience: Duration?)
@@ -159,15 +159,15 @@ package struct RedisSession {
         call make: (RESPCommand) throws(RedisFault) -> Call, _ command: RESPCommand, _ info: CommandInfo, at now: Timestamp,
         _ writer: inout RESPWriter
     ) throws(RedisFault) -> Step {
-        if info.needsOneSlot, database == .zero, (try? make(command))?.destination ?? .zero == .zero {
+        if info.needsOneSlot, database == .zero, (try? make(command))?.relocation(from: .zero) == nil {
             try checkSlots(of: command, info)
         }
         var call = try make(command)
-        if let transfer = Transfer(call, from: database) {
+        if let relocation = call.relocation(from: database) {
             guard !isOfCluster else {
                 throw RedisFault("ERR \(info.name.uppercased()) to another database is not allowed in cluster mode")
             }
-            return .transfer(transfer)
+            return .relocation(relocation)
         }
         try call.place(in: database)
         guard call.steps.isEmpty else { return .call(call) }

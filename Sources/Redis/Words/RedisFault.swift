@@ -56,7 +56,7 @@ package struct RedisFault: Error, Equatable, Sendable {
         case .wrongType: self = .wrongType
         case .otherSlot: self = .crossSlot
         case .interrupted: self = RedisFault("TRYAGAIN \(fault.message)")
-        case .damaged, .procedureTooLarge, .procedureTooSlow: self = RedisFault("ERR \(fault.message)")
+        case .damaged, .procedureTooLarge, .relocationTooLarge, .procedureTooSlow: self = RedisFault("ERR \(fault.message)")
         case .batchTooLarge:
             self = RedisFault(
                 "ERR keys and values of one slot are over the limit of \(Limits.valueBytesMax) bytes together")

@@ -35,7 +35,7 @@ extension RedisConversation {
         case .procedure(let call): carryOut(call)
         case .collection(let info, let slot): carryOut(command, info, nil, in: slot)
         case .script(let info, let slot): carryOut(script: command, info, in: slot)
-        case .transfer(let transfer): schedule(TransferJob(transfer))
+        case .relocation(let relocation): schedule(RelocationJob(relocation))
         case .watch(let keys): schedule(WatchJob(keys, in: session.database))
         case .wait(let replicas, let patience): schedule(WaitJob(replicas, patience))
         case .node(let kind): return take(kind, command)

@@ -4,7 +4,9 @@ import TorcProtocol
 /// What must be so some time after the last fault.
 extension Checks {
     /// What is not yet as it should be, in words; nil: all is.
-    func unsettled(in world: World) -> String? { misplaced(in: world) ?? expiring(in: world) ?? world.collections?.unsettled }
+    func unsettled(in world: World) -> String? {
+        misplaced(in: world) ?? expiring(in: world) ?? world.collections?.unsettled ?? world.relocations?.unsettled
+    }
 
     /// Where the workload has ttls of days, they are some seconds longer than this.
     static let longTTL = Duration.seconds(2 * 86_400)

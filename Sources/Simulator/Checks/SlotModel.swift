@@ -158,7 +158,8 @@ struct SlotModel {
 
     /// What a primary removes by itself has expired, or is garbage (`PageOwners`).
     private func removalProblem(_ entry: LogEntry) -> (Failure.Law, String)? {
-        guard entry.request.isOwn else { return nil }
+        // Or it works a lock off (`RelocationWorkload`).
+        guard entry.request.isOwn, states[SlotLock.name(in: slot)]?.last?.entry == nil else { return nil }
         var problem: (Failure.Law, String)?
         entry.forEachChange { key, new in
             let (space, present) = (Space(of: key, in: slot), states[key]?.last?.entry)

@@ -45,4 +45,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case script
     /// No fault: clients use queues and hashes too.
     case collection
+    /// No fault: clients swap two more databases, and move a key between these and the first slot.
+    case relocation
 }

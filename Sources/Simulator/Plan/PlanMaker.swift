@@ -44,7 +44,7 @@ struct PlanMaker {
         // In one world in four everything happens; in the others some of it.
         let permille = random.chance(permille: 250) ? 1_000 : Int.random(in: 150...600, using: &random)
         // Folders are put back and copied, disks filled, settings changed and readers there where that is asked for.
-        let apart: [FaultKind] = [.maim, .misset, .restore, .clone, .fill, .settings, .reader, .script, .collection]
+        let apart: [FaultKind] = [.maim, .misset, .restore, .clone, .fill, .settings, .reader, .script, .collection, .relocation]
         var kinds = FaultKind.allCases.filter { !apart.contains($0) && random.chance(permille: permille) }
         // Once in a while: what comes after it says less.
         var other = Random(seed: request.seed, purpose: 3)
@@ -52,6 +52,7 @@ struct PlanMaker {
         if other.chance(permille: 150) { kinds.append(.misset) }
         if other.chance(permille: 200) { kinds.append(.script) }
         if other.chance(permille: 200) { kinds.append(.collection) }
+        if other.chance(permille: 100) { kinds.append(.relocation) }
         return possible(kinds)
     }
 
@@ -80,7 +81,9 @@ struct PlanMaker {
         if isFast, random.chance(permille: 500) { shortenPatience(&settings.replication) }
         settings.hasScripts = kinds.contains(.script)
         settings.hasCollections = kinds.contains(.collection)
+        settings.hasRelocations = kinds.contains(.relocation)
         settings.replication.garbagePagesMax = 2
+        settings.replication.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
         settings.hasSettings = kinds.contains(.settings)
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }
         settings.replication.antiEntropyInterval = .seconds(1)

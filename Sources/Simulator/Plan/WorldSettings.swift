@@ -12,6 +12,7 @@ package struct WorldSettings: Sendable {
     /// Whether clients send scripts, and the first slot is that of database 1.
     package var hasScripts = false
     package var hasCollections = false
+    package var hasRelocations = false
     /// The number of the node that is a reader; nil: none is.
     package var reader: Int?
     package var replication = ReplicatorSettings()

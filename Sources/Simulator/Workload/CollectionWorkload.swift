@@ -14,12 +14,8 @@ final class CollectionWorkload {
     private let database: Database
     private let prefix: String
     private let slot: Slot
-    private var random: Random
-    /// Beyond those of `Workload`.
-    private var token: UInt64 = 1 << 40
-    /// `hear` gets the lines of the reply; nil: nobody knows what was done.
-    private var pending: [UInt64: (node: Int, hear: ([Substring]?) -> Void)] = [:]
-    private var isStopped = false
+    /// When they are stopped, who pops goes on.
+    let clients: SideClients
 
     private var pushed = Set<String>()
     private var popped = Set<String>()
@@ -28,7 +24,7 @@ final class CollectionWorkload {
 
     init(_ world: World) {
         self.world = world
-        random = Random(seed: world.plan.seed, purpose: 11)
+        clients = SideClients(world, number: 1)
         database = Database(ofSimulated: world.keys[0])
         prefix = String(decoding: database.key(of: world.keys[0]), as: UTF8.self)
         slot = Slot(ofSimulated: world.keys[0])
@@ -41,8 +37,8 @@ final class CollectionWorkload {
         readHash()
     }
 
-    /// Who pops goes on.
-    func stop() { isStopped = true }
+    private var isStopped: Bool { clients.isStopped }
+    private var token: UInt64 { clients.token }
 
     // MARK: Queues
 
@@ -60,7 +56,8 @@ final class CollectionWorkload {
     }
 
     private func pop(from queue: String) {
-        ask(["blpop", prefix + queue, !isStopped && random.chance(permille: 200) ? "0.05" : "0"]) { [unowned self] reply in
+        ask(["blpop", prefix + queue, !isStopped && clients.random.chance(permille: 200) ? "0.05" : "0"]) {
+            [unowned self] reply in
             if reply == nil { unansweredPops += 1 }
             if let reply, reply.count == 5, !popped.insert(String(reply[4])).inserted, isIntact {
                 world.fail(.jobs, "\(reply[4].prefix(16)) was popped twice")
@@ -76,20 +73,20 @@ final class CollectionWorkload {
 
     // MARK: Hashes
 
-    private func anyHash() -> String { prefix + Self.hashes[Int.random(in: Self.hashes.indices, using: &random)] }
+    private func anyHash() -> String { prefix + Self.hashes[Int.random(in: Self.hashes.indices, using: &clients.random)] }
 
     private func changeHash() {
         guard !isStopped else { return }
         let (key, value) = (anyHash(), String(repeating: "\(token),", count: 5))
         let words: [String]
-        switch Int.random(in: 0..<12, using: &random) {
+        switch Int.random(in: 0..<12, using: &clients.random) {
         case 0: words = ["del", key]
         case 1: words = ["pexpire", key, "20"]
         case 2: words = ["rename", key, anyHash()]
         case 3: words = ["copy", key, anyHash(), "replace"]
         case 4:
             let name = database.name(of: Array(key.utf8))
-            return send(pause: .milliseconds(200)) {
+            return clients.send(pause: .milliseconds(200)) {
                 _ = $0.take(.set(value: [1], ttlMilliseconds: nil), name, .quorum, token: $1)
             } hear: {
                 [unowned self] _ in
@@ -118,40 +115,7 @@ final class CollectionWorkload {
     private func ask(
         _ words: [String], isWrite: Bool = true, pause: Duration = .milliseconds(200), _ hear: @escaping ([Substring]?) -> Void
     ) {
-        var procedure = Procedure([RESPCommand(words.map { Array($0.utf8) })], in: database, .two, isWrite: isWrite)
-        procedure.manner = .alone
-        let submit = { [unowned self] (node: SimulatedNode, token: UInt64) -> Void in
-            world.note("\(node) is asked \(words.prefix(2).joined(separator: " ")) (\(token))", node: node.number)
-            node.process?.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token)
-        }
-        send(pause: pause, isForEver: words[0] == "blpop", submit, hear: hear)
-    }
-
-    private func send(
-        pause: Duration, isForEver: Bool = false, _ submit: @escaping (SimulatedNode, UInt64) -> Void,
-        hear: @escaping ([Substring]?) -> Void
-    ) {
-        token += 1
-        world.schedule(after: random.duration(in: .zero...pause)) { [unowned self, token] in
-            guard isForEver || !isStopped else { return }
-            guard let node = world.nodes.filter({ $0.isRunning && $0.process?.membership != nil }).randomElement(using: &random)
-            else {
-                return send(pause: .milliseconds(200), isForEver: isForEver, submit, hear: hear)
-            }
-            pending[token] = (node.number, hear)
-            node.receive { _ in submit(node, token) }
-        }
-    }
-
-    func answered(_ token: UInt64, with outcome: Outcome) {
-        guard let item = pending.removeValue(forKey: token) else { return }
-        var reply = outcome.procedureReply
-        item.hear(
-            reply?.next { _ in }.map { $0.split { $0 == 0x0D || $0 == 0x0A }.map { Substring(decoding: $0, as: UTF8.self) } })
-    }
-
-    func processEnded(_ node: SimulatedNode) {
-        for token in pending.filter({ $1.node == node.number }).keys.sorted() { pending.removeValue(forKey: token)?.hear(nil) }
+        clients.ask([words], in: database, slot, isWrite: isWrite, pause: pause, hear)
     }
 
     // MARK: At rest
@@ -171,6 +135,7 @@ final class CollectionWorkload {
             }
         }
         let left = world.nodes.reduce(0) { $0 + ($1.process?.replicator.waiterCount ?? 0) }
-        return left == waiters && pending.count == waiters ? nil : "\(left) waiters are known, of \(pending.count) who wait"
+        return left == waiters && clients.pendingCount == waiters
+            ? nil : "\(left) waiters are known, of \(clients.pendingCount) who wait"
     }
 }

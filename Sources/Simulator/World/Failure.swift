@@ -29,6 +29,7 @@ package struct Failure: Equatable, Sendable {
         case pages = "every page has one head, or is garbage"
         case moment = "a long reply shows its collection at one moment"
         case jobs = "what was pushed is popped once"
+        case relocation = "keys go from one database to another in one step"
         case undecided = "the order of quorum operations can be found"
         case targets = "equal records, equal targets"
         case history = "the ring's history has one order, and is never written anew"

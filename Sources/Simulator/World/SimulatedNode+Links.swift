@@ -242,14 +242,16 @@ extension SimulatedNode: NodeHost {
 extension SimulatedNode: Replies {
     /// Gives the process a request as those of pipelines come to it.
     /// - Returns: false: it has another form, and nothing was done.
-    func take(_ operation: Operation, _ key: [UInt8], _ consistency: Consistency, token: UInt64) -> Bool {
+    func take(_ operation: Operation, _ key: [UInt8], in slot: Slot? = nil, _ consistency: Consistency, token: UInt64) -> Bool {
+        let slot = slot ?? Slot(ofSimulated: key)
         switch operation {
-        case .get: take(.get, key, consistency, token)
+        case .get: take(.get, key, slot, consistency, token)
         case .write(let write):
             switch write.action {
             case .set(.plain(let value)) where write == Write(write.action, for: .forever):
-                value.withUnsafeBytes { take(.set($0), key, consistency, token) }
-            case .add(let number) where write == Write(write.action, for: .kept): take(.add(number), key, consistency, token)
+                value.withUnsafeBytes { take(.set($0), key, slot, consistency, token) }
+            case .add(let number) where write == Write(write.action, for: .kept):
+                take(.add(number), key, slot, consistency, token)
             default: return false
             }
         default: return false
@@ -257,9 +259,9 @@ extension SimulatedNode: Replies {
         return true
     }
 
-    private func take(_ kind: RequestView.Kind, _ key: [UInt8], _ consistency: Consistency, _ token: UInt64) {
+    private func take(_ kind: RequestView.Kind, _ key: [UInt8], _ slot: Slot, _ consistency: Consistency, _ token: UInt64) {
         key.withUnsafeBytes { key in
-            let request = RequestView(kind, slot: Slot(ofSimulated: Array(key)), key: key, consistency: consistency)
+            let request = RequestView(kind, slot: slot, key: key, consistency: consistency)
             withUnsafePointer(to: request) {
                 _ = process?.coordinator.take(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
                     switch reception {

@@ -10,6 +10,7 @@ extension World {
         begin()
         guard failure == nil else { return failure }
         watchWhatIsStuck()
+        relocations?.start()
         workload.start()
         collections?.start()
         // What would come later than the mending is left out.
@@ -21,10 +22,11 @@ extension World {
         // Under load first: what is left over shall not need silence to be mended.
         run(for: .seconds(5))
         workload.stop()
-        collections?.stop()
+        for clients in sideClients { clients.isStopped = true }
         settle()
         if failure == nil { workload.checkHistories() }
         if failure == nil { collections?.checkJobs() }
+        if failure == nil { relocations?.checkWhatIsLeft() }
         return failure
     }
 

@@ -21,6 +21,8 @@ package final class World {
     private(set) lazy var checks = Checks(self)
     private(set) lazy var workload = Workload(self)
     private(set) lazy var collections = settings.hasCollections ? CollectionWorkload(self) : nil
+    private(set) lazy var relocations = settings.hasRelocations ? RelocationWorkload(self) : nil
+    var sideClients: [SideClients] { [collections?.clients, relocations?.clients].compactMap { $0 } }
     let targets = TargetTables()
     /// The slots that exist, and the keys that clients use, by slot.
     let slots: [Slot]
@@ -57,6 +59,7 @@ package final class World {
             tag += 1
         }
         if settings.hasSettings { slots.insert(Slot(key: RingHistory.name)) }
+        if settings.hasRelocations { slots.formUnion(RelocationWorkload.databases.compactMap(\.slot)) }
         return (slots.sorted(), keys)
     }
 
@@ -141,7 +144,7 @@ package final class World {
         trace.add(1, now.microseconds, UInt64(node.number))
         checks.processEnded(node)
         workload.processEnded(node)
-        collections?.processEnded(node)
+        for clients in sideClients { clients.processEnded(node) }
     }
 
     func nodeExited(_ node: SimulatedNode, code: Int32) { checks.exited(node, code: code) }
@@ -186,7 +189,7 @@ package final class World {
         let words = Trace.fingerprint(Array(outcome.words.utf8))
         trace.add(4, now.microseconds, UInt64(node.number), token, words)
         workload.answered(token, with: outcome, by: server, at: node)
-        collections?.answered(token, with: outcome)
+        for clients in sideClients { clients.answered(token, with: outcome) }
     }
 }
 

@@ -145,10 +145,7 @@ final class CommandTableTests: XCTestCase {
                 "-ERR unknown command 'LOLWUT', with args beginning with: 'a' (Torc draws nothing\(manual)"
             ),
             ("JSON.SET a", "-ERR unknown command 'JSON.SET', with args beginning with: 'a' (Torc loads no modules\(manual)"),
-            (
-                "SWAPDB 0 1",
-                "-ERR two databases are in different slots, and Torc cannot swap them in one step (docs/redis.md#what-is-not-there)"
-            ),
+
             ("CLIENT nosuch", "-ERR unknown subcommand 'nosuch'. Try CLIENT HELP."),
             (
                 "CLIENT TRACKING on",

@@ -17,7 +17,7 @@ struct Memory {
         switch operation {
         case .get: return entry(key).map { .found($0) } ?? .notFound
         case .query(.entries(let keys)): return .answer(.entries(keys.map { entry($0) }))
-        case .query, .procedure: return .unavailable("not of one key")
+        case .query, .procedure, .relocation: return .unavailable("not of one key")
         case .write, .batch, .transaction:
             var batch = Batch(version: version, at: now) { present.entry($0) }
             return take(batch.compute(operation, key: key), version, key)

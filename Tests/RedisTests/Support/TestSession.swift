@@ -38,7 +38,7 @@ final class TestSession {
         case .collection(_, let slot): writer.simple("procedure of 1 in \(slot)")
         case .script(_, let slot): writer.simple("procedure of 1 in \(slot?.description ?? "no slot")")
         case .procedure(let call): writer.simple("procedure of \(call.commands.count) in \(call.slot?.description ?? "no slot")")
-        case .transfer(let transfer): writer.simple("transfer to \(transfer.target.slot)")
+        case .relocation(let relocation): writer.simple("\(relocation.commandName) in \(relocation.slots.count) slots")
         case .node(let kind): writer.simple("node \(kind)")
         }
         return writer.output.whole

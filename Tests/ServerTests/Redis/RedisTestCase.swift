@@ -49,7 +49,7 @@ class RedisTestCase: ClientsTestCase {
             let page = Array(rest.prefix(Int(countMax)))
             return .answer(.keys(page, after: page.count < rest.count ? page.last : nil, total: UInt64(sorted.count)))
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
-        case .query(.page), .query(.changes), .procedure: return .unsupported(clients.node)
+        case .query(.page), .query(.changes), .procedure, .relocation: return .unsupported(clients.node)
         case .write(let write):
             change(submission.key, write, slot)
             return .written(version: version, timestamp: Timestamp(milliseconds: 1))

@@ -28,6 +28,8 @@ final class DefectTests: XCTestCase {
             .wakeByWritesOnly:
             [.collection]
         case .leaveWaitersBehind: [.collection, .crash]
+        case .servePastLocks: [.relocation]
+        case .unlockUnasked, .forgetDecisions, .decideWithoutTheLock: [.relocation, .crash, .pause]
         case .freshenUnconfirmed: [.reader]
         case .skipTheScrub, .mendOverNewer: [.rot, .pause, .partition]
         case .trustOldDisks: [.restore]

@@ -57,10 +57,13 @@ final class PlanTests: XCTestCase {
     func test_plan_ofOneKindOfFault_hasThatKind() {
         for kind in FaultKind.allCases {
             let plans = (UInt64(0)..<8).map { plan($0, faults: [kind]) }
-            if kind == .script || kind == .collection {
+            if kind == .script || kind == .collection || kind == .relocation {
                 XCTAssertTrue(
                     plans.allSatisfy {
-                        $0.steps.isEmpty && (kind == .script ? $0.settings.hasScripts : $0.settings.hasCollections)
+                        $0.steps.isEmpty
+                            && (kind == .script
+                                ? $0.settings.hasScripts
+                                : kind == .collection ? $0.settings.hasCollections : $0.settings.hasRelocations)
                     })
                 continue
             }
@@ -86,7 +89,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss, .script, .collection: []
+        case .loss, .script, .collection, .relocation: []
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]
         case .misset: ["missetClock"]

@@ -23,6 +23,7 @@ extension Replicator {
         for slot in expiries.next(tick: Self.tick) where configurations.slots.contains(slot) {
             noteUrgency(of: replica(slot))
             noticeGarbage(in: replica(slot))
+            noticeLock(in: replica(slot))
             noticeExpired(in: replica(slot))
         }
         for slot in expiries.urgent where census.expiries.mayHaveExpired(slot, at: wallTime) { noticeExpired(in: replica(slot)) }
@@ -57,7 +58,7 @@ extension Replicator {
     /// Removals leave most of the room to clients.
     func maySurelyWrite(_ replica: Replica) -> Bool {
         replica.leadership?.phase == .open && !replica.isSealed && replica.isComplete && failure == nil
-            && replica.log.pendingCount < Limits.pendingWritesPerSlotMax / 4
+            && replica.log.pendingCount < Limits.pendingWritesPerSlotMax / 4 && !isLocked(replica)
     }
 
     /// - Returns: how many entries were looked at.

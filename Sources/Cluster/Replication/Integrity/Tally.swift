@@ -17,11 +17,15 @@ package struct Tally: Equatable, Sendable {
         package fileprivate(set) var replyBytes: UInt32 = 0
         package fileprivate(set) var pages: UInt32 = 0
         package fileprivate(set) var garbage: UInt32 = 0
+        package fileprivate(set) var locks: UInt16 = 0
+        package fileprivate(set) var decisions: UInt16 = 0
 
         @inline(never)
         fileprivate mutating func count(_ sign: Int, in space: Space, valueBytes: Int, expires: Bool) {
             switch space {
-            case .scripts: break
+            case .scripts, .staged: break
+            case .lock: locks &+= UInt16(truncatingIfNeeded: sign)
+            case .decisions: decisions &+= UInt16(truncatingIfNeeded: sign)
             case .pages: pages &+= UInt32(truncatingIfNeeded: sign)
             case .garbage: garbage &+= UInt32(truncatingIfNeeded: sign)
             case .replies:
@@ -92,6 +96,8 @@ package struct Tally: Equatable, Sendable {
         sum.spaces.replyBytes &+= other.spaces.replyBytes
         sum.spaces.pages &+= other.spaces.pages
         sum.spaces.garbage &+= other.spaces.garbage
+        sum.spaces.locks &+= other.spaces.locks
+        sum.spaces.decisions &+= other.spaces.decisions
         return sum
     }
 }
@@ -116,6 +122,7 @@ extension Tally.Spaces: WireFormat {
 
     package func write(to writer: inout ByteWriter) {
         for number in [keys, expiring, replies, replyBytes, pages, garbage] { writer.write(number) }
+        if locks > 0 || decisions > 0 { for number in [locks, decisions] { writer.write(number) } }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -125,5 +132,6 @@ extension Tally.Spaces: WireFormat {
         replyBytes = try reader.readUInt32()
         pages = try reader.readUInt32()
         garbage = try reader.readUInt32()
+        if !reader.isAtEnd { (locks, decisions) = try (reader.readUInt16(), reader.readUInt16()) }
     }
 }

@@ -82,8 +82,9 @@ extension Replicator {
     // MARK: Holding
 
     /// Where no majority answers, clients that try again and again would have their work done, into replies that nobody hears.
-    func mustHold(_ operation: Operation, _ replica: Replica) -> Bool {
-        guard case .procedure(let procedure) = operation else { return false }
+    func mustHold(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
+        if isLocked(replica), !has(.servePastLocks) { return !passesLock(request, replica) }
+        guard case .procedure(let procedure) = request.operation else { return false }
         return procedure.isWrite && isStuck(replica) || procedures.isTurnLong()
     }
 
@@ -107,10 +108,11 @@ extension Replicator {
                 held.removeFirst()
                 let reason =
                     isStuck(replica(slot))
-                    ? "writes of slot \(slot) wait for their majority" : "slow scripts keep \(me.node) busy"
+                    ? "writes of slot \(slot) wait for their majority"
+                    : lockReason(replica(slot)) ?? "slow scripts keep \(me.node) busy"
                 respond(.outcome(.busy(reason)), to: item.request.number, at: item.origin)
             }
-            while let item = held.first, !mustHold(item.request.operation, replica(slot)) {
+            while let item = held.first, !mustHold(item.request, replica(slot)) {
                 held.removeFirst()
                 take(item.request, from: item.origin)
             }

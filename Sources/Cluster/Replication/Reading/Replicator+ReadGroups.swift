@@ -55,7 +55,7 @@ extension Replicator {
         guard replica.log.commit == replica.log.position else { return false }
         if census.steady.contains(replica.slot) { return true }
         guard replica.memberCount > 1, let leadership = replica.leadership, !leadership.isOpening,
-            leadership.held.isEmpty, isShown(replica), mayBeConfirmed(replica, leadership)
+            leadership.held.isEmpty, isShown(replica), !isLocked(replica), mayBeConfirmed(replica, leadership)
         else { return false }
         if isSteady(replica) { census.steady.insert(replica.slot) }
         return true
@@ -65,7 +65,7 @@ extension Replicator {
     /// nothing else. Mostly the census knows it, without a look at parts that are seldom in the processor's cache.
     func isSteady(_ replica: Replica) -> Bool {
         guard replica.memberCount > 1, let leadership = replica.leadership else { return false }
-        return !leadership.isOpening && leadership.held.isEmpty && isShown(replica)
+        return !leadership.isOpening && leadership.held.isEmpty && isShown(replica) && !isLocked(replica)
             && leadership.flows.allSatisfy { $0.isDeclared || !$0.isMember }
     }
 

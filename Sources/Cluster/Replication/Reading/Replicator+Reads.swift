@@ -22,11 +22,12 @@ extension Replicator {
     func decidesAlone(_ replica: Replica) -> Bool {
         guard replica.memberCount == 1, let leadership = replica.leadership, case .open = leadership.phase else { return false }
         return leadership.held.isEmpty && !replica.isSealed && !replica.isDisputed
-            && replica.log.commit == replica.log.position
+            && replica.log.commit == replica.log.position && !isLocked(replica)
     }
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
         if case .procedure(let procedure) = request.operation { return read(procedure, of: replica) }
+        if case .relocation(let step) = request.operation { return read(step, of: replica) }
         guard case .query(let query) = request.operation else { return readEntry(request.key, in: replica.slot) }
         let answer = answer(to: query, of: replica)
         guard failure == nil else { return .unavailable(failureReason) }
@@ -117,7 +118,7 @@ extension Replicator {
         // Its answer names the position.
         case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
         // It may have read anything.
-        case .procedure: replica.log.position
+        case .procedure, .relocation: replica.log.position
         case .query(.holders), .query(.place), .query(.randomKey): .zero
         default: replica.log.lastPending(of: request.key)?.version ?? .zero
         }

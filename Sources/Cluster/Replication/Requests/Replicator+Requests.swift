@@ -31,11 +31,12 @@ extension Replicator {
             return respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
         }
         if replica.isSealed || replica.isUnsound || !serves(leadership.phase, request.operation)
-            || isBehindHeld(leadership, origin)
+            || isBehindHeld(leadership, origin) && !passesLock(request, replica)
         {
             return hold(request, from: origin, leadership)
         }
-        if mustHold(request.operation, replica) {
+        if mustHold(request, replica) {
+            noticeLock(in: replica)
             procedures.holding.insert(request.slot)
             hold(request, from: origin, leadership)
         } else if request.operation.isWrite {

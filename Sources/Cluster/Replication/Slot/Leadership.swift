@@ -22,6 +22,8 @@ package final class Leadership {
     /// The last version that every member was known to have durably.
     var stable = Version.zero
     var sparse: SparseLeadershipState?
+    /// Of the latest `SlotLock` that it has entered: no tally counts that while it is pending.
+    var lockedAt = Version.zero
     /// What the primary's own copy added up to when it opened, before any write of its epoch: other copies that stand
     /// there must add up to the same.
     var opened: Vouch?

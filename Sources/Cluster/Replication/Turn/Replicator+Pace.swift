@@ -3,7 +3,8 @@ extension Replicator {
     /// When this node wants a turn though nothing happens; nil: it wants none.
     package var nextTurnAt: Instant? {
         if agenda.isReviewing || spreading.isAnyLagging { return now }
-        return earliest(earliest(outgoing.settledDueAt, procedures.garbage.nextStepAt), earliest(closings.nextAt, copies.nextAt))
+        let ownWrites = earliest(procedures.garbage.nextStepAt, locks.nextStepAt)
+        return earliest(earliest(outgoing.settledDueAt, ownWrites), earliest(closings.nextAt, copies.nextAt))
             .map { max(now, $0) }
     }
 

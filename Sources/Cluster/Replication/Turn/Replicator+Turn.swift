@@ -6,6 +6,7 @@ extension Replicator {
     package func endTurn() {
         if rounds.subject != nil { endRoundIfCommitted() }
         if let time = procedures.garbage.nextStepAt, time <= now { collectGarbage() }
+        if let time = locks.nextStepAt, time <= now { workOffLocks() }
         guard !isIdle else { return }
         proposals.beginTurn()
         if suspicions.isLookDue { watchPrimaries() }

@@ -30,7 +30,9 @@ extension Replicator {
         var tried = Set<WaiterTable.ID>()
         procedures.waiters.takeDue { lines in
             let replica = replica(lines.slot)
-            guard replica.leadership?.phase == .open, replica.isTrusted, !procedures.isTurnLong() else { return false }
+            guard replica.leadership?.phase == .open, replica.isTrusted, !isLocked(replica), !procedures.isTurnLong() else {
+                return false
+            }
             for (_, line) in lines.all {
                 guard let first = line.first, !first.isWoken, tried.insert(first.id).inserted, wouldBeServed(first, replica)
                 else { continue }

@@ -15,7 +15,7 @@ struct Batch {
     mutating func compute(_ operation: Operation, key: [UInt8]) -> Computation {
         let answer: WriteAnswer
         switch operation {
-        case .get, .query, .procedure: answer = .written()
+        case .get, .query, .procedure, .relocation: answer = .written()
         case .write(let write):
             let computation = take(KeyedWrite(key: key, write: write, isRequired: false))
             guard draft.makesPages else { return computation }

@@ -46,6 +46,7 @@ extension Replicator {
             let present = write.needsPresent ? latestEntry(key, of: replica) : nil
             return write.computed(on: present, at: wallTime)
         case .procedure(let procedure): return compute(procedure, as: request, version, replica)
+        case .relocation(let step): return compute(step, version, replica)
         case .transaction(let given) where has(.ignoreExpectations) && !given.expectations.isEmpty:
             return compute(.transaction(Transaction(batches: given.batches)), key, version, replica)
         default:

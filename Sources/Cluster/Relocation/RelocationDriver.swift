@@ -1,0 +1,183 @@
+import TorcProtocol
+
+/// Takes a client's `Relocation` through its slots, by two-phase commit. Where it dies `LockWatch` ends what it began.
+///
+///     lock the home ──▶ lock the others ──▶ read, stage ──▶ commit at the home ──▶ commit the others ──▶ await their end
+///           └─────────────────┴──────────────────┴──▶ abort all      └── unanswered ──▶ the others ask the home
+///
+/// Invariant: the decision is sent only when all is staged; from then on only the home can say that it was not made.
+final class RelocationDriver {
+    private let relocation: Relocation
+    private unowned let coordinator: Coordinator
+    private let steps: StepSender
+    /// Nil: the client has its answer.
+    private var answer: ((Outcome) -> Void)?
+    /// That of the home first.
+    private var locks: [(id: SlotLock.ID, bytes: Int)] = []
+    private var versions: [Slot: Version] = [:]
+    private var bytes = 0
+    private var collections: UInt32 = 0
+    /// Why it will not be done.
+    private var failure: Outcome?
+    /// Where it is done: the answer, and the locks that it waits for.
+    private var ending: (outcome: Outcome, locks: [SlotLock.ID])?
+    private var isRenewing = false
+
+    init(_ relocation: Relocation, at coordinator: Coordinator, answer: @escaping (Outcome) -> Void) {
+        (self.relocation, self.coordinator, self.answer, steps) = (relocation, coordinator, answer, StepSender(coordinator))
+    }
+
+    var isOver: Bool { answer == nil }
+
+    func begin() {
+        let slots = relocation.slots
+        lock(slots.prefix(1))
+        then { driver in
+            driver.lock(slots.dropFirst())
+            driver.then { driver in
+                driver.carryAll()
+                driver.then { $0.decide() }
+            }
+        }
+    }
+
+    func onTick() {
+        if let (outcome, locks) = ending.take() { return awaitEnd(of: locks, outcome) }
+        guard let home = locks.first?.id, !isRenewing else { return }
+        isRenewing = true
+        coordinator.ask(.relocation(.ask(home.version, isDriver: true)), of: [], in: home.slot) { [weak self] _ in
+            self?.isRenewing = false
+        }
+    }
+
+    // MARK: Up to the decision
+
+    private func then(_ goOn: @escaping (RelocationDriver) -> Void) {
+        steps.run { [unowned self] in
+            guard let failure else { return goOn(self) }
+            for (lock, _) in locks { steps.add(.abort(lock.version), to: lock.slot) }
+            steps.run {}
+            answer.take()?(failure)
+        }
+    }
+
+    private func fail(_ outcome: Outcome) {
+        steps.dropUnsent()
+        guard failure == nil else { return }
+        switch outcome {
+        case .unknown(let reason): failure = .unavailable(reason)
+        case .refused(.interrupted), .answer:
+            failure = .busy("the \(relocation.commandName) met a SWAPDB of database 0, or this node was silent for too long")
+        default: failure = outcome
+        }
+    }
+
+    private func lock(_ slots: ArraySlice<Slot>) {
+        for slot in slots {
+            steps.add(.lock(relocation, home: locks.first?.id), to: slot) { [unowned self] in
+                guard case .written(let version, _, .number(let size)) = $0 else { return fail($0) }
+                let own = min(max(Int(size), 0), Limits.relocationBytesMax + 1)
+                locks.append((SlotLock.ID(slot: slot, version: version), own))
+                versions[slot] = version
+                bytes += own
+                if bytes > Limits.relocationBytesMax { fail(.refused(.relocationTooLarge)) }
+            }
+        }
+    }
+
+    private func carryAll() {
+        for (lock, bytes) in locks where bytes > 0 {
+            for range in relocation.sources(in: lock.slot) {
+                read(range, under: lock, bytes: bytes) { [unowned self] in stage(keys: $0, from: lock) }
+            }
+        }
+    }
+
+    private func read(
+        _ range: NameRange, after: [UInt8]? = nil, under lock: SlotLock.ID, bytes: Int, _ take: @escaping ([KeyedEntry]) -> Void
+    ) {
+        steps.add(.read(lock.version, range, after: after), to: lock.slot, bytes: min(bytes, Limits.piecePayloadMax)) {
+            [unowned self] in
+            guard case .answer(.piece(let piece?)) = $0, failure == nil else { return fail($0) }
+            if !piece.isLast { read(range, after: piece.end, under: lock, bytes: bytes, take) }
+            if !piece.entries.isEmpty { take(piece.entries.entries) }
+        }
+    }
+
+    /// A head goes before its pages, so these never are without an owner.
+    private func stage(keys: [KeyedEntry], from source: SlotLock.ID) {
+        typealias Pages = (old: CollectionID, new: CollectionID, bytes: Int)
+        var parts: [Slot: (changes: [LogEntry.KeyedChange], pages: [Pages])] = [:]
+        for item in keys {
+            guard let target = relocation.target(of: item.key, in: source.slot), let version = versions[target.slot] else {
+                continue
+            }
+            var content = item.entry.content
+            if let head = content.head, let old = head.id {
+                // The write of a lock gives no ids, so those of its version are free.
+                let new = CollectionID(version: version, number: collections)
+                collections &+= 1
+                content = content.renumbered(new)
+                parts[target.slot, default: ([], [])].pages.append((old, new, Int(clamping: head.pageBytes)))
+            }
+            parts[target.slot, default: ([], [])].changes.append(
+                .init(key: target.stagedName, change: .set(content, expiry: item.entry.expiry)))
+        }
+        for (slot, part) in parts.sorted(by: { $0.key < $1.key }) {
+            stage(part.changes, in: slot) { [unowned self] in
+                for (old, new, bytes) in part.pages {
+                    read(.pages(old), under: source, bytes: bytes) { [unowned self] pages in
+                        stage(
+                            pages.map {
+                                .init(key: new.name(ofPage: $0.key, in: slot), change: .set($0.entry.content, expiry: nil))
+                            }, in: slot
+                        ) {}
+                    }
+                }
+            }
+        }
+    }
+
+    private func stage(_ changes: [LogEntry.KeyedChange], in slot: Slot, then goOn: @escaping () -> Void) {
+        var bytes = changes.count * Limits.relocationBytesPerKey
+        for case .set(let content, _) in changes.map(\.change) { bytes += content.bytes.count }
+        steps.add(.stage(versions[slot] ?? .zero, changes), to: slot, bytes: bytes) { [unowned self] in
+            if case .written = $0, failure == nil { goOn() } else { fail($0) }
+        }
+    }
+
+    // MARK: From the decision on
+
+    private func decide() {
+        let (home, others) = (locks[0].id, locks.dropFirst().map(\.id))
+        coordinator.ask(.relocation(.commit(home.version, others: others)), of: [], in: home.slot) { [unowned self] outcome in
+            switch outcome {
+            case .written(_, _, let result):
+                steps.announce(home, to: others) { [unowned self] in
+                    awaitEnd(of: $0 + (result == .number(0) ? [] : [home]), outcome)
+                }
+            case .unknown: answer.take()?(outcome)
+            default:
+                fail(outcome)
+                then { _ in }
+            }
+        }
+    }
+
+    /// So that the client's next command does not wait, and counts of keys are right.
+    private func awaitEnd(of locks: [SlotLock.ID], _ outcome: Outcome) {
+        var left: [SlotLock.ID] = []
+        for lock in locks {
+            steps.add(.ask(lock.version), to: lock.slot) { if RelocationStep.Standing($0) == .locked { left.append(lock) } }
+        }
+        steps.run { [unowned self] in if left.isEmpty { answer.take()?(outcome) } else { ending = (outcome, left) } }
+    }
+}
+
+extension RelocationStep.Standing {
+    /// Nil: the slot did not say.
+    init?(_ outcome: Outcome) {
+        guard case .answer(.count(let number)) = outcome else { return nil }
+        self.init(rawValue: number)
+    }
+}

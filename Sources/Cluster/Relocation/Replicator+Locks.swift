@@ -1,0 +1,154 @@
+import TorcProtocol
+
+/// The steps of relocations at a slot's primary (docs/design/relocation.md).
+///
+/// Invariants: from the entry of a lock into the log to the commit of its removal the primary takes up nothing but steps, and removes
+/// nothing by itself. A lock leaves `open` once, and a step changes nothing but through the open lock that it names.
+extension Replicator {
+    func isLocked(_ replica: Replica) -> Bool {
+        replica.tally.spaces.locks > 0 || replica.leadership?.lockedAt ?? .zero > replica.log.commit
+    }
+
+    /// After all writes in the log.
+    func lock(of replica: Replica) -> SlotLock? {
+        guard isLocked(replica), let entry = latestEntry(SlotLock.name(in: replica.slot), of: replica) else { return nil }
+        var reader = ByteReader(entry.value)
+        if let lock = try? SlotLock(from: &reader), lock.id.slot == replica.slot { return lock }
+        // One that has rotted must not stay for ever: as its own home, without a driver, it is aborted.
+        let id = SlotLock.ID(slot: replica.slot, version: entry.version)
+        return SlotLock(id, home: id, for: .swap(.zero, .zero))
+    }
+
+    private func openLock(_ version: Version, of replica: Replica) -> SlotLock? {
+        lock(of: replica).flatMap { $0.id.version == version && $0.state == .open ? $0 : nil }
+    }
+
+    /// For every slot once in a second, and where somebody waits.
+    func noticeLock(in replica: Replica) {
+        if replica.leadership != nil, isLocked(replica) || replica.tally.spaces.decisions > 0 { locks.slots.insert(replica.slot) }
+    }
+
+    // MARK: Who waits
+
+    /// Whether it waits neither for a lock nor for those who do.
+    func passesLock(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
+        guard case .relocation(let step) = request.operation else { return false }
+        guard case .lock(let relocation, let home) = step else { return true }
+        // Two slots are locked in their order, all slots in any: who has one of two must not wait for who wants all.
+        return replica.requests?.find(request.request) != nil
+            || home != nil && !relocation.isWide && lock(of: replica)?.relocation.isWide == true
+    }
+
+    /// Nil: the slot has no lock.
+    func lockReason(_ replica: Replica) -> String? {
+        guard let lock = lock(of: replica) else { return nil }
+        let work = lock.state == .open && lock.home != lock.id ? ", which slot \(lock.home.slot) has to decide" : ""
+        return "slot \(replica.slot) waits for the end of a \(lock.relocation.commandName) between databases\(work)"
+    }
+
+    // MARK: Steps
+
+    func compute(_ step: RelocationStep, _ version: Version, _ replica: Replica) -> Computation {
+        let draft = beginDraft(version, of: replica).draft
+        defer { draft.end() }
+        let answer = take(step, replica, draft) ?? .refused(.interrupted)
+        finishDraft(of: replica)
+        return Computation(change: draft.change, answer: answer)
+    }
+
+    /// - Returns: nil: the slot's lock is another than it needs.
+    private func take(_ step: RelocationStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
+        switch step {
+        case .whole, .read, .ask: return nil
+        case .lock(let relocation, let home): return isLocked(replica) ? nil : lock(replica, for: relocation, home: home, draft)
+        case .stage(let version, let changes):
+            guard openLock(version, of: replica) != nil else { return nil }
+            for item in changes {
+                guard case .set(let content, let expiry) = item.change else { continue }
+                draft.put(content, expiry: expiry, at: item.key.withUnsafeBytes(draft.unread))
+            }
+        case .commit(let version, let others):
+            guard let lock = openLock(version, of: replica) else { return has(.decideWithoutTheLock) ? .written() : nil }
+            if !others.isEmpty, !has(.forgetDecisions) { draft.put(lock.id.nameOfDecision) { $0.write(others) } }
+            return .written(number: end(lock, as: .committed, replica, draft) ? 0 : 1)
+        case .abort(let version):
+            guard let lock = openLock(version, of: replica) else { return nil }
+            _ = end(lock, as: .aborted, replica, draft)
+        case .forget(let version): draft.remove(draft.entry(SlotLock.ID(slot: replica.slot, version: version).nameOfDecision))
+        }
+        return .written()
+    }
+
+    private func lock(_ replica: Replica, for relocation: Relocation, home: SlotLock.ID?, _ draft: Draft) -> WriteAnswer {
+        switch relocation {
+        case .move(_, let target), .copy(_, let target, replaces: false):
+            if target.slot == replica.slot, draft.entry(target.name).isThere { return .conflict(.nothing) }
+        case .copy, .swap: break
+        }
+        guard let size = size(of: relocation.sources(in: replica.slot), replica, draft) else { return .conflict(.nothing) }
+        let id = SlotLock.ID(slot: replica.slot, version: draft.version)
+        draft.put(SlotLock.name(in: id.slot)) { $0.write(SlotLock(id, home: home ?? id, for: relocation)) }
+        replica.leadership?.lockedAt = id.version
+        // The short ways of requests do not ask again.
+        replica.unsettle()
+        noticeLock(in: replica)
+        return .written(number: Int64(clamping: size))
+    }
+
+    /// About; 0 only where there is nothing. Nil: the one key that is to go is not there.
+    private func size(of sources: [NameRange], _ replica: Replica, _ draft: Draft) -> UInt64? {
+        let perKey = UInt64(Limits.relocationBytesPerKey)
+        var keys: UInt64 = 0
+        for source in sources {
+            if case .name(let name) = source, case let entry = draft.entry(name) {
+                return entry.isThere ? max(perKey, UInt64(entry.bytes.count), entry.head?.pageBytes ?? 0) : nil
+            }
+            keys &+=
+                UInt64(replica.log.pendingCount)
+                &+ (source == .space(nil) ? replica.tally.keysOfZero : UInt64(replica.tally.spaces.keys))
+        }
+        return keys == 0 ? 0 : max(keys &* perKey, replica.bytes)
+    }
+
+    /// From the table: what is pending may never have happened.
+    func read(_ step: RelocationStep, of replica: Replica) -> Outcome {
+        let answer: SlotAnswer
+        switch step {
+        case .read(let version, let range, let after) where openLock(version, of: replica) != nil:
+            var (entries, budget) = (EntryRun(), WalkBudget(settings))
+            let next = walk(range, after: after, of: replica, &budget) { entries.append($0) }
+            answer = .piece(SlotPiece(slot: replica.slot, kind: .next, isLast: next == nil, version: version, entries: entries))
+        case .ask(let version, let isDriver):
+            let id = SlotLock.ID(slot: replica.slot, version: version)
+            if isDriver, locks.heardAt[id] != nil { locks.heardAt[id] = now }
+            answer = .count(standing(of: id, replica).rawValue)
+        default: answer = .piece(nil)
+        }
+        return failure == nil ? .answer(answer) : .unavailable(failureReason)
+    }
+
+    private func standing(of id: SlotLock.ID, _ replica: Replica) -> RelocationStep.Standing {
+        var reader = ByteReader(tableEntry(SlotLock.name(in: id.slot), of: replica)?.value ?? [])
+        if (try? SlotLock(from: &reader))?.id == id { return .locked }
+        return tableEntry(id.nameOfDecision, of: replica) == nil ? .gone : .decided
+    }
+
+    /// Some of those that are committed.
+    func decisions(of replica: Replica) -> [(home: SlotLock.ID, others: [UInt8])] {
+        guard replica.tally.spaces.decisions > 0 else { return [] }
+        var (found, budget) = ([(SlotLock.ID, [UInt8])](), WalkBudget(settings))
+        _ = walk(.space(.decisions), after: nil, of: replica, &budget) {
+            let version = Version(rawValue: $0.key.dropFirst(Space.prefixBytes).reduce(0) { $0 << 8 | UInt64($1) })
+            found.append((SlotLock.ID(slot: replica.slot, version: version), Array($0.value)))
+        }
+        return found
+    }
+}
+
+extension Draft {
+    func put(_ name: [UInt8], _ write: (inout ByteWriter) -> Void) {
+        var writer = ByteWriter()
+        write(&writer)
+        edit(name.withUnsafeBytes(unread), as: .plain, count: writer.bytes.count).copyBytes(from: writer.bytes)
+    }
+}

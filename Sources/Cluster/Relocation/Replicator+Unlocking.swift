@@ -1,0 +1,84 @@
+import TorcProtocol
+
+/// A lock that is committed or aborted needs no other slot any more: its primary works it off, a piece with each write.
+///
+/// Invariants: how far that has come stands in the lock, so the next primary goes on; each key goes from its old value to its new one
+/// in one write, so a read at `one` finds either.
+extension Replicator {
+    /// - Returns: whether the lock goes with this write.
+    func end(_ lock: SlotLock, as state: SlotLock.State, _ replica: Replica, _ draft: Draft) -> Bool {
+        var (lock, budget) = (lock, WalkBudget(settings))
+        lock.state = state
+        locks.noteEnding(replica.slot, now: now)
+        return workOff(lock, replica, draft, &budget)
+    }
+
+    func workOffLocks() {
+        var (budget, isAnyFree) = (WalkBudget(settings), false)
+        for replica in locks.takeEnding().map(replica) where replica.leadership != nil {
+            if !isLocked(replica) {
+                isAnyFree = true
+                continue
+            }
+            if !budget.isSpent, replica.log.pendingCount == 0 {
+                // Where it is not this primary's to do now, `LockWatch` brings it up again.
+                guard replica.leadership?.phase == .open, replica.isTrusted, !replica.isSealed, !replica.isDisputed,
+                    let lock = lock(of: replica), lock.state != .open, let version = replica.log.position.next(in: replica.epoch)
+                else { continue }
+                let draft = beginDraft(version, of: replica).draft
+                _ = workOff(lock, replica, draft, &budget)
+                finishDraft(of: replica)
+                let change = draft.change
+                draft.end()
+                guard failure == nil else { return }
+                enterOwn(change, version, in: replica)
+            }
+            locks.noteEnding(replica.slot, now: now)
+        }
+        if isAnyFree { takeUpProcedures() }
+    }
+
+    /// - Returns: whether that was all.
+    private func workOff(_ lock: SlotLock, _ replica: Replica, _ draft: Draft, _ budget: inout WalkBudget) -> Bool {
+        var lock = lock
+        while let range = lock.ranges.dropFirst(Int(lock.rangesDone)).first {
+            // A walk does not see what is pending.
+            guard !budget.isSpent, replica.log.pendingCount == 0 else {
+                draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
+                return false
+            }
+            var names: [[UInt8]] = []
+            lock.after = walk(range, after: lock.after, of: replica, &budget) { names.append(Array($0.key)) }
+            if lock.after == nil { lock.rangesDone += 1 }
+            for name in names {
+                if range == .space(.staged) { draft.unstage(name, by: lock) } else { draft.vacate(name, by: lock) }
+            }
+        }
+        draft.remove(draft.entry(SlotLock.name(in: replica.slot)))
+        return true
+    }
+}
+
+extension Draft {
+    /// A key that has gone elsewhere, unless another is about to take its place.
+    fileprivate func vacate(_ name: [UInt8], by lock: SlotLock) {
+        guard let database = Database(of: name, in: slot),
+            !entry(Relocation.Place(database.key(of: name), in: database).stagedName).isThere
+        else { return }
+        remove(entry(name))
+        if case .move = lock.relocation { note(.moveFrom, of: entry(name)) }
+    }
+
+    fileprivate func unstage(_ name: [UInt8], by lock: SlotLock) {
+        let staged = copy(of: entry(name))
+        remove(entry(name))
+        guard lock.state == .committed, let place = Relocation.Place(stagedAs: name, in: slot) else { return }
+        let target = place.name.withUnsafeBytes(unread)
+        // It has expired on its way.
+        guard let staged else { return remove(target) }
+        put(staged.content, expiry: staged.expiry, at: target)
+        if case .swap = lock.relocation { return }
+        note(.new, of: target)
+        if case .move = lock.relocation { note(.moveTo, of: target) } else { note(.copyTo, of: target) }
+    }
+}

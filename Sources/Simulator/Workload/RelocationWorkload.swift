@@ -1,0 +1,153 @@
+import TorcCluster
+import TorcProtocol
+
+/// Clients of two databases that are swapped, and of a hash that moves between these and the first slot of their world.
+///
+/// Each of the two begins with a colour, its number: in a string, in the name of a key, in all fields of a hash. Whoever looks finds one
+/// colour in a database, who swaps finds the one that its answers lead to, and in the end there is one ball, and every increment.
+final class RelocationWorkload {
+    static let databases = [Database(number: 2), Database(number: 3)]
+    private static let fields = 40
+
+    private unowned let world: World
+    let clients: SideClients
+    /// Where the ball may be.
+    private let places: [Relocation.Place]
+    private var filled = 0
+    /// Nil: the answer to a swap was lost, and nobody has looked since.
+    private var isSwapped: Bool? = false
+    private var increments = (acknowledged: 0, sent: 0)
+
+    init(_ world: World) {
+        self.world = world
+        clients = SideClients(world, number: 2)
+        let third = Database(ofSimulated: world.keys[0])
+        places = (Self.databases + [third]).map { Relocation.Place(third.key(of: world.keys[0]) + Array("ball".utf8), in: $0) }
+    }
+
+    /// Before anything goes wrong.
+    func start() {
+        for database in Self.databases {
+            let colour = String(database.number)
+            let fields = (0..<Self.fields).flatMap { ["f\($0)", String(repeating: colour, count: 70)] }
+            var commands = [["mset", "colour", colour, "only" + colour, colour], ["hset", "hash"] + fields]
+            if database == places[0].database {
+                commands.append(["hset", String(decoding: places[0].key, as: UTF8.self)] + fields)
+            }
+            clients.ask(commands, in: database, database.slot(of: []), isWrite: true, pause: .zero) { [unowned self] in
+                filled += $0 == nil ? 0 : 1
+            }
+        }
+        guard world.run(upTo: .seconds(5), until: { filled == Self.databases.count }) else { return }
+        swap()
+        move()
+        increment()
+        look()
+    }
+
+    private func anyDatabase() -> Database { Self.databases[Int.random(in: 0...1, using: &clients.random)] }
+
+    private func relocate(_ relocation: Relocation, _ hear: @escaping (Outcome?) -> Void) {
+        let submit = { [unowned self] (node: SimulatedNode, token: UInt64) -> Void in
+            world.note("\(node) is asked \(relocation.commandName) (\(token))", node: node.number)
+            node.process?.coordinator.submit(.relocation(.whole(relocation)), key: [], consistency: .quorum, token: token)
+        }
+        clients.send(pause: .milliseconds(400), submit, hear: hear)
+    }
+
+    /// By the short way of plain commands.
+    private func take(_ operation: Operation, _ key: String, in database: Database, _ hear: @escaping (Outcome?) -> Void) {
+        clients.send(
+            pause: .milliseconds(100),
+            { _ = $0.take(operation, database.name(of: Array(key.utf8)), in: database.slot, .quorum, token: $1) }, hear: hear)
+    }
+
+    private func swap() {
+        relocate(.swap(Self.databases[0], Self.databases[1])) { [unowned self] in
+            switch $0 {
+            case .written: isSwapped?.toggle()
+            case .unknown, nil: isSwapped = nil
+            default: break
+            }
+            checkColours(of: Self.databases.shuffled(using: &clients.random)[...])
+        }
+    }
+
+    private func checkColours(of databases: ArraySlice<Database>) {
+        guard let database = databases.first else { return swap() }
+        take(.get, "colour", in: database) { [unowned self] in
+            if $0 == .notFound { return fail("database \(database.number) has no colour") }
+            guard case .found(let entry) = $0 else { return checkColours(of: databases) }
+            let isOther = entry.value != Array(String(database.number).utf8)
+            if isSwapped == !isOther { fail("database \(database.number) has another colour than the answers to its swaps say") }
+            isSwapped = isOther
+            checkColours(of: databases.dropFirst())
+        }
+    }
+
+    private func move() {
+        let order = places.shuffled(using: &clients.random)
+        relocate(.move(order[0], to: order[1])) { [unowned self] _ in move() }
+    }
+
+    private func increment() {
+        take(.add(1), "count", in: anyDatabase()) { [unowned self] in
+            switch $0 {
+            case .written: increments = (increments.acknowledged + 1, increments.sent + 1)
+            case .unknown, nil: increments.sent += 1
+            default: break
+            }
+            increment()
+        }
+    }
+
+    private func look() {
+        let (database, commands) = (anyDatabase(), [["mget", "colour", "only2", "only3"], ["hvals", "hash"]])
+        clients.ask(commands, in: database, database.slot(of: []), isWrite: false, pause: .milliseconds(200)) { [unowned self] in
+            if let colours = $0?.compactMap(\.first).filter(\.isNumber),
+                colours.count != 2 + Self.fields || Set(colours).count != 1
+            {
+                fail("database \(database.number) has the colours \(String(colours))")
+            }
+            look()
+        }
+    }
+
+    private func fail(_ text: String) {
+        let isIntact = places.allSatisfy { world.checks.model(of: $0.slot).map { !$0.hasLost && !$0.hasRotted } ?? false }
+        if isIntact, filled == Self.databases.count { world.fail(.relocation, text) }
+    }
+
+    // MARK: At rest
+
+    /// What is not yet as it should be; nil: all is.
+    var unsettled: String? {
+        guard clients.isStopped else { return nil }
+        for node in world.nodes where node.isUp {
+            for slot in places.map(\.slot) {
+                let isLost = world.checks.model(of: slot).map { $0.hasLost || $0.hasRotted } ?? true
+                let passing: [Space?] = [.lock, .decisions] + (isLost ? [] : [.staged, .garbage])
+                guard node.disk.live.tables[slot]?.keys.contains(where: { passing.contains(Space(of: $0, in: slot)) }) == true
+                else { continue }
+                return "\(node) has remains of a relocation in slot \(slot)"
+            }
+        }
+        return clients.pendingCount == 0 ? nil : "a client of relocations still waits"
+    }
+
+    func checkWhatIsLeft() {
+        func entry(_ place: Relocation.Place) -> Entry? {
+            world.checks.model(of: place.slot).flatMap { $0.entry(of: place.name, at: $0.committedEnd) }
+        }
+        func numbers(_ key: String) -> [Int] {
+            Self.databases.compactMap {
+                entry(.init(Array(key.utf8), in: $0)).flatMap { Int(String(decoding: $0.value, as: UTF8.self)) }
+            }
+        }
+        if case let balls = places.compactMap(entry).count, balls != 1 { fail("there are \(balls) balls") }
+        if numbers("colour").sorted() != [2, 3] { fail("the colours are \(numbers("colour"))") }
+        if case let sum = numbers("count").reduce(0, +), !(increments.acknowledged...increments.sent).contains(sum) {
+            fail("\(sum) increments are counted, of \(increments.acknowledged) to \(increments.sent)")
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import TorcCluster
+import TorcProtocol
+
+/// How clients beside those of `Workload` ask: each time at any node that runs, after a pause.
+final class SideClients {
+    private unowned let world: World
+    var random: Random
+    private(set) var token: UInt64
+    /// `hear` gets nil where the node has ended.
+    private var pending: [UInt64: (node: Int, hear: (Outcome?) -> Void)] = [:]
+    var isStopped = false
+
+    /// - Parameter number: from 1; it keeps tokens and draws apart from those of others.
+    init(_ world: World, number: UInt64) {
+        self.world = world
+        random = Random(seed: world.plan.seed, purpose: 10 + number)
+        token = number << 40
+    }
+
+    var pendingCount: Int { pending.count }
+
+    /// - Parameter hear: gets the lines of the replies; nil: nobody knows what was done.
+    func ask(
+        _ commands: [[String]], in database: Database, _ slot: Slot, isWrite: Bool, pause: Duration,
+        _ hear: @escaping ([Substring]?) -> Void
+    ) {
+        var procedure = Procedure(commands.map { RESPCommand($0.map { Array($0.utf8) }) }, in: database, .two, isWrite: isWrite)
+        if commands.count == 1 { procedure.manner = .alone }
+        send(pause: pause, isForEver: commands[0][0] == "blpop") { [unowned self] node, token in
+            world.note("\(node) is asked \(commands[0].prefix(2).joined(separator: " ")) (\(token))", node: node.number)
+            node.process?.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token)
+        } hear: {
+            var (reply, lines) = ($0?.procedureReply, [Substring]())
+            while let bytes = reply?.next(publish: { _ in }) {
+                lines += bytes.split { $0 == 0x0D || $0 == 0x0A }.map { Substring(decoding: $0, as: UTF8.self) }
+            }
+            hear(lines.isEmpty ? nil : lines)
+        }
+    }
+
+    func send(
+        pause: Duration, isForEver: Bool = false, _ submit: @escaping (SimulatedNode, UInt64) -> Void,
+        hear: @escaping (Outcome?) -> Void
+    ) {
+        token += 1
+        world.schedule(after: random.duration(in: .zero...pause)) { [unowned self, token] in
+            guard isForEver || !isStopped else { return }
+            guard let node = world.nodes.filter({ $0.isRunning && $0.process?.membership != nil }).randomElement(using: &random)
+            else {
+                return send(pause: .milliseconds(200), isForEver: isForEver, submit, hear: hear)
+            }
+            pending[token] = (node.number, hear)
+            node.receive { _ in submit(node, token) }
+        }
+    }
+
+    func answered(_ token: UInt64, with outcome: Outcome) { pending.removeValue(forKey: token)?.hear(outcome) }
+
+    func processEnded(_ node: SimulatedNode) {
+        for token in pending.filter({ $1.node == node.number }).keys.sorted() { pending.removeValue(forKey: token)?.hear(nil) }
+    }
+}
