@@ -100,7 +100,7 @@ extension CommandPage {
                 tips: "request_policy:all_shards response_policy:agg_sum", "How many keys the database has."),
             .init(
                 "swapdb", 3, "4.0.0", flags: "write fast", categories: "dangerous keyspace",
-                takes: "index1:integer index2:integer", "An error, unless both are the same."),
+                takes: "index1:integer index2:integer", "Exchanges all keys of two databases."),
             .init(
                 "flushall", -1, "1.0.0", flags: "write", categories: "dangerous keyspace",
                 tips: "request_policy:all_shards response_policy:all_succeeded", cost: "O(N)",
