@@ -30,9 +30,21 @@ package final class CommandRunner: ProcedureRunner {
     package var memoryBytes: Int { lua.memoryBytes }
 
     package func run(_ procedure: Procedure, on view: any SlotView) throws(OperationFault) -> [UInt8] {
-        if let run, run.view === view { return try run.run(procedure, seed: view.draw()) }
-        run = ProcedureRun(of: self, on: view)
-        return try run(procedure, on: view)
+        try run(on: view).run(procedure, seed: view.draw())
+    }
+
+    /// For commands that are given one by one, where no node lacks room.
+    package func begin(in database: Database, on view: any SlotView) -> ProcedureRun {
+        let run = run(on: view)
+        run.begin(in: database, seed: view.draw(), hasRoom: true)
+        return run
+    }
+
+    private func run(on view: any SlotView) -> ProcedureRun {
+        if let run, run.view === view { return run }
+        let new = ProcedureRun(of: self, on: view)
+        run = new
+        return new
     }
 
     /// Runs it up to the first key that it computes.

@@ -8,10 +8,10 @@ typealias Words = UnsafeBufferPointer<Bytes>
 ///
 /// Invariant: a command that fails, or a script that does not come to its end, has written nothing and published nothing. Other commands of
 /// its procedure stay, unless it was a transaction's and met a limit that Redis has not.
-final class ProcedureRun {
+package final class ProcedureRun {
     private static let commandsBetweenLooks = 8
     /// Of replies or changes, after which no further command that stands alone begins.
-    private static let seriesBytesMax = 256 << 10
+    static let seriesBytesMax = 256 << 10
     /// Of the memory for replies so much is kept.
     private static let keptBytesMax = 512 << 10
 
@@ -29,7 +29,7 @@ final class ProcedureRun {
     /// Where there is no view: that of the first key.
     var neededSlot: Slot?
     /// In processor time. To ask for that takes a system call: not for one quick command.
-    private var deadline: UInt64?
+    private(set) var deadline: UInt64?
 
     init(of runner: CommandRunner, on view: (any SlotView)?) {
         self.runner = runner
@@ -42,9 +42,13 @@ final class ProcedureRun {
     var database: Database { context.database }
     var now: Timestamp { draft.now }
 
+    func begin(in database: Database, seed: UInt64, hasRoom: Bool) {
+        (context.database, context.seed, context.attempt, context.pieces) = (database, seed, .only, Pieces())
+        (neededSlot, deadline, self.hasRoom) = (nil, nil, hasRoom)
+    }
+
     func run(_ procedure: Procedure, seed: UInt64) throws(OperationFault) -> [UInt8] {
-        (context.database, context.seed, context.attempt, context.pieces) = (procedure.database, seed, .only, Pieces())
-        (neededSlot, deadline, hasRoom) = (nil, nil, procedure.need == .nothing || view?.hasRoom != false)
+        begin(in: procedure.database, seed: seed, hasRoom: procedure.need == .nothing || view?.hasRoom != false)
         reply = ProcedureReply(capacity: 32 * procedure.commands.count)
         defer {
             reply = ProcedureReply()

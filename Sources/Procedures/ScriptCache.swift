@@ -58,6 +58,13 @@ package final class ScriptCache {
         return use(item)
     }
 
+    /// The script that a word of a command is or names, if it has run.
+    package func proven(_ word: UnsafeRawBufferPointer, _ kind: ScriptCommand) -> Script? {
+        let isLatest = latest.map { (kind.isBySHA ? $0.script.sha : $0.script.text).withUnsafeBytes(word.isSame) } ?? false
+        let item = isLatest ? latest : find(sha: kind.isBySHA ? ArraySlice(word) : Lua.sha(of: ArraySlice(word))[...])
+        return item?.hasRun == true ? item?.script : nil
+    }
+
     package func removeAll() { (items, latest, bytes) = ([:], nil, 0) }
 
     private func use(_ item: Item) -> Item {

@@ -36,4 +36,10 @@ def addresses():
     return [node.address for node in ring().nodes]
 
 
+@functools.cache
+def lone_address():
+    """Of a node without peers, which has short ways of its own."""
+    return Ring(settings.binaries, 1).nodes[0].address if is_torc() else addresses()[0]
+
+
 def is_torc(): return settings.target == 'torc'

@@ -23,6 +23,11 @@ class Collections(unittest.TestCase):
         print(f'{differ.commands} commands, {differ.errors} of them refused', flush=True)
         self.assertEqual(len(differ.found), 0, 'differences, see above')
 
+    def test_a_node_that_is_alone_has_the_replies_of_redis(self):
+        differ = Differ({'alone': targets.oracle().address}, [targets.lone_address()], lambda text: print(text, flush=True))
+        for seed in range(settings.seed, settings.seed + settings.amount(30, 1000)): differ.examine(collection_commands.make(seed))
+        self.assertEqual(len(differ.found), 0, 'differences, see above')
+
     def test_random_commands_have_the_events_of_redis(self):
         for client in self.clients(0):
             client.config_set('notify-keyspace-events', 'Eglshzn')

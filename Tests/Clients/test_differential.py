@@ -12,9 +12,13 @@ from differ import Differ
 
 
 class Differential(unittest.TestCase):
-    def test_random_commands_have_the_replies_of_redis(self):
-        differ = Differ(targets.oracles(), targets.addresses(), lambda text: print(text, flush=True))
-        count, end = settings.amount(500, 10_000), time.monotonic() + settings.amount(60, 1200)
+    def test_random_commands_have_the_replies_of_redis(self): self.compare(targets.addresses(), settings.amount(500, 10_000))
+
+    def test_so_have_those_of_a_node_that_is_alone(self): self.compare([targets.lone_address()], settings.amount(200, 5_000))
+
+    def compare(self, addresses, count):
+        differ = Differ(targets.oracles(), addresses, lambda text: print(text, flush=True))
+        end = time.monotonic() + settings.amount(60, 1200)
         done = 0
         for seed in range(settings.seed, settings.seed + count):
             if time.monotonic() > end: break
@@ -27,7 +31,7 @@ class Differential(unittest.TestCase):
         print(f'{done} cases, {differ.commands} commands, {differ.errors} of them refused; '
               f'differences that are allowed: {used or "none"}', flush=True)
         self.assertEqual(len(differ.found), 0, 'differences, see above')
-        self.assertGreater(differ.commands, settings.amount(10_000, 100_000) if count == done else 0)
+        self.assertGreater(differ.commands, 20 * count if count == done else 0)
 
     @unittest.skipUnless(targets.is_torc(), 'about Torc')
     def test_every_allowed_difference_is_in_the_documents(self):

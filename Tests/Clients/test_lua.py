@@ -1,6 +1,5 @@
 """The language of scripts, its libraries, its sandbox and its bounds (docs/design/lua.md). Replies are those of redis-server, byte
 for byte."""
-import functools
 import random
 import unittest
 
@@ -9,16 +8,14 @@ import lua_scripts
 import settings
 import targets
 from lua_scripts import SHOW
-from processes import Ring
 from wire import Errand, Link, encode, exchange, tree
 
 KEY = b'lua'
 
 
-@functools.cache
 def address():
     """One node, so that all scripts meet the same interpreter."""
-    return Ring(settings.binaries, 1).nodes[0].address if targets.is_torc() else targets.addresses()[0]
+    return targets.lone_address()
 
 
 def replies(server, scripts, resp=2):

@@ -38,6 +38,14 @@ extension Coordinator {
         return count
     }
 
+    /// Whether `runAtOnce` is worth a try.
+    package var isAlone: Bool { replicator.peers.isEmpty }
+
+    /// As `Replicator.runAtOnce`, where no request of the slot waits to be sent.
+    package func runAtOnce(in slot: Slot, _ run: (any SlotView) -> Void) -> Version? {
+        hasWaiting(in: slot) ? nil : replicator.runAtOnce(in: slot, run)
+    }
+
     /// What is answered at once makes nothing wait.
     private var isAnyWaiting: Bool { !stalled.isEmpty || !replicator.configurations.changed.isEmpty }
 

@@ -103,6 +103,15 @@ package final class CommandInfo: Sendable {
         return slots.first
     }
 
+    /// The same of words where they lie; nil: that takes more than a look.
+    package func evidentSlot(of words: UnsafeBufferPointer<UnsafeRawBufferPointer>, in database: Database) -> Slot? {
+        if let slot = database.slot { return slot }
+        if hasOneKey { return Slot(key: words[1]) }
+        guard case .script = kind, words.count > ScriptCommand.firstKey, words[2].count == 1, words[2][0] == UInt8(ascii: "1")
+        else { return nil }
+        return Slot(key: words[ScriptCommand.firstKey])
+    }
+
     /// The keys of a command.
     package func keys(of command: RESPCommand) -> [[UInt8]] {
         page(of: command)?.keys.flatMap { $0.keys(of: command) } ?? []

@@ -38,7 +38,7 @@ final class RedisConversation: Conversation {
     /// It waits until all before it is answered.
     var nextJob: (any RedisJob)?
     /// The latest write that took effect.
-    private(set) var lastWrite: (slot: Slot, version: Version)?
+    var lastWrite: (slot: Slot, version: Version)?
     /// What a client that reads from copies has seen; nil: it asks who leads the key.
     var seen: SeenVersions?
     /// Whether it was shown a copy of this node, of which no version was noted: such a copy never goes back.
@@ -117,6 +117,7 @@ final class RedisConversation: Conversation {
         if takePlain(openMax: openMax) { return reader.pendingBytes == 0 ? .takenAll : .taken }
         if takePublications(from: reader) { return reader.pendingBytes == 0 ? .takenAll : .taken }
         if session.database == .zero { foresight.look(into: reader, by: clients) }
+        if takeInPlace() { return reader.pendingBytes == 0 ? .takenAll : .taken }
         do throws(RESPFault) {
             guard let command = try reader.next() else { return .needsBytes }
             let step = take(command)

@@ -60,6 +60,25 @@ extension Replicator {
         return Outcome(answer, version: version, timestamp: wallTime)
     }
 
+    /// A procedure whose commands stay with who runs them.
+    /// - Parameter run: leaves their effects in the view's draft.
+    /// - Returns: how far the slot is then; nil: nothing was done, whether `run` was called or not.
+    func runAtOnce(in slot: Slot, _ run: (any SlotView) -> Void) -> Version? {
+        guard takesAtOnce, mayPassLog, isSole(slot), !procedures.isTurnLong(), procedures.olderNode() == nil,
+            let replica = replicasBySlot[slot.index],
+            let version = replica.log.position.next(in: replica.epoch)
+        else { return nil }
+        let view = beginDraft(version, of: replica)
+        defer { view.draft.end() }
+        run(view)
+        if failure == nil, view.draft.changedBytes > 0 {
+            finishDraft(of: replica)
+            applyDraft(to: replica)
+            pass(replica, to: version)
+        }
+        return failure == nil ? replica.log.position : nil
+    }
+
     /// Carries a request out, without a copy of it or of what is there, where nobody has to be asked or waited for.
     /// - Parameter hear: is told what it came to.
     /// - Returns: what `hear` returned; nil: it was not called, and nothing has been done.

@@ -49,13 +49,13 @@ extension RedisConversation {
         }
     }
 
-    private func note(_ command: RESPCommand, nanoseconds: UInt64) {
+    func note(_ command: @autoclosure () -> RESPCommand, nanoseconds: UInt64) {
         let (diagnosis, microseconds) = (diagnosis, Int64(nanoseconds / 1_000))
         diagnosis.note("command", microseconds: microseconds, at: clients.loop.walltime)
         guard diagnosis.slowLog.threshold >= 0, microseconds >= diagnosis.slowLog.threshold else { return }
         diagnosis.slowLog.add(
             .init(
-                seconds: Int64(clients.loop.walltime / 1_000), microseconds: microseconds, words: command.shortened,
+                seconds: Int64(clients.loop.walltime / 1_000), microseconds: microseconds, words: command().shortened,
                 address: address, name: Array(session.name.prefix(RESPCommand.bytesKeptMax))))
     }
 

@@ -34,9 +34,9 @@ extension RedisConversation {
     }
 
     private func provenScript(of command: RESPCommand, _ kind: ScriptCommand) -> Script? {
-        let item =
-            kind.isBySHA ? clients.redis.scripts.find(sha: command.slice(1)) : try? clients.redis.scripts.add(command.slice(1))
-        return item?.hasRun == true ? item?.script : nil
+        var script: Script?
+        command.withWord(1) { script = clients.redis.scripts.proven($0, kind) }
+        return script
     }
 
     /// Takes up what follows it for the same slot.
