@@ -55,6 +55,11 @@ final class Lua {
                         call: {
                             Lua.call(Lua.at($0), UnsafeBufferPointer(start: $1, count: $2), $3 == 3 ? .three : .two)
                         },
+                        allows: { host, words, count in
+                            UnsafeBufferPointer(start: words, count: count).map(\.buffer).withUnsafeBufferPointer {
+                                Lua.at(host)?.allows($0).map { $0 ? 1 : 0 } ?? -1
+                            }
+                        },
                         log: { Lua.at($0)?.runner.log(String(decoding: $2.buffer.prefix(1_024), as: UTF8.self), Int($1)) })
                     return torc_lua_run(state, &run, &reply)
                 }

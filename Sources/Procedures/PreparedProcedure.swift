@@ -10,7 +10,9 @@ package final class PreparedProcedure {
     private var untried: [ScriptCache.Item] = []
 
     /// - Throws: where it is too large, or is one script that does not compile.
-    package init(_ call: ProcedureCall, _ version: RESPVersion, scripts cache: ScriptCache) throws(RedisFault) {
+    package init(_ call: ProcedureCall, _ version: RESPVersion, scripts cache: ScriptCache, rights: Rights? = nil)
+        throws(RedisFault)
+    {
         self.call = call
         procedure = Procedure(call.commands, in: call.database, version, isWrite: call.isWrite)
         (procedure.expectations, procedure.watchedAt) = (call.expectations, call.watchedAt)
@@ -28,6 +30,7 @@ package final class PreparedProcedure {
             // One that has often run is hardly why a node died, and libraries take an error of it badly: it gets a second primary.
             procedure.lossesMax = untried.isEmpty ? 2 : 1
         }
+        if !procedure.scripts.isEmpty { procedure.rights = rights?.bytes }
         guard procedure.size <= Limits.procedureBytesMax else {
             throw RedisFault("ERR a script or transaction may have \(Limits.valueBytesMax) bytes of words at most")
         }

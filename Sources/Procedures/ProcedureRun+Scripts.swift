@@ -35,6 +35,7 @@ extension ProcedureRun {
             guard !words.isEmpty, words.reduce(0, { $0 + $1.count }) <= Limits.procedureBytesMax else { throw .tooLong }
             let info = try info(of: words)
             guard info.isForScripts else { throw .notForScripts }
+            if let rights { try check(words, by: rights) }
             guard script.mayWrite || !info.isWrite && !info.publishes else {
                 throw RedisFault("ERR Write commands are not allowed from read-only scripts.")
             }

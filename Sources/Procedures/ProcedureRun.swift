@@ -25,6 +25,10 @@ package final class ProcedureRun {
     var reply = ProcedureReply()
     /// Of the script that runs: where it began, and whether it may write.
     var script: (start: Draft.Mark, mayWrite: Bool)?
+    /// Of who sent the procedure; nil: he may do everything.
+    private(set) var rights: Rights?
+    var denials: [Denial] = []
+    private var knownRights = RightsCache()
     private(set) var hasRoom = true
     /// Where there is no view: that of the first key.
     var neededSlot: Slot?
@@ -50,11 +54,14 @@ package final class ProcedureRun {
     func run(_ procedure: Procedure, seed: UInt64) throws(OperationFault) -> [UInt8] {
         begin(in: procedure.database, seed: seed, hasRoom: procedure.need == .nothing || view?.hasRoom != false)
         reply = ProcedureReply(capacity: 32 * procedure.commands.count)
+        if let bytes = procedure.rights { rights = knownRights.rights(of: bytes) }
         defer {
             reply = ProcedureReply()
+            if rights != nil { (rights, denials) = (nil, []) }
             beginReply(.two)
         }
         if case .whole = procedure.manner { try runWhole(procedure) } else { try runAlone(procedure) }
+        for denial in denials { reply.append(denial: denial.bytes) }
         return reply.bytes
     }
 

@@ -107,6 +107,9 @@ package struct SocketAddress: Hashable, Sendable {
 
     /// All addresses of this machine: 0.0.0.0 and ::.
     package var isUnspecified: Bool { high == 0 && low == 0 }
+
+    /// The same, within this process, for all that one machine can come from: any port, and in IPv6 its network of 64 bits.
+    package var networkHash: Int { (high == 0 ? low : high).hashValue }
 }
 
 extension SocketAddress {

@@ -44,6 +44,7 @@ private func reading(of bytes: [UInt8], pieces size: Int) -> Reading {
 
 /// What it asks for, if it is allowed to, answered: nothing of it may trap.
 private func judge(_ message: HTTPMessage) {
+    _ = message[.authorization].flatMap(HTTPCredentials.init)
     var output = Output()
     var writer = HTTPResponseWriter()
     let now = Timestamp(milliseconds: 1)
@@ -59,6 +60,6 @@ private func judge(_ message: HTTPMessage) {
             writer.write(asked.response(to: outcome), to: HTTPExchange(message), at: now, into: &output)
         }
     } catch {
-        writer.write(HTTPResponse(error), to: HTTPExchange(message), at: now, into: &output)
+        writer.write(HTTPResponse(error, to: message), to: HTTPExchange(message), at: now, into: &output)
     }
 }

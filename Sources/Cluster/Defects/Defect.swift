@@ -102,6 +102,8 @@ package enum Defect: String, CaseIterable, Sendable {
 
     // Settings of the ring
     case changeSettingsBlindly = "change-settings-blindly"
+    case changeUsersBlindly = "change-users-blindly"
+    case joinWithoutUsers = "join-without-users"
 
     // Time
     case goByTheOwnClock = "go-by-the-own-clock"

@@ -13,6 +13,7 @@ package struct HandshakeRules {
     var olderNode: NodeID?
     /// Whether the ring has readers.
     var hasReaders = false
+    var hasUsers = false
 
     /// What is known here of the id that the introduction names.
     struct Acquaintance {
@@ -44,6 +45,9 @@ package struct HandshakeRules {
         }
         if settings > 0, !hello.features.contains(.settings) {
             return ("this ring has settings that your release does not know: start a later one", true)
+        }
+        if hasUsers, !hello.features.contains(.users) {
+            return ("this ring has users, which your release does not know: start a later one", true)
         }
         if hasReaders, !hello.features.contains(.readers) {
             return ("this ring has readers, which your release does not know: start a later one", true)

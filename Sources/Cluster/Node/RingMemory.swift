@@ -3,9 +3,9 @@ import TorcProtocol
 /// What a node keeps of its ring in its store, under `MetaKey.ring`: how many replicas, every record, and what the disk itself
 /// has seen.
 ///
-///     format 1 · replicas 1 · records · history · settings
+///     format 1 · replicas 1 · records · history · settings · users
 ///
-/// Earlier programs write no settings, those of before 2026-12 no history either, and read what they know.
+/// Earlier programs write no users or no settings, those of before 2026-12 no history either, and read what they know.
 struct RingMemory {
     private static let format: UInt8 = 1
 
@@ -13,12 +13,14 @@ struct RingMemory {
     let records: [RingRecord]
     let history: DiskHistory?
     let settings: RingSettings?
+    let users: RingUsers?
 
-    init(replicas: Int, records: [RingRecord], history: DiskHistory?, settings: RingSettings? = nil) {
+    init(replicas: Int, records: [RingRecord], history: DiskHistory?, settings: RingSettings? = nil, users: RingUsers? = nil) {
         self.replicas = replicas
         self.records = records
         self.history = history
         self.settings = settings
+        self.users = users
     }
 
     init(_ bytes: [UInt8]) throws(DecodeError) {
@@ -27,7 +29,9 @@ struct RingMemory {
         replicas = Int(try reader.readUInt8())
         records = try reader.readArray(elementBytesMin: RingRecord.wireBytesMin)
         history = reader.isAtEnd ? nil : try reader.read()
-        settings = reader.isAtEnd ? nil : try reader.read()
+        let written = reader.isAtEnd ? [] : try reader.readBytes(max: bytes.count)
+        settings = written.isEmpty ? nil : try RingSettings(written)
+        users = reader.isAtEnd ? nil : try reader.read()
     }
 
     var bytes: [UInt8] {
@@ -37,7 +41,8 @@ struct RingMemory {
         writer.write(records)
         guard let history else { return writer.bytes }
         writer.write(history)
-        if let settings { writer.write(settings) }
+        if settings != nil || users != nil { writer.write(settings?.bytes ?? []) }
+        if let users { writer.write(users) }
         return writer.bytes
     }
 

@@ -32,6 +32,8 @@ extension RingNode {
         let memory = try RingMemory.load(from: store)
         if let memory { try checkMayResume(memory) }
         sharedSettings = memory?.settings
+        knownUsers.latest = memory?.users
+        onUsers(true)
         rememberedReplicas = memory?.replicas
         if replicas != settings.replicas {
             host.note(.info("each key is to have \(replicas) copies in this ring, not \(settings.replicas)"))
@@ -129,6 +131,7 @@ extension RingNode {
         phase = .catchingUp
         carryOutEffects()
         beginClock()
+        onUsers(true)
         host.note(.info("node \(me) is in ring \(ringID) with \(ring.records.count - 1) other nodes"))
     }
 

@@ -37,6 +37,7 @@ extension RingNode {
         }
         var rules = HandshakeRules(own: presentRecord, ring: ringID, replicas: replicas, settings: sharedSettings?.number ?? 0)
         rules.hasReaders = ring.records.contains(where: \.isReader)
+        rules.hasUsers = users != nil
         rules.olderNode =
             ring.records.first {
                 ![me, hello.record.node].contains($0.node) && $0.status != .down && $0.status != .gone
@@ -66,6 +67,13 @@ extension RingNode {
         if self.ring.records.contains(where: \.isReader), !features.contains(.readers) {
             return "\(record.node) is of an earlier release, which does not know this ring's readers"
         }
+        if ringID == nil, joiningRing != ring {
+            // They were those of a ring that did not take this node in after all.
+            knownUsers = KnownUsers()
+        }
+        if users != nil, !features.contains(.users) {
+            return "\(record.node) is of an earlier release, which does not know this ring's users"
+        }
         if membership == nil { joiningRing = ring }
         return nil
     }
@@ -80,6 +88,7 @@ extension RingNode {
     /// - Parameter features: what it says that it understands.
     package func onLinkOpened(with record: RingRecord, features: PeerFeatures) {
         links.open(to: record.node, features)
+        introduceUsers(to: record.node)
         introduceClock(to: record.node)
         askAboutDisk(record, features)
         // Nobody has ever heard of a disk that came to the ring with this start.
@@ -163,6 +172,7 @@ extension RingNode {
 
     /// A message on the open link to `node`.
     package func onMessage(_ message: PeerMessage, from node: NodeID) {
+        guard !knownUsers.outdated.contains(node) else { return }
         noteContact(node)
         if case .disk(let word) = message {
             replicator.onSignOfLife(from: node, now: now)
@@ -209,6 +219,9 @@ extension RingNode {
         case .settings(let heard):
             replicator.onSignOfLife(from: node, now: now)
             take(heard, from: node)
+        case .users(let word):
+            replicator.onSignOfLife(from: node, now: now)
+            take(word, from: node)
         case .records(let exchange):
             replicator.onSignOfLife(from: node, now: now)
             take(exchange, from: node)
@@ -242,10 +255,10 @@ extension RingNode {
 }
 
 extension PeerMessage {
-    /// Questions for clocks and for how a node is are answered whatever its disk is.
+    /// Questions for clocks and for how a node is are answered, and users are heard of, whatever its disk is.
     fileprivate var isAboutSlotsOrRing: Bool {
         switch self {
-        case .clockQuestion, .clock, .statusRequest, .statusReport: false
+        case .clockQuestion, .clock, .statusRequest, .statusReport, .users: false
         default: true
         }
     }

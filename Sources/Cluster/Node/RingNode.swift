@@ -47,6 +47,9 @@ package final class RingNode {
     /// The version of the ring's history that this node has read as its primary, and what it comes to.
     var seenHistory: (version: Version, state: RingHistory.State)?
     var isWritingHistory = false
+    var knownUsers = KnownUsers()
+    /// Hears that `users` or `knowsUsers` have changed. `isLate`: the ring may have gone by these users for a while.
+    package var onUsers: (_ isLate: Bool) -> Void = { _ in }
     var links = OpenLinks()
     var ownDisk: OwnDisk
     var ownClock: OwnClock
@@ -149,6 +152,7 @@ package final class RingNode {
         tellOfDisk()
         evictTheLongDead()
         watchHistory()
+        watchUsers()
         expireInquiries()
         advanceSurveys()
         advanceLifecycle()
@@ -211,9 +215,10 @@ package final class RingNode {
         guard isRingDirty else { return }
         isRingDirty = false
         let memory = RingMemory(
-            replicas: replicas, records: ring.records, history: ownDisk.history, settings: sharedSettings)
+            replicas: replicas, records: ring.records, history: ownDisk.history, settings: sharedSettings, users: users)
         store.setMeta(.ring, to: memory.bytes)
-        ownDisk.save(with: store.commit(mustSync: ownDisk.isUnsaved))
+        ownDisk.save(with: store.commit(mustSync: ownDisk.isUnsaved || knownUsers.areUnsaved))
+        knownUsers.areUnsaved = false
     }
 }
 

@@ -1,8 +1,9 @@
 /// The fields of a request's head that mean something here; all others are passed over.
 package enum HTTPFieldName: Int, CaseIterable, Sendable {
     case host, accept, origin, referer, userAgent, fetchSite, ifMatch, ifNoneMatch, expect, contentRange, seen
+    case authorization, requestedWith
 
-    private static let longest = 14
+    private static let longest = 16
 
     private var text: StaticString {
         switch self {
@@ -17,6 +18,8 @@ package enum HTTPFieldName: Int, CaseIterable, Sendable {
         case .expect: "expect"
         case .contentRange: "content-range"
         case .seen: "torc-seen"
+        case .authorization: "authorization"
+        case .requestedWith: "x-requested-with"
         }
     }
 

@@ -16,7 +16,7 @@ package struct HTTPKeyRequest: Equatable, Sendable {
     package let consistency: Consistency
     /// Whether a node that does not lead the key is to name the one that does.
     package let redirects: Bool
-    private(set) var database = Database.zero
+    package private(set) var database = Database.zero
     let form: AnswerForm
     /// What the client has seen; nil: it did not say.
     package private(set) var seen: SeenVersions?

@@ -85,7 +85,7 @@ final class HTTPMessageDraft {
         while let last = value.last, last == 0x20 || last == 0x09 { value.removeLast() }
         let text = String(decoding: value, as: UTF8.self)
         guard let before = message[field] else { return message[field] = text }
-        if field == .host || field == .origin {
+        if field == .host || field == .origin || field == .authorization {
             fault = HTTPFault(.badRequest, "two fields \(field) in one request", closes: true)
         } else {
             message[field] = before + ", " + text

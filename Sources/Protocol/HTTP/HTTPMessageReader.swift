@@ -40,6 +40,8 @@ package final class HTTPMessageReader {
     /// Whether a request has begun, and whether its head has not ended.
     package var isWithinMessage: Bool { !isOver && draft.isBegun }
     package var isWithinHead: Bool { isWithinMessage && !draft.hasHead }
+    /// Of the request whose body is being read.
+    package var head: HTTPMessage? { isWithinMessage && draft.hasHead ? draft.message : nil }
 
     package func append(_ bytes: UnsafeRawBufferPointer) {
         guard !isOver else { return }

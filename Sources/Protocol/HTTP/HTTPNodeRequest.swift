@@ -205,7 +205,7 @@ extension HTTPMessage {
         }
     }
 
-    fileprivate func mustPost() throws(HTTPFault) {
+    func mustPost() throws(HTTPFault) {
         guard method == "POST" else {
             throw HTTPFault(.methodNotAllowed, "this changes the ring: POST", allowed: "POST, OPTIONS")
         }

@@ -6,6 +6,8 @@ package struct HTTPRequest: Equatable, Sendable {
         case command(HTTPCommandRequest)
         case collection(HTTPCollectionPage)
         case node(HTTPNodeRequest)
+        /// A token for the password that the request has.
+        case login
         /// Which methods there are.
         case options
         /// What can be asked for, for who looks.
@@ -51,6 +53,10 @@ package struct HTTPRequest: Equatable, Sendable {
         case "/help":
             try message.mustRead()
             return .help
+        case "/login":
+            try message.mustPost()
+            _ = try HTTPQuery(target, known: [])
+            return .login
         case "/command": return .command(try HTTPCommandRequest(message, target))
         case _ where target.path.starts(with: HTTPCollectionPage.path.utf8):
             try message.mustRead()
@@ -67,7 +73,7 @@ extension HTTPRequest.Kind {
         switch self {
         case .key(let request): request.operation.isWrite
         case .node(let request): request.isChange
-        case .command: true
+        case .command, .login: true
         case .keys, .collection, .options, .help, .board: false
         }
     }

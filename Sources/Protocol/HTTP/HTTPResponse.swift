@@ -21,6 +21,8 @@ package struct HTTPResponse: Equatable, Sendable {
     var isPassing = false
     /// Where to send the request.
     var location: String?
+    /// The scheme by which to log in.
+    var challenge: String?
     /// What a browser may do with it; nil: nothing.
     var policy: String?
     /// How far the reader that answers may be behind, in milliseconds.
@@ -46,6 +48,14 @@ package struct HTTPResponse: Equatable, Sendable {
         isPassing = fault.isPassing
     }
 
+    /// Where it is for want of a login a browser asks its person for one, unless a page has made the request and does so itself.
+    package init(_ fault: HTTPFault, to message: HTTPMessage) {
+        self.init(fault)
+        guard status == .unauthorized else { return }
+        let hasToken = message[.authorization]?.lowercased().hasPrefix("bearer") == true
+        challenge = hasToken || message[.requestedWith] != nil ? "Bearer" : "Basic"
+    }
+
     /// A page of this node's own.
     package init(page: [UInt8], policy: String) {
         self.init(.ok, .page, page)
@@ -60,9 +70,9 @@ package struct HTTPResponse: Equatable, Sendable {
     }()
 
     /// What another node is to be asked for.
-    package init(redirecting message: HTTPMessage, to node: NodeAddress) {
+    package init(redirecting message: HTTPMessage, to node: NodeAddress, isEncrypted: Bool = false) {
         self.init(.temporaryRedirect)
-        location = "http://\(node)" + HTTPTarget.relative(message.target)
+        location = "\(isEncrypted ? "https" : "http")://\(node)" + HTTPTarget.relative(message.target)
     }
 }
 

@@ -65,6 +65,7 @@ package struct HTTPResponseWriter {
     private func writeRest(_ response: HTTPResponse, _ exchange: HTTPExchange, _ output: inout [UInt8]) {
         if let allowed = response.allowed { output += "Allow: \(allowed)\r\n".utf8 }
         if let location = response.location { output += "Location: \(location)\r\n".utf8 }
+        if let scheme = response.challenge { output += "WWW-Authenticate: \(scheme) realm=\"torc\"\r\n".utf8 }
         if let seen = response.seen {
             JSONText.append(literal: "Torc-Seen: ", to: &output)
             output += seen
@@ -80,7 +81,7 @@ package struct HTTPResponseWriter {
                 """
                 Access-Control-Allow-Origin: \(reader)\r
                 Access-Control-Allow-Methods: \(HTTPKeyRequest.methods)\r
-                Access-Control-Allow-Headers: Content-Type, If-Match, If-None-Match, Torc-Seen\r
+                Access-Control-Allow-Headers: Content-Type, If-Match, If-None-Match, Torc-Seen, Authorization, X-Requested-With\r
                 Access-Control-Expose-Headers: ETag, Retry-After, Torc-Lag, Torc-Seen\r
                 Vary: Origin\r\n
                 """.utf8

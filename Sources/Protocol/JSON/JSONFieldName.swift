@@ -1,7 +1,7 @@
 /// The fields that the public protocol knows, in requests and in answers.
 enum JSONFieldName: UInt8 {
     case type, key, value, timestamp, id, consistency, ttl, encoding
-    case by, offset, expect, `if`, ifAbsent, ifPresent, keepTTL, get, client, seq, retry, database
+    case by, offset, expect, `if`, ifAbsent, ifPresent, keepTTL, get, client, seq, retry, database, user, password
     case version, status, error, node, length, old, oldVersion, seen
 
     /// Nil for a field that is not known.
@@ -34,6 +34,8 @@ enum JSONFieldName: UInt8 {
         case .seq: "seq"
         case .retry: "retry"
         case .database: "database"
+        case .user: "user"
+        case .password: "password"
         case .version: "version"
         case .status: "status"
         case .error: "error"
@@ -50,10 +52,13 @@ enum JSONFieldName: UInt8 {
         switch text.count {
         case 2: text[1] == UInt8(ascii: "d") ? .id : text[0] == UInt8(ascii: "b") ? .by : .if
         case 3: threeLetters(text)
-        case 4: text[0] == UInt8(ascii: "t") ? .type : text[0] == UInt8(ascii: "s") ? .seen : .node
+        case 4:
+            text[0] == UInt8(ascii: "t")
+                ? .type : text[0] == UInt8(ascii: "s") ? .seen : text[0] == UInt8(ascii: "u") ? .user : .node
         case 5: text[0] == UInt8(ascii: "v") ? .value : text[0] == UInt8(ascii: "e") ? .error : .retry
         case 6: sixLetters(text)
         case 7: .version
+        case 8 where text[0] == UInt8(ascii: "p"): .password
         case 8: text[0] == UInt8(ascii: "e") ? .encoding : text[0] == UInt8(ascii: "d") ? .database : .keepTTL
         case 9: text[0] == UInt8(ascii: "t") ? .timestamp : .ifAbsent
         case 10: .ifPresent

@@ -20,6 +20,14 @@ extension JSONRequest {
             JSONText.append(literal: ",\"command\":", to: &output)
             words.appendJSON(to: &output)
             writeTerms(to: &output)
+        case .auth(let user, let password):
+            if let user {
+                JSONText.append(literal: ",\"user\":", to: &output)
+                JSONText.append(user.span, to: &output)
+            }
+            let text = Base64.encode(password)
+            JSONText.append(literal: ",\"encoding\":\"base64\",\"password\":", to: &output)
+            JSONText.append(text.span, to: &output)
         case .slots where !key.isEmpty:
             JSONText.append(literal: ",\"key\":", to: &output)
             JSONText.append(key.span, to: &output)
@@ -32,6 +40,7 @@ extension JSONRequest {
         JSONText.append(literal: "{\"type\":", to: &output)
         switch kind {
         case .status: JSONText.append("STATUS", to: &output)
+        case .auth: JSONText.append("AUTH", to: &output)
         case .slots: JSONText.append("SLOTS", to: &output)
         case .administration: JSONText.append("ADMIN", to: &output)
         case .command: JSONText.append("COMMAND", to: &output)

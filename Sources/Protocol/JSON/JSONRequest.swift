@@ -11,6 +11,8 @@ package struct JSONRequest: Equatable, Sendable {
         case administration(String)
         /// Of Redis. On the wire it has no key beside its words.
         indirect case command(RESPCommand)
+        /// Logs the connection in; without a user, as the default one.
+        indirect case auth(user: [UInt8]?, password: [UInt8])
     }
 
     package let kind: Kind

@@ -24,6 +24,7 @@ extension JSONRequestDraft {
         if case .slots = verb { return .slots }
         if case .administration = verb { return .administration(String(decoding: try plainValue(), as: UTF8.self)) }
         if case .command = verb { return .command(try words()) }
+        if case .auth = verb { return try login() }
         guard key != nil else { throw JSONFault("missing key") }
         guard verb != .get else {
             // A condition is never passed over: who sends one relies on it.
@@ -36,6 +37,11 @@ extension JSONRequestDraft {
                 Write(
                     try action(of: verb), if: try plainExpectation(), for: try lifetime(of: verb),
                     answersOld: answersOld)))
+    }
+
+    private func login() throws(JSONFault) -> JSONRequest.Kind {
+        guard let password, !isUserNoString else { throw JSONFault("AUTH takes a password and perhaps a user, both strings") }
+        return .auth(user: user, password: try plain(password, .password))
     }
 
     private func words() throws(JSONFault) -> RESPCommand {
@@ -91,7 +97,7 @@ extension JSONRequestDraft {
             guard let amount else { throw JSONFault("missing by") }
             return .addDecimal(amount)
         case .expire: return .keep
-        case .delete, .get, .batch, .status, .slots, .administration, .command: return .delete
+        case .delete, .get, .batch, .status, .slots, .administration, .command, .auth: return .delete
         }
     }
 

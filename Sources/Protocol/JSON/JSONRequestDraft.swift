@@ -3,6 +3,7 @@
 struct JSONRequestDraft {
     enum Verb {
         case get, set, delete, incr, incrByFloat, append, setRange, cas, expire, batch, status, slots, administration, command
+        case auth
     }
     /// What `ttl` says.
     enum TTL { case forever, milliseconds(UInt64) }
@@ -14,6 +15,10 @@ struct JSONRequestDraft {
     var value: [UInt8]?
     /// The array, as it was written.
     var command: [UInt8]?
+    var user: [UInt8]?
+    var password: [UInt8]?
+    /// Only AUTH minds that: other requests pass over these fields, as they always have.
+    var isUserNoString = false
     var isBase64 = false
     var ttl: TTL?
     var keepsTTL = false
@@ -71,6 +76,9 @@ struct JSONRequestDraft {
         case .database: try readDatabase(field, bytes)
         case .seen: try readSeen(field, bytes)
         case .client, .seq, .retry: try readName(field, name, bytes)
+        case .user where field.kind == .string: user = try field.decode(in: bytes)
+        case .user: isUserNoString = field.kind != .null
+        case .password: if field.kind == .string { password = try field.decode(in: bytes) }
         case .version, .status, .error, .node, .length, .old, .oldVersion, nil:
             if field.kind == .string { _ = try field.decode(in: bytes) }
         }
@@ -109,6 +117,8 @@ struct JSONRequestDraft {
             verb = .administration
         } else if type.equals("command", in: bytes) {
             verb = .command
+        } else if type.equals("auth", in: bytes) {
+            verb = .auth
         } else if type.equals("response", in: bytes) {
             throw JSONFault("type RESPONSE is not a request")
         } else if !needsDatabase, let plain = type.without(end: "_in_database", in: bytes) {

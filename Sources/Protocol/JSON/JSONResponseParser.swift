@@ -43,7 +43,8 @@ package struct JSONResponseParser {
                 if field.kind != .null { response.old = try field.text(named: name, in: bytes) }
             case .oldVersion: response.oldVersion = try text(field, bytes, name)
             case .seen: response.seen = try field.text(named: name, in: bytes)
-            case .database, .consistency, .ttl, .by, .offset, .expect, .if, .ifAbsent, .ifPresent, .keepTTL, .get, .client, .seq,
+            case .database, .user, .password, .consistency, .ttl, .by, .offset, .expect, .if, .ifAbsent, .ifPresent, .keepTTL,
+                .get, .client, .seq,
                 .retry:
                 break
             }

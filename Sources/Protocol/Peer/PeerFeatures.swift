@@ -53,6 +53,8 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     package static let channels = PeerFeatures(rawValue: 1 << 14)
     /// `RingSettings.keyEvents`, and its changes in the ring's history.
     package static let keyEvents = PeerFeatures(rawValue: 1 << 15)
+    /// `PeerMessage.users` and `Procedure.rights`.
+    package static let users = PeerFeatures(rawValue: 1 << 16)
     /// `PeerMessage.secret`.
     package static let secrets = PeerFeatures(rawValue: 1 << 17)
 
@@ -62,6 +64,6 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// All that this program understands.
     package static let own: PeerFeatures = [
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
-        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .secrets, .relocations,
+        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .users, .secrets, .relocations,
     ]
 }

@@ -7,6 +7,8 @@ package enum PeerMessage: Equatable, Sendable {
     // What the ring knows
     /// Who knows later ones answers with them; only to who has `PeerFeatures.settings`.
     case settings(RingSettings)
+    /// Only to who has `PeerFeatures.users`.
+    indirect case users(UsersMessage)
     case records(RecordExchange)
     /// For each group of 256 slots a digest of the epochs known: who sees a difference sends its
     /// configurations of that group.
@@ -118,7 +120,7 @@ extension PeerMessage: WireFormat {
     /// The numbers are on the wire: do not change them.
     private enum Kind: UInt8 {
         case keepAlive = 1
-        case records = 2, configurationDigests = 3, configurations = 4, settings = 5
+        case records = 2, configurationDigests = 3, configurations = 4, settings = 5, users = 6
         case append = 10, memberState = 11, acknowledge = 12, confirmRequest = 13, confirmation = 14
         case stopping = 15, settled = 16, shortage = 17
         case freshnessQuestion = 18, freshness = 19
@@ -140,6 +142,7 @@ extension PeerMessage: WireFormat {
         switch self {
         case .keepAlive: writer.write(Kind.keepAlive.rawValue)
         case .settings(let body): Self.write(.settings, body, to: &writer)
+        case .users(let body): Self.write(.users, body, to: &writer)
         case .records(let body): Self.write(.records, body, to: &writer)
         case .configurationDigests(let digests): Self.write(.configurationDigests, digests, to: &writer)
         case .configurations(let list): Self.write(.configurations, list, to: &writer)
@@ -225,6 +228,7 @@ extension PeerMessage: WireFormat {
         switch kind {
         case .keepAlive: self = .keepAlive
         case .settings: self = .settings(try reader.read())
+        case .users: self = .users(try reader.read())
         case .records: self = .records(try reader.read())
         case .configurationDigests: self = .configurationDigests(try reader.readArray(elementBytesMin: 8))
         case .configurations: self = .configurations(try reader.readArray(elementBytesMin: 31))

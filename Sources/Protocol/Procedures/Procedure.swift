@@ -19,6 +19,9 @@ package struct Procedure: Equatable, Sendable {
     package var commands: [RESPCommand]
     /// One for each command that runs a script, in their order; nil: nobody knows it.
     package var scripts: [Script?] = []
+    /// What its scripts may do (`Rights.bytes`); nil: everything.
+    package var rights: [UInt8]?
+    package static let rightsBytesMax = 64 * 1024
     /// All must be met, or nothing is done, as those of a `Transaction`.
     package var expectations: [KeyedWrite] = []
     /// Of each of them: how far the slot was when it was found so.
@@ -59,17 +62,21 @@ package struct Procedure: Equatable, Sendable {
     /// In a frame, at the most.
     package var size: Int {
         commands.reduce(0) { $0 + $1.size + 4 * $1.count + 4 } + scripts.reduce(0) { $0 + 64 + ($1?.text.count ?? 0) }
-            + expectations.reduce(0) { $0 + 40 + $1.key.count }
+            + expectations.reduce(0) { $0 + 40 + $1.key.count } + (rights?.count ?? 0)
     }
 }
 
 extension Procedure: WireFormat {
+    /// Set in the byte of `need`, where a node that knows no users refuses it.
+    private static let rightsFollow: UInt8 = 0x80
+
     package func write(to writer: inout ByteWriter) {
         writer.write(commands)
         writer.write(database.number)
         writer.write(version == .three)
         writer.write(isWrite)
-        writer.write(need.rawValue)
+        writer.write(need.rawValue | (rights == nil ? 0 : Self.rightsFollow))
+        if let rights { writer.write(rights) }
         writer.write(expectations)
         writer.write(watchedAt)
         writer.write(UInt32(scripts.count))
@@ -94,7 +101,9 @@ extension Procedure: WireFormat {
         database = Database(number: try reader.readUInt8())
         version = try reader.readBool() ? .three : .two
         isWrite = try reader.readBool()
-        guard let need = Need(rawValue: try reader.readUInt8()) else { throw .invalid("procedure") }
+        let flags = try reader.readUInt8()
+        if flags & Self.rightsFollow != 0 { rights = try reader.readBytes(max: Self.rightsBytesMax) }
+        guard let need = Need(rawValue: flags & ~Self.rightsFollow) else { throw .invalid("procedure") }
         self.need = need
         expectations = try reader.readArray(elementBytesMin: 9)
         watchedAt = try reader.readArray(elementBytesMin: 8)

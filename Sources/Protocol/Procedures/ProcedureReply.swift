@@ -22,7 +22,7 @@ package struct ProcedureReply {
         case rest(Rest)
     }
 
-    private enum Kind: UInt8 { case reply, publication, wait, rest }
+    private enum Kind: UInt8 { case reply, publication, wait, rest, denial }
     private static let headBytes = 5
 
     package private(set) var bytes: [UInt8]
@@ -39,6 +39,17 @@ package struct ProcedureReply {
     package mutating func append(reply: UnsafeRawBufferPointer) { append(.reply, reply) }
 
     package mutating func append(publication command: RESPCommand) { append(.publication, command) }
+
+    /// What a script was not allowed to do, for the log of its coordinator. These come last.
+    package mutating func append(denial: [UInt8]) { denial.withUnsafeBytes { append(.denial, $0) } }
+
+    package var denials: [ArraySlice<UInt8>] {
+        var (reader, found) = (ByteReader(bytes), [ArraySlice<UInt8>]())
+        while let kind = try? reader.readUInt8(), let piece = try? reader.readRange(max: bytes.count) {
+            if kind == Kind.denial.rawValue { found.append(bytes[piece]) }
+        }
+        return found
+    }
 
     package mutating func append(_ sequel: Sequel) {
         switch sequel {

@@ -63,6 +63,9 @@ package final class RESPReader: PlainCommandReader {
     private var position = 0
     private var array: PartialArray?
     package private(set) var isClosed = false
+    /// Its client has not logged in: as Redis it waits only for a few short words.
+    package var isOfGuest = false
+    private static let guestMax = (words: 10, bytes: 16 * 1024)
 
     /// - Parameters:
     ///   - bulkBytesMax: of one word.
@@ -149,6 +152,7 @@ package final class RESPReader: PlainCommandReader {
                 guard let end = try headerEnd(orFault: "mbulk count string") else { return nil }
                 let count = try takeLength("multibulk", to: end)
                 guard count <= Self.wordsMax else { throw RESPFault("invalid multibulk length") }
+                guard !isOfGuest || count <= Self.guestMax.words else { throw RESPFault("unauthenticated multibulk length") }
                 if count > 0 { array = PartialArray(missing: count) } else { input.start = position }
             } else {
                 guard let line = try readLine(orFault: "inline request") else { return nil }
@@ -260,6 +264,7 @@ package final class RESPReader: PlainCommandReader {
         let length = try takeLength("bulk", to: end)
         guard length >= 0, length <= Self.overLimitMax * bulkBytesMax else { throw RESPFault("invalid bulk length") }
         array?.size += length
+        guard !isOfGuest || array?.size ?? 0 <= Self.guestMax.bytes else { throw RESPFault("unauthenticated bulk length") }
         if length > bulkBytesMax {
             array?.refusal = RESPFault("value", of: length, over: bulkBytesMax)
         } else if let size = array?.size, size > commandBytesMax, array?.refusal == nil {

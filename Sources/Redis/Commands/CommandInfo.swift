@@ -72,6 +72,11 @@ package final class CommandInfo: Sendable {
         return place + 1 + index
     }
 
+    /// The same, however many its words are; nil: there is no such command beneath it.
+    package func place(of command: RESPCommand) -> Int? {
+        isContainer && command.count > 1 ? index(beneath: command.slice(1)).map { place + 1 + $0 } : place
+    }
+
     /// - Parameter name: in whatever case.
     func page(beneath name: ArraySlice<UInt8>) -> CommandPage? { index(beneath: name).map { page.beneath[$0] } }
 

@@ -3,6 +3,10 @@ import TorcProtocol
 /// What HELP says of a command that has others beneath it.
 package enum Help {
     private static let lines: [String: [String]] = [
+        "ACL": [
+            "CAT [<category>]", "DELUSER <username> ...", "DRYRUN <username> <command> [<arg> ...]", "GENPASS [<bits>]",
+            "GETUSER <username>", "LIST", "LOG [<count>|RESET]", "SAVE", "SETUSER <username> [<rule> ...]", "USERS", "WHOAMI",
+        ],
         "OBJECT": ["ENCODING <key>", "FREQ <key>", "IDLETIME <key>", "REFCOUNT <key>"],
         "MEMORY": ["USAGE <key> [SAMPLES <count>]"],
         "CLIENT": [

@@ -3,13 +3,13 @@ import TorcProtocol
 /// Commands that concern the node, or all keys of the ring.
 package enum NodeCommand: Equatable, Sendable {
     case subscribe(Topic.Kind), unsubscribe(Topic.Kind), publish(Topic.Kind), pubSub, slowLog, monitor
-    case client, cluster, config, info, role, latency, debug
+    case client, cluster, config, info, role, latency, debug, acl
     case databaseSize, scan, keys, randomKey, flush, flushAll
     case script
 
     package var hasOthersBeneath: Bool {
         switch self {
-        case .client, .cluster, .config, .latency, .debug, .script, .pubSub, .slowLog: true
+        case .acl, .client, .cluster, .config, .latency, .debug, .script, .pubSub, .slowLog: true
         default: false
         }
     }
@@ -30,6 +30,7 @@ package enum NodeCommand: Equatable, Sendable {
         case .cluster: !command.slice(1).means("countkeysinslot") && !command.slice(1).means("getkeysinslot")
         // The reply to EXEC could not leave out a part of itself.
         case .client: !command.slice(1).means("reply")
+        case .acl: !command.slice(1).means("setuser") && !command.slice(1).means("deluser")
         case .subscribe, .unsubscribe, .monitor: false
         case .config, .info, .role, .latency, .debug, .publish, .pubSub, .slowLog: true
         }
@@ -40,7 +41,7 @@ package enum NodeCommand: Equatable, Sendable {
         "ssubscribe": .node(.subscribe(.shard)), "unsubscribe": .node(.unsubscribe(.channel)),
         "punsubscribe": .node(.unsubscribe(.pattern)), "sunsubscribe": .node(.unsubscribe(.shard)),
         "publish": .node(.publish(.channel)), "spublish": .node(.publish(.shard)), "pubsub": .node(.pubSub),
-        "slowlog": .node(.slowLog), "monitor": .node(.monitor),
+        "slowlog": .node(.slowLog), "monitor": .node(.monitor), "acl": .node(.acl),
         "client": .node(.client), "cluster": .node(.cluster), "config": .node(.config), "info": .node(.info),
         "role": .node(.role), "latency": .node(.latency), "debug": .node(.debug), "dbsize": .node(.databaseSize),
         "scan": .node(.scan), "keys": .node(.keys), "randomkey": .node(.randomKey), "flushall": .node(.flushAll),

@@ -7,7 +7,6 @@ enum Unsupported {
     private static let families: [(names: String, reason: String)] = [
         ("pfdebug pfselftest", "of HyperLogLog Torc has PFADD, PFCOUNT and PFMERGE"),
         ("function fcall fcall_ro", "Torc has no functions; EVAL and SCRIPT LOAD are there"),
-        ("acl", "Torc has no users, passwords or access lists"),
         ("module", "Torc loads no modules"),
 
         ("dump restore restore-asking migrate", "Torc hands out no serialized values; its nodes move data by themselves"),

@@ -14,7 +14,7 @@ extension CommandPage {
                 "Greets, and chooses the form of answers."),
             .init(
                 "auth", -2, "1.0.0", flags: "noscript loading stale fast no_auth allow_busy", cost: "O(N)",
-                takes: "[username] password", "Torc has no passwords."),
+                takes: "[username] password", "Logs this connection in."),
             .init("quit", -1, "1.0.0", flags: "noscript loading stale fast no_auth allow_busy", "Closes the connection."),
             .init(
                 "reset", 1, "6.2.0", flags: "noscript loading stale fast no_auth allow_busy",

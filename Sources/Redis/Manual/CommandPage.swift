@@ -53,7 +53,8 @@ package struct CommandPage: Sendable {
     static let collections = Array(
         [hashes, lists, sets, sortedSets, streams, places, hyperLogLogs, bitFields, comparing, sorting].joined())
 
-    static let all = strings + bitmaps + keys + server + cluster + connections + transactions + scripts + channels + collections
+    static let all =
+        strings + bitmaps + keys + server + cluster + connections + transactions + scripts + channels + users + collections
 
     package func accepts(count: Int) -> Bool { arity >= 0 ? count == arity : count >= -arity }
 
@@ -81,7 +82,7 @@ package struct CommandPage: Sendable {
         return Self.categoryOrder.filter(names.contains).map { "@" + $0 }
     }
 
-    private static let categoryOrder = [
+    static let categoryOrder = [
         "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo", "stream",
         "pubsub", "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction", "scripting",
     ]

@@ -8,12 +8,16 @@ extension RedisSession {
         switch kind {
         case .ping: try ping(command, &writer)
         case .echo: writer.bulk(command.slice(1))
-        case .hello: try hello(command, &writer)
-        case .auth: try auth(command, &writer)
+        case .hello: return try hello(command, &writer)
+        case .auth:
+            guard command.count <= 3 else { throw .syntax }
+            return .logIn(LoginCall(user: command.count == 3 ? command[1] : nil, password: command[command.count - 1]))
         case .quit:
             writer.ok()
             return .closing
-        case .reset: reset(&writer)
+        case .reset:
+            reset(&writer)
+            return .reset
         case .select:
             try select(command.database(1))
             writer.ok()
@@ -75,22 +79,9 @@ extension RedisSession {
         writer.simple("RESET")
     }
 
-    private func auth(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
-        switch command.count {
-        case 2:
-            throw RedisFault(
-                "ERR AUTH <password> called without any password configured for the default user. "
-                    + "Are you sure your configuration is correct?")
-        case 3 where command.slice(1).elementsEqual("default".utf8): writer.ok()
-        case 3: throw RedisSession.wrongPassword
-        default: throw .syntax
-        }
-    }
-
-    private static let wrongPassword = RedisFault("WRONGPASS invalid username-password pair or user is disabled.")
-
-    private mutating func hello(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
+    private mutating func hello(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> Step {
         var chosen = version
+        var login: (user: [UInt8], password: [UInt8])?
         var newName: [UInt8]?
         if command.count > 1 {
             guard let number = command.slice(1).integer else {
@@ -105,7 +96,7 @@ extension RedisSession {
         while index < command.count {
             let word = command.slice(index)
             if word.means("auth"), index + 2 < command.count {
-                guard command.slice(index + 1).elementsEqual("default".utf8) else { throw RedisSession.wrongPassword }
+                login = (command[index + 1], command[index + 2])
                 index += 3
             } else if word.means("setname"), index + 1 < command.count {
                 newName = try RedisSession.checkedName(command[index + 1])
@@ -114,8 +105,21 @@ extension RedisSession {
                 throw RedisFault("ERR Syntax error in HELLO option '", word, "'")
             }
         }
+        let call = LoginCall(user: login?.user, password: login?.password ?? [], version: chosen, clientName: newName)
+        guard login == nil else { return .logIn(call) }
+        guard rights?.isOfGuest != true else {
+            throw RedisFault(
+                "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> "
+                    + "option can be used to authenticate the client and select the RESP protocol version at the same time")
+        }
+        welcome(call, &writer)
+        return .answered
+    }
+
+    package mutating func welcome(_ call: LoginCall, _ writer: inout RESPWriter) {
+        guard let chosen = call.version else { return writer.ok() }
         version = chosen
-        if let newName { name = newName }
+        if let newName = call.clientName { name = newName }
         writer = RESPWriter(chosen, output: writer.output)
         greet(&writer)
     }

@@ -11,6 +11,12 @@ package struct RedisSession {
         case answered
         /// The same, and the connection is to be closed behind it.
         case closing
+        /// The same, and the connection is not logged in any more.
+        case reset
+        /// The refusal has been written.
+        indirect case denied(Denial, DenialLog.Context)
+        /// `welcome` answers it, where the password is right.
+        indirect case logIn(LoginCall)
         case call(Call)
         /// What was queued, where the watched keys are as they were.
         case transaction([Call], watched: [Watched])
@@ -65,6 +71,8 @@ package struct RedisSession {
     /// Whether it had a name that nobody knows, or too many or too few words.
     package private(set) var hasRejected = false
 
+    /// Nil: it may do everything.
+    package var rights: Rights? { didSet { queue?.hasOtherRights = true } }
     package internal(set) var queue: TransactionQueue? { didSet { updateTakesPlain() } }
     /// What CLIENT REPLY has asked for.
     package internal(set) var muting = Muting.none { didSet { updateTakesPlain() } }
@@ -132,6 +140,7 @@ package struct RedisSession {
             lastCommand = info.place
             guard info.accepts(count: command.count) else { throw refusal(of: info) }
             if info.isContainer { lastCommand = try info.checkedPlace(of: command) }
+            if let rights, let step = deny(command, info, by: rights, &writer) { return step }
             if !listening.isEmpty { try checkWhileListening(info) }
             hasRejected = false
             if queue != nil, !info.isForQueue { return try enqueue(command, info, &writer) }

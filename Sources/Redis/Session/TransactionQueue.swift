@@ -9,6 +9,8 @@ package struct TransactionQueue: Equatable {
     var database: Database
     /// One of them was refused: EXEC will be.
     var isBroken = false
+    /// Than when it began.
+    var hasOtherRights = false
     /// What the words of all commands take, about.
     private var bytes = 0
 

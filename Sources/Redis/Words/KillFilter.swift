@@ -6,6 +6,7 @@ package struct KillFilter: Equatable, Sendable {
     private var address: String?
     private var localAddress: String?
     private var type: String?
+    private var user: [UInt8]?
     private var skipsSelf = true
 
     /// The old form.
@@ -14,7 +15,7 @@ package struct KillFilter: Equatable, Sendable {
         skipsSelf = false
     }
 
-    package init(_ command: RESPCommand) throws(RedisFault) {
+    package init(_ command: RESPCommand, isUser: ([UInt8]) -> Bool = { $0 == User.defaultName }) throws(RedisFault) {
         guard command.count % 2 == 0 else { throw .syntax }
         for index in stride(from: 2, to: command.count, by: 2) {
             let name = command.slice(index)
@@ -35,7 +36,8 @@ package struct KillFilter: Equatable, Sendable {
                 }
                 self.type = type
             } else if name.means("user") {
-                guard value.elementsEqual("default".utf8) else { throw RedisFault("ERR No such user '\(value.text)'") }
+                guard isUser(Array(value)) else { throw RedisFault("ERR No such user '\(value.text)'") }
+                user = Array(value)
             } else if name.means("skipme") {
                 guard value.means("yes") || value.means("no") else { throw .syntax }
                 skipsSelf = value.means("yes")
@@ -45,8 +47,10 @@ package struct KillFilter: Equatable, Sendable {
         }
     }
 
-    package func matches(id: Int64, address: String, localAddress: String, isSelf: Bool, type: String = "normal") -> Bool {
-        (self.type ?? type) == type && !(skipsSelf && isSelf) && (self.id.map { $0 == id } ?? true)
+    package func matches(
+        id: Int64, address: String, localAddress: String, isSelf: Bool, type: String = "normal", user: [UInt8] = User.defaultName
+    ) -> Bool {
+        (self.user ?? user) == user && (self.type ?? type) == type && !(skipsSelf && isSelf) && (self.id.map { $0 == id } ?? true)
             && (self.address.map { $0 == address } ?? true) && (self.localAddress.map { $0 == localAddress } ?? true)
     }
 }

@@ -64,7 +64,7 @@ package struct RedisFault: Error, Equatable, Sendable {
     }
 
     /// Without its prefix.
-    var message: ArraySlice<UInt8> { bytes.drop { $0 != UInt8(ascii: " ") }.dropFirst() }
+    package var message: ArraySlice<UInt8> { bytes.drop { $0 != UInt8(ascii: " ") }.dropFirst() }
 }
 
 extension RESPWriter {

@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 import TorcUV
 
 /// The connection of a client: when it is read, when it is written, when it ends. What is said on it is its
@@ -30,7 +31,9 @@ final class ClientConnection {
 
     private let stream: TorcUV.Stream
     private let clients: Clients
-    private let place: Int
+    let place: Int
+    /// `Access` says it; nil: it is a guest.
+    var login: Login?
     let conversation: any Conversation
     private var phase = Phase.serving
     /// Its input ended while something was under way before what else had come.
@@ -72,6 +75,8 @@ final class ClientConnection {
     /// The sequence of the next request in this place.
     var nextSequence: UInt64 { conversation.nextSequence }
     var remoteAddress: SocketAddress? { stream.remoteAddress }
+    var isEncrypted: Bool { stream.isEncrypted }
+    var user: [UInt8] { login?.user ?? User.defaultName }
     var localAddress: SocketAddress? { stream.localAddress }
 
     /// Starts to serve; `firstBytes` have been read already.
@@ -89,6 +94,8 @@ final class ClientConnection {
             countUnread()
             clients.remove(place)
         }
+        clients.access.logOut(self)
+        if clients.access.holds(self) { phase = .waiting }
         firstBytes.withUnsafeBytes { onRead($0) }
     }
 
@@ -281,6 +288,7 @@ final class ClientConnection {
             clients.watch(self)
         }
         clients.countUnread(change)
+        if login == nil, !clients.access.guests.note(unread: bytes, at: place), isOpen { drop() }
     }
 
     /// Sees how far the client has got with its answers.
@@ -401,7 +409,7 @@ final class ClientConnection {
     }
 
     /// Takes no more requests; closes when all that it has are answered.
-    private func end() {
+    func end() {
         phase = .ending
         stream.pauseReading()
         clients.touch(self)

@@ -21,6 +21,8 @@ final class Clients {
     let redis: RedisNode
     /// What HTTP clients have in common.
     private(set) var http: HTTPNode!
+    /// Who they are, and what they may do.
+    private(set) var access: Access!
     /// What the requests take.
     private(set) var load: ClientLoad!
     /// Whether its sampler is to hear of the end of this turn.
@@ -66,12 +68,14 @@ final class Clients {
         room = AnswerRoom(limits)
         line = ServingLine(loop, timeMax: limits.servingTimeMax)
         http = HTTPNode(self)
+        access = Access(self)
         load = ClientLoad(self)
         nextTurn = Timer(loop) { [unowned self] in goOn() }
         watch = Timer(loop) { [unowned self] in lookAtSlowReaders() }
     }
 
     deinit {
+        access.close()
         nextTurn?.close()
         watch?.close()
     }
@@ -82,7 +86,7 @@ final class Clients {
     ///   - kind: what it speaks.
     func admit(_ stream: TorcUV.Stream, firstBytes: [UInt8], kind: ProtocolKind) {
         guard kind != .tls && kind != .peer else { return refuseForeign(stream, kind) }
-        guard count < clientsMax else {
+        guard count < clientsMax || count < ClientToken.placesMax && access.makeRoom() else {
             refusedCount += 1
             return refuse(stream, kind)
         }
@@ -159,6 +163,7 @@ final class Clients {
         watch?.close()
         watch = nil
         http.close()
+        access.close()
         for connection in connections { connection.close() }
         redis.channels.deliveries.endTurn(isSettled: false)
         _ = line.take()
@@ -279,6 +284,7 @@ final class Clients {
     func remove(_ place: Int) {
         load.jsonRequests += places.countJSONRequests(at: place)
         places.remove(place)
+        access.remove(place)
     }
 
     /// Requests over JSON since they were counted last, of each connection whose place is `part` modulo `parts`.

@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 
 /// What is said on one client connection, in its protocol: requests out of bytes, and answers, in the order of their
 /// requests, into bytes. `ClientConnection` owns the stream, and when it is read.
@@ -21,6 +22,9 @@ protocol Conversation: AnyObject {
     /// The sequence of the next request.
     var nextSequence: UInt64 { get }
 
+    /// What it may do from now on; nil: everything.
+    /// - Returns: whether what it has under way, or listens to, is still allowed.
+    func obey(_ rights: Rights?) -> Bool
     func append(_ bytes: UnsafeRawBufferPointer)
     /// Shows the next request of what was appended, if there is one only and it is a plain one.
     func lookAhead(_ see: (RequestView) -> Void)

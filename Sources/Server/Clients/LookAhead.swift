@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 
 /// Plain commands that are read before their turn has come, so that the memory that they will need is on its way by
 /// then: in a large table nearly every look-up waits for memory several times, and those of several commands can do so
@@ -17,6 +18,8 @@ struct LookAhead {
     private var next = 0
     /// Whose keys they name. It changes only where none waits.
     var database = Database.zero
+    /// What they do not allow is not read here: it goes the long way, and is refused there.
+    var rights: Rights? { didSet { removeAll() } }
     /// Whether none of those that were read has been taken.
     var isFresh: Bool { next == 0 }
 
@@ -127,6 +130,14 @@ struct LookAhead {
                 items.append(Item(command: command, slot: slot))
                 last = command
             }
+            if rights != nil { dropDenied(in: bytes) }
         }
+    }
+
+    @inline(never)
+    private mutating func dropDenied(in bytes: UnsafeRawBufferPointer) {
+        guard let rights else { return }
+        let denied = items.firstIndex { !rights.allows($0.command, key: UnsafeRawBufferPointer(rebasing: bytes[$0.command.key])) }
+        if let denied { items.removeSubrange(denied...) }
     }
 }

@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 
 /// `GET /collections/KEY`: asks what the key holds, then for elements of that.
 final class HTTPCollectionJob: HTTPJob {
@@ -25,7 +26,9 @@ final class HTTPCollectionJob: HTTPJob {
             if let kind { return conversation.finish(try page.response(to: outcome, of: kind), exchange) }
             let found = try HTTPCollectionPage.kind(by: outcome)
             kind = found
-            conversation.ask(.procedure(try page.procedure(for: found)), slot, tag: 0)
+            let procedure = try page.procedure(for: found)
+            try conversation.gate.check(procedure.commands.map(Demand.command))
+            conversation.ask(.procedure(procedure), slot, tag: 0)
         } catch {
             conversation.finish(HTTPResponse(error), exchange)
         }

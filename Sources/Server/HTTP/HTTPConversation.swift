@@ -27,11 +27,13 @@ final class HTTPConversation: Conversation {
     /// Kept by the connection, which keeps this.
     unowned(unsafe) let clients: Clients
     let place: Int
-    private let reader = HTTPMessageReader()
+    let gate: HTTPGate
+    var isLoggingIn = false
+    let reader = HTTPMessageReader()
     private var answers: AnswerQueue<Open>
     private var job: (any HTTPJob)?
     /// The GET whose form the reader remembers.
-    private var usual: (request: HTTPKeyRequest, exchange: HTTPExchange)?
+    var usual: (request: HTTPKeyRequest, exchange: HTTPExchange)?
     /// The request under way, and since when in the loop's time in nanoseconds.
     private var current: (method: String, since: UInt64)?
     /// The client wants no more, or cannot be understood any more.
@@ -43,6 +45,7 @@ final class HTTPConversation: Conversation {
         self.clients = clients
         self.place = place
         answers = AnswerQueue(first: firstSequence)
+        gate = HTTPGate(clients, place: place)
         clients.http.add(self)
     }
 
@@ -53,7 +56,7 @@ final class HTTPConversation: Conversation {
     var output: Output { answers.output }
     /// Not what the node says of itself, as that it lives.
     private(set) var showsData = false
-    var isBlocked: Bool { job != nil || !answers.isEmpty }
+    var isBlocked: Bool { job != nil || !answers.isEmpty || isLoggingIn }
     var pendingBytes: Int { reader.pendingBytes }
     var nextSequence: UInt64 { answers.tail }
     /// Whether it waits for the rest of a request.
@@ -90,6 +93,7 @@ final class HTTPConversation: Conversation {
     // MARK: Requests
 
     func takeNext(openMax: Int) -> ConversationStep {
+        guard !isLoggingIn else { return .blocked }
         // A connection that ends is not read, and nobody would notice that the client of a waiting command has gone.
         guard !hasEnded else { return commandToken != nil ? .blocked : .ends }
         guard !isBlocked else { return reader.pendingBytes > 0 ? .blocked : .needsBytes }
@@ -100,11 +104,11 @@ final class HTTPConversation: Conversation {
                 headSince = nil
                 hasEnded = !message.keepsAlive
                 current = (message.method, clients.loop.now)
-                take(message)
-            case .awaitsContinue: answers.appendAnswer { $0.bytes += HTTPResponseWriter.goOn }
+                if gate.knows(message) { take(message) } else { identify(message) { [self] in take(message, failure: $0) } }
+            case .awaitsContinue: identifyBeforeBody { [self] in answers.appendAnswer { $0.bytes += HTTPResponseWriter.goOn } }
             case .needsBytes:
                 headSince = reader.isWithinHead ? headSince ?? clients.loop.turnTime : nil
-                return .needsBytes
+                guard reader.pendingBytes > Guests.requestBytesMax, identifyBeforeBody() else { return .needsBytes }
             }
         } catch {
             refuse(error)
@@ -132,15 +136,17 @@ final class HTTPConversation: Conversation {
         say(HTTPResponse(fault), .last)
     }
 
-    private func take(_ message: HTTPMessage) {
+    /// - Parameter failure: why its client is nobody.
+    private func take(_ message: HTTPMessage, failure: Denial? = nil) {
         let http: HTTPNode = clients.http
         let exchange = HTTPExchange(message, reader: http.rules.reader(of: message))
         do throws(HTTPFault) {
             let request = try HTTPRequest(message)
             try http.rules.check(request, of: message, isKnown: http.isNode)
+            try gate.check(request, failure: failure)
             carryOut(request, message, exchange)
         } catch {
-            say(HTTPResponse(error), exchange)
+            say(HTTPResponse(error, to: message), exchange)
         }
     }
 
@@ -148,6 +154,7 @@ final class HTTPConversation: Conversation {
     private func takeUsual() -> Bool {
         guard let usual, !clients.http.redirects else { return false }
         return reader.nextOfForm { key in
+            guard gate.rights?.allowsGet(of: key) != false else { return false }
             let request = RequestView(.get, slot: Slot(key: key), key: key, consistency: .quorum)
             let token = ClientToken(place: place, sequence: answers.tail).rawValue
             current = ("GET", clients.loop.now)
@@ -180,7 +187,8 @@ final class HTTPConversation: Conversation {
             clients.http.keyRequests += 1
             let slot = request.slot
             if let leader = clients.http.leaderElsewhere(of: slot, for: request) {
-                return say(HTTPResponse(redirecting: message, to: leader), exchange)
+                let isEncrypted = clients.connection(at: place)?.isEncrypted == true
+                return say(HTTPResponse(redirecting: message, to: leader, isEncrypted: isEncrypted), exchange)
             }
             if request.isPlainGet, exchange.isUsual, message.body.isEmpty {
                 usual = (request, exchange)
@@ -199,8 +207,9 @@ final class HTTPConversation: Conversation {
             clients.http.keyRequests += 1
             begin(HTTPCollectionJob(page, exchange))
         case .node(let request): carryOut(request, exchange)
+        case .login: say(gate.token, exchange)
         case .options: say(.options, exchange)
-        case .help: say(clients.http.help, exchange)
+        case .help: say(clients.http.help(namesNode: gate.rights?.isOfGuest != true), exchange)
         case .board: say(HTTPBoard.response, exchange)
         }
     }

@@ -66,7 +66,9 @@ final class HTTPNode {
     private func endIdle() {
         let now = clients.loop.turnTime
         for (place, conversation) in conversations {
-            guard let connection = clients.connection(at: place), !conversation.isBlocked else { continue }
+            guard let connection = clients.connection(at: place) else { continue }
+            if conversation.gate.isExpired, !clients.access.set(nil, of: connection) { connection.close() }
+            guard !conversation.isBlocked else { continue }
             let silent = now - min(now, max(connection.lastRead, connection.lastTaken))
             if let since = conversation.headSince, now - since >= patience.head {
                 connection.dropInput("the head of the request did not come within \(patience.head / 1_000) s")
@@ -118,11 +120,13 @@ final class HTTPNode {
     }
 
     /// For who opens the address to see what is there.
-    var help: HTTPResponse { HTTPResponse(.ok, .text, Array(Self.helpText(clients.node).utf8)) }
+    func help(namesNode: Bool) -> HTTPResponse {
+        HTTPResponse(.ok, .text, Array(Self.helpText(namesNode ? " \(clients.node)" : "").utf8))
+    }
 
-    private static func helpText(_ node: NodeID) -> String {
+    private static func helpText(_ name: String) -> String {
         """
-        Torc node \(node)
+        Torc node\(name)
 
           GET PUT DELETE /kv/KEY                   the body is the value; ?ttl=SECONDS&consistency=one|quorum|all&database=N
           POST /kv/KEY?op=incr&by=N                or ?op=append
@@ -136,6 +140,7 @@ final class HTTPNode {
           POST /cluster/replicas?copies=N          more copies, or fewer; /cluster/move?slot=N&copies=ID,ID: a slot by hand
           POST /cluster/leave?id=ID                has that node leave; GET: how far it has come, and who has its slots
           GET /cluster/slots/FIRST-LAST            what is in them, for a backup; POST /cluster/entries restores it
+          POST /login                              a token for user and password, where the ring has users
           GET /metrics                             for Prometheus
           GET /healthz                             whether this node serves its keys
 

@@ -106,6 +106,7 @@ final class TorcNode {
         clients.redis.ring = self
         clients.redis.clients = clients
         wireChannels()
+        wireUsers()
         clients.redis.redirects = options.redisCluster
         clients.redis.allowsDebug = options.debugCommand
         clients.http.rules = BrowserRules(origin: options.httpCORS, hosts: options.httpHosts)
@@ -154,6 +155,7 @@ final class TorcNode {
         // Each member that comes takes some from the clients.
         clients.clientsMax = descriptors.clientsMax(nodes: ringNode.ring.records.count)
         clients.load.onTick()
+        clients.access.keeper?.onTick()
     }
 
     /// Makes the node the first of a new ring. The slots are on disk before the ring's name is: a folder that names a ring

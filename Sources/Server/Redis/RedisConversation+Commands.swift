@@ -23,6 +23,14 @@ extension RedisConversation {
         case .closing:
             say(writer.output)
             return .ends
+        case .reset:
+            if let connection = clients.connection(at: place) { clients.access.logOut(connection) }
+            say(writer.output)
+        case .denied(let denial, let context):
+            clients.access.note(denial, in: context, at: place)
+            noteError(writer.output, place: nil)
+            say(writer.output)
+        case .logIn(let call): logIn(call)
         case .call(let call): carryOut(call)
         case .transaction(let calls, let watched) where calls.asksForHolders:
             schedule(WaitJob(before: { [unowned self] in carryOut(calls.answeringWait(with: $0), watched) }))

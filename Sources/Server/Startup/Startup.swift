@@ -71,6 +71,7 @@ struct Startup {
             wakeup.set(try Wakeup(loop) { [unowned node] in node.onDurable() })
             try node.listenToSignals()
         }
+        try node.usePasswordFile()
         try begin(node, seeds: seeds)
         node.tellProtection()
         let code = node.run()

@@ -71,7 +71,7 @@ extension Checks {
             if known.status != record.status { return "the ring's history has another word of \(record.node)" }
         }
         watchHistory()
-        return nil
+        return disagreementOnUsers(nodes)
     }
 
     private func unsettled(_ slot: Slot, at node: SimulatedNode, wanted: [Member]) -> String? {

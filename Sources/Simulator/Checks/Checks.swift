@@ -27,6 +27,7 @@ final class Checks {
     var equal = EqualWatch()
     var stuck = StuckWatch()
     var history = HistoryWatch()
+    var users = UsersWatch()
     private var room = RoomWatch()
     private var ages: AgeWatch
 

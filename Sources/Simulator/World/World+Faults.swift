@@ -185,12 +185,14 @@ extension World {
             checks.watchHistory()
             guard let node = known(by), node.isRunning else { return }
             node.receive { $0.administer("REPLICAS \(copies) -when-possible", token: 0) }
+            checks.changeUsers(at: node)
         case .pin(let slot, let to, let by):
             checks.watchHistory()
             guard let node = known(by), node.isRunning else { return }
             let place = slots[slot % slots.count]
             let order = to.flatMap(known).map { "PIN \(place) \($0.name)" } ?? "UNPIN \(place)"
             node.receive { $0.administer(order, token: 0) }
+            checks.changeUsers(at: node)
         default: break
         }
     }

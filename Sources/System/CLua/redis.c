@@ -2,6 +2,7 @@
 #include "internal.h"
 
 static const char no_words[] = "ERR Please specify at least one argument for this redis lib call";
+static const char wrong_words[] = "ERR Lua redis lib command arguments must be strings or integers";
 static const char wrong_arguments[] = "ERR wrong number or type of arguments";
 
 static int return_error(lua_State *L, const char *line) {
@@ -37,7 +38,7 @@ static bool command(lua_State *L) {
     int count = lua_gettop(L);
     const torc_lua_bytes *words = gather_words(lua, L, count);
     if (!count || !words) {
-        return_error(L, count ? "ERR Lua redis lib command arguments must be strings or integers" : no_words);
+        return_error(L, count ? wrong_words : no_words);
         return false;
     }
     torc_lua_bytes reply = lua->script->call(lua->script->host, words, (size_t)count, lua->resp);
@@ -129,7 +130,18 @@ static int no(lua_State *L) {
 
 static int nothing(lua_State *L) { return 0; }
 
-static int acl_check_cmd(lua_State *L) { return lua_gettop(L) ? yes(L) : raise_error(L, no_words); }
+static int acl_check_cmd(lua_State *L) {
+    torc_lua *lua = clua_of(L);
+    int count = lua_gettop(L);
+    const torc_lua_bytes *words = gather_words(lua, L, count);
+    if (!count || !words) return raise_error(L, count ? wrong_words : no_words);
+    int allowed = lua->script->allows(lua->script->host, words, (size_t)count);
+    clua_check(lua);
+    lua_settop(L, 0);
+    if (allowed < 0) return raise_error(L, "ERR Invalid command passed to redis.acl_check_cmd()");
+    lua_pushboolean(L, allowed);
+    return 1;
+}
 
 void clua_fill_redis(lua_State *L) {
     static const luaL_Reg functions[] = {

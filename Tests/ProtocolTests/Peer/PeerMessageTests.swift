@@ -117,6 +117,7 @@ final class PeerMessageTests: XCTestCase {
             .answer(number: 1, .sizes([SlotSize(slot: slot, keys: 2, bytes: 3)], transferRate: 4)),
             .answer(number: 1, .copy(KeyCopy(version: nil, waiting: nil))),
             .answer(number: 1, .copy(KeyCopy(version: version, waiting: .init(what: "w", waitingFor: "f")))),
+            .users(.changed(RingUsers([1], after: nil))), .users(.known(RingUsers([], after: nil))), .users(.number(3)),
             .settings(RingSettings(number: 3, replicas: 5)), .clockQuestion(number: 7),
             .clock(ClockWord(asked: 7, wall: Timestamp(milliseconds: 8), ring: nil)),
             .clock(ClockWord(asked: 0, wall: Timestamp(milliseconds: 8), ring: Timestamp(milliseconds: 9))),

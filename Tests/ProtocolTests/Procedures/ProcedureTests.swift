@@ -6,6 +6,7 @@ final class ProcedureTests: XCTestCase {
 
     func test_procedure_onTheWire_comesBackWholeOrNotAtAll() throws {
         var procedure = Procedure([command, command], in: Database(number: 7), .three, isWrite: true)
+        procedure.rights = [5]
         procedure.scripts = [nil, Script(sha: Array(repeating: 0x30, count: 40), text: [4], isReadOnly: true)]
         procedure.expectations = [KeyedWrite(key: [5], write: Write(.read, if: .absent, for: .kept))]
         var writer = ByteWriter()

@@ -26,7 +26,9 @@ final class TestSession {
         var writer = RESPWriter(session.version)
         let now = shared.memory.now
         switch session.take(RESPCommand(words), at: now, &writer) {
-        case .answered: return writer.output.whole
+        case .answered, .reset, .denied: return writer.output.whole
+        case .logIn(let call) where call.user == User.defaultName: session.welcome(call, &writer)
+        case .logIn: writer.refuse(Denial(.wrongPassword).fault)
         case .closing: return writer.output.whole + Array("(closed)\r\n".utf8)
         case .call(let call): carryOut(call, &writer)
         case .transaction(let calls, let watched): carryOut(calls, watched, &writer)

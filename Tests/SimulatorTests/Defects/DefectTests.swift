@@ -21,7 +21,8 @@ final class DefectTests: XCTestCase {
         case .repairWithoutAll: [.maim, .join]
         case .dropWithoutComparing: [.rot, .leave, .join]
         case .goByTheOwnClock: [.misset]
-        case .changeSettingsBlindly: [.settings, .partition]
+        case .changeSettingsBlindly, .changeUsersBlindly: [.settings, .partition]
+        case .joinWithoutUsers: [.settings, .join]
         case .runOnTheTable, .keepHalfAScript, .forgetLongReplies, .forgetIdleProcedures, .interruptUnasked:
             [.script, .crash, .breaks]
         case .replaceHeadsUnseen, .expireHeadsAlone, .copyHeadsAlone, .forgetGarbageEarly, .readPiecesAsTheyCome,

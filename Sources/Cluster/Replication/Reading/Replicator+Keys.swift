@@ -77,7 +77,7 @@ extension Replicator {
 
     /// Of any entry of the slot, those of the ring itself too.
     func drawName(of replica: Replica) -> [UInt8]? {
-        let count = Int(clamping: replica.keys) + (replica.slot == RingHistory.slot ? 1 : 0)
+        let count = Int(clamping: replica.keys) + (replica.slot == RingHistory.slot ? 2 : 0)
         do {
             return try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &random) }
         } catch {

@@ -163,7 +163,7 @@ extension Replicator {
         case .keepAlive, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question, .answer,
             .repairQuery,
             .repairReport,
-            .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .channels:
+            .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .channels, .users:
             break
         }
     }

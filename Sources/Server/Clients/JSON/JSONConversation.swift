@@ -15,6 +15,7 @@ final class JSONConversation: Conversation {
     private var answers: AnswerQueue<JSONRequest>
     /// The sequence of a command that may wait. What comes behind it is taken up when it has its answer, as Redis does.
     private var waiter: UInt64?
+    private var isLoggingIn = false
 
     init(clients: Clients, place: Int, firstSequence: UInt64, parser: JSONRequestParser) {
         self.clients = clients
@@ -31,7 +32,7 @@ final class JSONConversation: Conversation {
     var hasOutput: Bool { answers.hasOutput }
     var output: Output { answers.output }
     var showsData: Bool { hasOutput }
-    var isBlocked: Bool { waiter != nil }
+    var isBlocked: Bool { waiter != nil || isLoggingIn }
     var commandToken: UInt64? { waiter.map { ClientToken(place: place, sequence: $0).rawValue } }
     var nextSequence: UInt64 { answers.tail }
     var pendingBytes: Int { reader.pendingBytes + ahead.bytes }
@@ -53,12 +54,16 @@ final class JSONConversation: Conversation {
     }
 
     func takeNext(openMax: Int) -> ConversationStep {
-        guard waiter == nil else { return .blocked }
+        guard !isBlocked else { return .blocked }
         if ahead.isEmpty, plain.look(into: reader), takePlain(openMax: openMax) {
             return reader.pendingBytes == 0 ? .takenAll : .taken
         }
         do throws(JSONRequestError) {
-            guard let item = try ahead.next(of: reader, clients.prefetch) else { return .needsBytes }
+            guard let item = try ahead.next(of: reader, clients.prefetch) else {
+                guard plain.rights?.isOfGuest == true, pendingBytes > Guests.requestBytesMax else { return .needsBytes }
+                dropInput("NOAUTH a request may have \(Guests.requestBytesMax) bytes before AUTH")
+                return .ends
+            }
             submit(item.request, item.slot)
         } catch {
             if error.isHTTP { return .isHTTP }
@@ -124,10 +129,12 @@ final class JSONConversation: Conversation {
     }
 
     private func submit(_ request: JSONRequest, _ slot: Slot) {
+        if let rights = plain.rights, isDenied(request, by: rights) { return }
         if case .command(let words) = request.kind { return submit(words, of: request) }
         let token = ClientToken(place: place, sequence: answers.append(request)).rawValue
         switch request.kind {
         case .command: break
+        case .auth(let user, let password): logIn(as: user ?? User.defaultName, password, answers.tail - 1)
         case .operation(let operation):
             let name = request.database.name(of: request.key)
             clients.submit(
@@ -160,6 +167,30 @@ final class JSONConversation: Conversation {
 
     private func refuse(_ error: JSONRequestError) {
         answers.appendAnswer { JSONResponseWriter.write(error, node: clients.node, into: &$0.bytes) }
+    }
+
+    // MARK: Rights
+
+    func obey(_ rights: Rights?) -> Bool {
+        plain.rights = rights
+        return waiter.flatMap { answers.waiting($0) }.flatMap { rights?.denial(of: Demand.all(of: $0)) } == nil
+    }
+
+    @inline(never)
+    private func isDenied(_ request: JSONRequest, by rights: Rights) -> Bool {
+        guard let denial = rights.denial(of: Demand.all(of: request)) else { return false }
+        clients.access.note(denial, at: place)
+        refuse(JSONRequestError(JSONFault(denial.text), id: request.id, key: request.key))
+        return true
+    }
+
+    private func logIn(as user: [UInt8], _ password: [UInt8], _ sequence: UInt64) {
+        isLoggingIn = true
+        clients.access.logIn(at: place, as: user, password) { [self] denial in
+            isLoggingIn = false
+            if let denial { refuse(sequence, denial.text) } else { completeStatus(sequence, user) }
+            clients.connection(at: place)?.onAnswer()
+        }
     }
 
     // MARK: Answers

@@ -27,7 +27,9 @@ extension RedisConversation {
     /// What `take` would come to for the PUBLISH commands that come next, with fewer steps.
     /// - Returns: whether any was taken up.
     func takePublications(from reader: RESPReader) -> Bool {
-        guard reader.hasPublication, session.takesPlain, clients.redis.takesPlain, mayPublish else { return false }
+        guard reader.hasPublication, session.takesPlain, clients.redis.takesPlain, mayPublish,
+            session.rights?.mayPublishAnywhere != false
+        else { return false }
         let (redis, channels, place) = (clients.redis, channels, Self.placeOfPublish)
         var count = 0
         say { writer in

@@ -38,6 +38,8 @@ extension RESPCommand {
 
     private func isSecret(_ index: Int) -> Bool {
         if slice(0).means("auth") { return index > 0 }
+        if slice(0).means("acl") { return index > 1 && slice(1).means("setuser") || index > 3 }
+        if slice(0).means("config") { return index > 2 && slice(index - 1).means("requirepass") }
         return slice(0).means("hello") && index >= 2 && (slice(index - 1).means("auth") || slice(index - 2).means("auth"))
     }
 }

@@ -106,16 +106,24 @@ extension RedisNode {
         _ command: RESPCommand, of conversation: RedisConversation, _ writer: inout RESPWriter
     ) throws(RedisFault) -> Taken {
         let isOldForm = command.count == 3
-        let filter = isOldForm ? KillFilter(address: command.slice(2).text) : try KillFilter(command)
+        let filter =
+            isOldForm ? KillFilter(address: command.slice(2).text) : try KillFilter(command) { clients?.access.book[$0] != nil }
         let victims = conversations.filter { victim in
             let connection = clients?.connection(at: victim.place)
             return filter.matches(
                 id: victim.session.id, address: connection?.remoteAddress?.description ?? "",
-                localAddress: connection?.localAddress?.description ?? "", isSelf: victim === conversation, type: victim.type)
+                localAddress: connection?.localAddress?.description ?? "", isSelf: victim === conversation, type: victim.type,
+                user: victim.user)
         }
+        // Those of JSON and HTTP have no id and are in no list, but they are a user's too.
+        let others = conversation.clients.connections.filter {
+            command.count == 4 && command.slice(2).means("user") && $0.conversation.speaks != .resp
+                && $0.login?.user == command[3]
+        }
+        for other in others { other.close() }
         if isOldForm, victims.isEmpty { throw RedisFault("ERR No such client") }
         for victim in victims where victim !== conversation { clients?.connection(at: victim.place)?.close() }
-        if isOldForm { writer.ok() } else { writer.integer(victims.count) }
+        if isOldForm { writer.ok() } else { writer.integer(victims.count + others.count) }
         return victims.contains { $0 === conversation } ? .closing : .answered
     }
 }

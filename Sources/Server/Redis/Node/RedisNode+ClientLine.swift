@@ -10,6 +10,21 @@ extension RedisNode {
             .map { "\($0)=\($1)" }.joined(separator: " ")
     }
 
+    /// For ACL LOG, of a connection of any protocol. Libraries read the numbers of such a line whatever it is about.
+    func description(of connection: ClientConnection) -> String {
+        if let conversation = connection.conversation as? RedisConversation {
+            // Its names are as long as its client likes.
+            let fields = identity(of: conversation) + buffers(of: conversation, nil) + manners(of: conversation)
+            return fields.map { "\($0)=\(String(decoding: $1.utf8.prefix(User.nameBytesMax), as: UTF8.self))" }.joined(
+                separator: " ")
+        }
+        return """
+            id=0 addr=\(connection.remoteAddress?.description ?? "") laddr=\(connection.localAddress?.description ?? "") \
+            fd=\(connection.place) name= age=0 idle=0 flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 \
+            multi-mem=0 obl=0 oll=0 omem=0 tot-mem=0 cmd=\(connection.conversation.speaks) user=\(connection.user[...].text)
+            """
+    }
+
     private func identity(of conversation: RedisConversation) -> [(String, String)] {
         let session = conversation.session
         let connection = clients?.connection(at: conversation.place)
@@ -54,7 +69,7 @@ extension RedisNode {
     private func manners(of conversation: RedisConversation) -> [(String, String)] {
         let session = conversation.session
         return [
-            ("cmd", session.lastCommandName), ("user", "default"), ("redir", "-1"),
+            ("cmd", session.lastCommandName), ("user", conversation.user[...].text), ("redir", "-1"),
             ("resp", "\(session.version.rawValue)"), ("lib-name", String(decoding: session.library, as: UTF8.self)),
             ("lib-ver", String(decoding: session.libraryVersion, as: UTF8.self)),
             ("consistency", session.consistency.name),

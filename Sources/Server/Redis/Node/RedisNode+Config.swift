@@ -15,6 +15,8 @@ extension RedisNode {
             ("latency-monitor-threshold", "\(diagnosis.latencyThreshold)"),
             ("client-output-buffer-limit", "normal 0 0 0 slave 0 0 0 pubsub \(clients?.limits.subscriberBytesMax ?? 0) 0 0"),
             ("databases", "\(Database.count)"), ("maxmemory", "0"), ("maxmemory-policy", "noeviction"), ("save", ""),
+            ("requirepass", ""), ("acllog-max-len", "\(clients?.access.log.length ?? 0)"),
+            ("acl-pubsub-default", "resetchannels"),
             ("timeout", "0"), ("tcp-keepalive", "60"), ("enable-debug-command", allowsDebug ? "yes" : "no"),
         ]
         return parameters.sorted { $0.name < $1.name }
@@ -60,12 +62,17 @@ extension RedisNode {
         var names: Set<String> = []
         var changes: [() -> Void] = []
         var shared: SettingsChange?
+        var passwordRule: [UInt8]?
         for index in stride(from: 2, to: command.count, by: 2) {
             let (name, value) = (command.slice(index).text.lowercased(), command.slice(index + 1))
             guard let present = parameters.first(where: { $0.name == name })?.value else {
                 throw RedisFault("ERR Unknown option or number of arguments for CONFIG SET - '", command.slice(index), "'")
             }
             guard names.insert(name).inserted else { throw .setting(name, "duplicate parameter") }
+            if name == "requirepass" {
+                passwordRule = value.isEmpty ? Array("nopass".utf8) : [UInt8(ascii: ">")] + value
+                continue
+            }
             // Many clients set what they rely on.
             if present.utf8.elementsEqual(value) { continue }
             if name == KeyEventClasses.settingName {
@@ -76,6 +83,11 @@ extension RedisNode {
             } else {
                 changes.append(try change(of: name, to: value))
             }
+        }
+        if let passwordRule {
+            guard shared == nil else { throw .setting("requirepass", "set it apart from \(KeyEventClasses.settingName)") }
+            return .job(
+                UsersJob(setting: User.defaultName, [Array("resetpass".utf8), passwordRule]) { self.carryOut(changes, &$0) })
         }
         if let shared { return .job(job(for: shared, before: changes)) }
         carryOut(changes, &writer)
@@ -113,6 +125,7 @@ extension RedisNode {
             guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
             return { self.redirects = value.means("yes") }
         case "slowlog-log-slower-than": return try number(from: -1) { $0.slowLog.threshold = $1 }
+        case "acllog-max-len": return try number(from: 0) { self.clients?.access.log.length = Int($1) }
         case "slowlog-max-len": return try number(from: 0) { $0.slowLog.length = $1 }
         case "latency-monitor-threshold": return try number(from: 0) { $0.latencyThreshold = $1 }
         default: throw .setting(name, "can't set immutable config")

@@ -93,6 +93,7 @@ final class RedisNode {
             return .job(FlushJob(isOfAll ? [.databaseZero, .otherDatabases] : [WalkScope(conversation.session.database)]))
         case .script: return .job(try takeScript(command))
         case .client: return try takeClient(command, of: conversation, &writer)
+        case .acl: return try takeACL(command, of: conversation, &writer)
         case .cluster: return try takeCluster(command, &writer)
         case .config: return try takeConfig(command, &writer)
         case .info: writer.text(information(command))

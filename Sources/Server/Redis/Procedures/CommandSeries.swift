@@ -33,10 +33,12 @@ final class CommandSeries: RedisJob {
 
     var series: CommandSeries? { self }
     var isJob: Bool { mayWait || procedure.commands.count > 1 }
+    var commandsLeft: [RESPCommand] { procedure.commands + (later?.commands ?? []) }
     var isWaiting: Bool { mayWait && clients.requests?.isWaiting(token) == true }
 
     func begin(_ conversation: RedisConversation) {
         let sequence = conversation.answers.append(.series(self))
+        if !procedure.scripts.isEmpty { procedure.rights = conversation.session.rights?.bytes }
         isAbandoned = false
         token = ClientToken(place: conversation.place, sequence: sequence).rawValue
         conversation.submit(.procedure(procedure), [], slot, conversation.levelOfProcedures, sequence)

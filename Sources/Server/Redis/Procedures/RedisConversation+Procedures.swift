@@ -15,7 +15,7 @@ extension RedisConversation {
                 }))
         }
         do throws(RedisFault) {
-            let prepared = try PreparedProcedure(call, session.version, scripts: clients.redis.scripts)
+            let prepared = try PreparedProcedure(call, session.version, scripts: clients.redis.scripts, rights: session.rights)
             if !prepared.missing.isEmpty {
                 guard hasAskedRing else {
                     return schedule(ScriptFetchJob(prepared.missing) { $0.carryOut(call, hasAskedRing: true) })
@@ -40,6 +40,7 @@ extension RedisConversation {
 
     func reply(to prepared: PreparedProcedure, _ outcome: Outcome) -> Output {
         prepared.note(outcome)
+        noteDenials(in: outcome, of: prepared.procedure)
         var writer = RESPWriter(prepared.procedure.version)
         prepared.call.write(outcome, at: now, to: &writer, serve: serve)
         noteError(writer.output, place: nil)

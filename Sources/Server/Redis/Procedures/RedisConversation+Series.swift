@@ -47,7 +47,8 @@ extension RedisConversation {
             guard places.count + 1 < Self.seriesCountMax, offset + scriptBytes < Self.seriesBytesMax,
                 let info = CommandTable.find(command),
                 info.isForSeries, info.accepts(count: command.count),
-                (try? info.slot(of: command, in: session.database)) == series.slot
+                (try? info.slot(of: command, in: session.database)) == series.slot,
+                session.rights?.denial(of: command, at: info.place) == nil
             else { return false }
             var script: Script?
             if case .script(let kind) = info.kind {
@@ -87,6 +88,7 @@ extension RedisConversation {
 
     func complete(_ sequence: UInt64, of series: CommandSeries, with outcome: Outcome) {
         hasRead = true
+        noteDenials(in: outcome, of: series.procedure)
         pieceBytes -= series.pieces.count
         if !series.procedure.isWrite { seen?.seeUnknown(in: series.slot) }
         var writer = RESPWriter(series.procedure.version)

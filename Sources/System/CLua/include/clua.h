@@ -26,6 +26,8 @@ typedef struct {
     void *host;
     // redis.call: the reply in that version of RESP, valid until the next call. Nothing (count 0) ends the script, whatever it catches.
     torc_lua_bytes (*call)(void *host, const torc_lua_bytes *words, size_t count, int resp);
+    // redis.acl_check_cmd: 1 or 0; -1: there is no such command.
+    int (*allows)(void *host, const torc_lua_bytes *words, size_t count);
     void (*log)(void *host, int level, torc_lua_bytes line);
 } torc_lua_script;
 

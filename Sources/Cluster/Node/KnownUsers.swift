@@ -1,0 +1,15 @@
+import TorcProtocol
+
+/// What a node keeps for `RingNode+Users`.
+struct KnownUsers {
+    /// Nil: it has heard of none.
+    var latest: RingUsers?
+    /// They are to be synced with the end of this turn.
+    var areUnsaved = false
+    /// Of the entry that this node has read as its primary, and found to be `latest`.
+    var seenVersion: Version?
+    var nextCheck = Instant.zero
+    var isMending = false
+    /// Nodes of an earlier release that came while the first users were written. They would let everybody in, and are not listened to.
+    var outdated: [NodeID] = []
+}

@@ -1,0 +1,153 @@
+import TorcProtocol
+
+/// The ring's users (`RingUsers`): how they are changed, and how everybody hears of it.
+///
+/// Invariants:
+/// - Their entry is only ever replaced by who has read what is there.
+/// - A node keeps the latest that it has heard of, also through a restart.
+/// - They are the first word on every link. So a node that is of the ring knows what the node knew that took it in, or what those knew
+///   that it asked about its disk.
+extension RingNode {
+    package enum UsersEnd: Equatable, Sendable {
+        /// The nodes in reach go by it.
+        case done
+        /// Nothing was changed; in words for an operator.
+        case failed(String)
+        /// It may be written, or may yet be.
+        case unknown(String)
+    }
+
+    /// Is given the book that is there, and calls back with the next one, at once or later; nil: it stays as it is. It is called
+    /// again where another node was quicker.
+    package typealias UsersChange = (_ book: [UInt8]?, _ take: @escaping ([UInt8]?) -> Void) -> Void
+
+    private static let userTriesMax = 32
+
+    package var users: RingUsers? { knownUsers.latest }
+
+    /// Until then the ring may have other users than `users` says.
+    package var knowsUsers: Bool { membership != nil }
+
+    // MARK: Hearing of them
+
+    func introduceUsers(to node: NodeID) {
+        findOutdated()
+        if let users, !replicator.has(.joinWithoutUsers) { tell(.known(users), to: node) }
+    }
+
+    func take(_ word: UsersMessage, from node: NodeID) {
+        switch word {
+        case .changed(let heard): if adopt(heard, isLate: false) { tellAll(.number(heard.number)) }
+        case .known(let heard): if adopt(heard, isLate: true) { tellAll(.number(heard.number)) }
+        case .number(let number):
+            let own = users?.number ?? 0
+            if let users, own > number { tell(.known(users), to: node) }
+            if own < number { tell(.number(own), to: node) }
+        }
+    }
+
+    /// - Returns: whether they are news.
+    private func adopt(_ new: RingUsers, isLate: Bool) -> Bool {
+        guard new.supersedes(users) else { return false }
+        (knownUsers.latest, knownUsers.areUnsaved, knownUsers.seenVersion) = (new, true, nil)
+        if membership != nil { isRingDirty = true }
+        findOutdated()
+        onUsers(isLate)
+        return true
+    }
+
+    private func spread(_ new: RingUsers) {
+        if adopt(new, isLate: false) { tellAll(.changed(new)) }
+    }
+
+    private func tellAll(_ word: UsersMessage) {
+        for node in linkedNodes { tell(word, to: node) }
+    }
+
+    private func tell(_ word: UsersMessage, to node: NodeID) {
+        if features(of: node).contains(.users) { send(.users(word), to: node) }
+    }
+
+    private func findOutdated() {
+        guard users != nil else { return }
+        let outdated = linkedNodes.filter { !features(of: $0).contains(.users) }
+        for node in outdated where !knownUsers.outdated.contains(node) {
+            host.note(.error("\(node) is of an earlier release, which knows no users: it is shut out. Stop or upgrade it"))
+        }
+        knownUsers.outdated = outdated
+    }
+
+    /// Once a second their slot's primary looks for a change whose author did not live to tell, and for what a repair has set back.
+    func watchUsers() {
+        guard now >= knownUsers.nextCheck, replicator.configurations.slots.contains(RingUsers.slot) else { return }
+        knownUsers.nextCheck = now + .seconds(1)
+        guard knowsUsers, !knownUsers.isMending, replicator.replica(RingUsers.slot).leadership?.phase == .open else { return }
+        let entry = try? store.entry(in: RingUsers.slot, key: RingUsers.name)
+        if let entry, entry.version == knownUsers.seenVersion { return }
+        let found = entry.flatMap { try? RingUsers(entry: $0.value) }
+        if let found { spread(found) }
+        guard found != users else { return knownUsers.seenVersion = entry?.version }
+        knownUsers.isMending = true
+        changeUsers({ $1(nil) }) { [unowned self] _ in knownUsers.isMending = false }
+    }
+
+    // MARK: Changing them
+
+    package func changeUsers(_ change: @escaping UsersChange, _ take: @escaping (UsersEnd) -> Void) {
+        guard knowsUsers else { return take(.failed("this node is in no ring yet")) }
+        changeUsers(change, triesLeft: Self.userTriesMax, take)
+    }
+
+    private func changeUsers(_ change: @escaping UsersChange, triesLeft: Int, _ take: @escaping (UsersEnd) -> Void) {
+        if let obstacle = obstacleToUsers { return take(.failed(obstacle)) }
+        coordinator.ask(.get, of: RingUsers.name) { [unowned self] outcome in
+            var (found, condition) = (RingUsers?.none, Expectation.absent)
+            switch outcome {
+            case .found(let entry): (found, condition) = (try? RingUsers(entry: entry.value), .version(entry.version))
+            case .notFound: break
+            default: return take(.failed(outcome.reason))
+            }
+            if let found { spread(found) }
+            let base = users
+            change(base?.book) { [unowned self, found, condition] book in
+                let next = book.flatMap { $0 == base?.book ? nil : RingUsers($0, after: base) } ?? base
+                guard let next, next != found else { return channels.whenHeard { take(.done) } }
+                write(next, if: condition, take) { [unowned self] in
+                    guard triesLeft > 1 else { return take(.failed("others change them at the same time")) }
+                    changeUsers(change, triesLeft: triesLeft - 1, take)
+                }
+            }
+        }
+    }
+
+    private func write(
+        _ next: RingUsers, if condition: Expectation, _ take: @escaping (UsersEnd) -> Void, onConflict: @escaping () -> Void
+    ) {
+        if let obstacle = obstacleToUsers { return take(.failed(obstacle)) }
+        guard next.book.count <= RingUsers.bookBytesMax else {
+            return take(.failed("all users together may take \(RingUsers.bookBytesMax) bytes"))
+        }
+        let write = Write(.set(next.entry), if: replicator.has(.changeUsersBlindly) ? .any : condition, for: .forever)
+        coordinator.ask(.write(write), of: RingUsers.name) { [unowned self] outcome in
+            switch outcome {
+            case .written:
+                _ = adopt(next, isLate: false)
+                // Also where another node has told this one first: only what it has sent itself is known to have been heard.
+                tellAll(.changed(next))
+                channels.whenHeard { take(.done) }
+            case .conflict: onConflict()
+            case .unknown(let reason): take(.unknown(reason))
+            default: take(.failed(outcome.reason))
+            }
+        }
+    }
+
+    /// Somebody takes part who may let everybody in. Once there are users the handshake keeps such nodes out.
+    private var obstacleToUsers: String? {
+        guard users == nil else { return nil }
+        let others = ring.records.filter { $0.node != me && $0.status != .down && $0.status != .gone }.map(\.node)
+        return (others + linkedNodes).first { !features(of: $0).contains(.users) }.map {
+            "\($0) is away, or of an earlier release: upgrade or forget it first"
+        }
+    }
+}

@@ -1,0 +1,34 @@
+/// Commands by their places in `CommandTable.pages`, and the names that rules have for some of them.
+struct CommandSet: Sendable {
+    private var bits = [UInt64](repeating: 0, count: CommandSet.commands.count / 64 + 1)
+
+    func contains(_ place: Int) -> Bool { bits[place / 64] >> UInt64(place % 64) & 1 == 1 }
+
+    mutating func set(_ others: CommandSet, to isIn: Bool) {
+        for index in bits.indices { bits[index] = isIn ? bits[index] | others.bits[index] : bits[index] & ~others.bits[index] }
+    }
+
+    private mutating func insert(_ place: Int) { bits[place / 64] |= 1 << UInt64(place % 64) }
+
+    // MARK: Names
+
+    /// Torc serves neither DUMP nor RESTORE; the right to them is that to make a backup, and to put one back.
+    static let placeOfDump = CommandTable.pages.count
+    static let placeOfRestore = placeOfDump + 1
+
+    private static let commands: [(name: String, categories: [String])] =
+        CommandTable.pages.map { ($0.name, $0.categories) } + [
+            ("dump", ["@keyspace", "@read", "@slow"]), ("restore", ["@keyspace", "@write", "@slow", "@dangerous"]),
+        ]
+
+    /// Under `get`, `config`, `config|get`, `@read` and `@all`.
+    static let named: [String: CommandSet] = {
+        var sets: [String: CommandSet] = [:]
+        for (place, command) in commands.enumerated() {
+            for name in [command.name, String(command.name.prefix { $0 != "|" }), "@all"] + command.categories {
+                sets[name, default: CommandSet()].insert(place)
+            }
+        }
+        return sets
+    }()
+}

@@ -1,0 +1,94 @@
+import TorcProtocol
+
+/// Why a client may not do something, and the words that Redis has for that in each place.
+package struct Denial: Error, Equatable, Sendable {
+    /// Of several selectors that one's is told which came furthest. The numbers are on the wire: do not change them.
+    package enum Reason: UInt8, Sendable {
+        case command = 1, key = 2, channel = 3
+        /// BY or GET, without the right to read all keys.
+        case sortOption = 4
+        case notLoggedIn = 5
+        /// The node does not know the ring's users yet.
+        case tooEarly = 6
+        case wrongPassword = 7
+        case tooManyLogins = 8
+    }
+
+    private static let earlyText = "this node is in no ring yet"
+
+    package let reason: Reason
+    /// The command, key, channel or option.
+    package let object: [UInt8]
+
+    package init(_ reason: Reason, _ object: some Sequence<UInt8> = [UInt8]()) {
+        self.reason = reason
+        self.object = Array(object.prefix(Limits.keyBytesMax))
+    }
+
+    /// As ACL LOG calls the reason; nil: it is not logged.
+    var kind: String? {
+        switch reason {
+        case .command: "command"
+        case .key: "key"
+        case .channel: "channel"
+        case .wrongPassword: "auth"
+        case .sortOption, .notLoggedIn, .tooEarly, .tooManyLogins: nil
+        }
+    }
+
+    package var isLogged: Bool { kind != nil }
+
+    package var fault: RedisFault {
+        switch reason {
+        case .command: RedisFault("NOPERM this user has no permissions to run the '", object[...], "' command")
+        case .key: RedisFault("NOPERM this user has no permissions to access one of the keys used as arguments")
+        case .channel: RedisFault("NOPERM this user has no permissions to access one of the channels used as arguments")
+        case .sortOption: RedisFault("ERR ", object[...], " option of SORT denied due to insufficient ACL permissions.")
+        case .notLoggedIn: RedisFault("NOAUTH Authentication required.")
+        case .tooEarly: RedisFault(Outcome.unavailable(Self.earlyText))
+        case .wrongPassword: RedisFault("WRONGPASS invalid username-password pair or user is disabled.")
+        case .tooManyLogins: RedisFault("TRYAGAIN too many logins wait at this node; the password was not looked at")
+        }
+    }
+
+    /// For JSON and HTTP, whose clients try another node when one is unavailable.
+    package var text: String { reason == .tooEarly ? "unavailable: " + Self.earlyText : fault.bytes[...].text }
+
+    package var faultInScript: RedisFault {
+        let begin = "ERR The user executing the script can't "
+        switch reason {
+        case .command: return RedisFault(begin + "run this command or subcommand")
+        case .key: return RedisFault(begin + "access at least one of the keys mentioned in the command arguments")
+        case .channel: return RedisFault(begin + "publish to the channel mentioned in the command")
+        default: return fault
+        }
+    }
+
+    var faultOfQueued: RedisFault {
+        let what =
+            switch reason {
+            case .command: "execute the command or subcommand"
+            case .channel: "access one of the channels used as arguments"
+            default: "touch the specified keys"
+            }
+        return RedisFault(
+            "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. "
+                + "This command is no longer allowed for the following reason: no permission to \(what)")
+    }
+
+    /// Nil: only running the command shows it.
+    var textOfDryRun: [UInt8]? {
+        guard let kind else { return nil }
+        let begin = "This user has no permissions to \(reason == .command ? "run" : "access") the '"
+        return RedisFault(begin, object[...], "' \(kind)", upTo: object.count).bytes
+    }
+
+    // MARK: From a script to its coordinator
+
+    package var bytes: [UInt8] { [reason.rawValue] + object }
+
+    package init?(bytes: ArraySlice<UInt8>) {
+        guard let reason = bytes.first.flatMap(Reason.init) else { return nil }
+        self.init(reason, bytes.dropFirst())
+    }
+}

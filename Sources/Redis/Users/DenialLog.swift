@@ -1,0 +1,59 @@
+import TorcProtocol
+
+/// ACL LOG: what a node has denied lately, the latest first. What is denied again within a minute is counted.
+package struct DenialLog {
+    package enum Context: String { case toplevel, multi, lua }
+
+    private struct Item {
+        let denial: Denial
+        let context: Context
+        let user: [UInt8]
+        let client: String
+        /// In milliseconds.
+        let time: UInt64
+        var count = 1
+    }
+
+    private static let repeatMilliseconds: UInt64 = 60_000
+    /// Among so many of the latest a repetition is looked for.
+    private static let repeatDepth = 10
+
+    package var length = 128
+    private var items: [Item] = []
+
+    package init() {}
+
+    /// - Parameter client: its line of CLIENT LIST.
+    package mutating func add(_ denial: Denial, in context: Context, user: [UInt8], client: String, at time: UInt64) {
+        var item = Item(denial: denial, context: context, user: Array(user.prefix(User.nameBytesMax)), client: client, time: time)
+        let same = items.prefix(Self.repeatDepth).firstIndex {
+            $0.denial == denial && $0.context == context && $0.user == item.user && time <= $0.time + Self.repeatMilliseconds
+        }
+        if let same { item.count += items.remove(at: same).count }
+        items.insert(item, at: 0)
+        items.removeLast(max(0, items.count - length))
+    }
+
+    package mutating func take(_ command: RESPCommand, at time: UInt64, _ writer: inout RESPWriter) throws(RedisFault) {
+        if command.count > 2, command.slice(2).means("reset") {
+            items = []
+            return writer.ok()
+        }
+        let shown = items.prefix(command.count > 2 ? max(0, Int(try command.integer(2))) : 10)
+        writer.array(shown.count)
+        for item in shown {
+            writer.map(7)
+            writer.bulk("count")
+            writer.integer(item.count)
+            for word in ["reason", item.denial.kind ?? "", "context", item.context.rawValue, "object"] { writer.bulk(word) }
+            writer.bulk(item.denial.object)
+            writer.bulk("username")
+            writer.bulk(item.user)
+            writer.bulk("age-seconds")
+            let age = "\(Double(time - min(time, item.time)) / 1_000)"
+            if writer.version == .three { writer.output.bytes += ",\(age)\r\n".utf8 } else { writer.bulk(age) }
+            writer.bulk("client-info")
+            writer.bulk(item.client)
+        }
+    }
+}

@@ -1,0 +1,98 @@
+import TorcProtocol
+
+/// What a connection may do. Where it may do everything it has none of these, and nothing is looked at.
+package final class Rights: Sendable {
+    package static let ofGuest = Rights([], refusal: .notLoggedIn)
+    /// At a node that does not know the ring's users yet.
+    package static let ofEarlyGuest = Rights([], refusal: .tooEarly)
+    /// The same, for who is let in by what the node knows so far: he may ask why it is in no ring.
+    package static let ofEarlyUser = Rights(bytes: Array("+ping +info +cluster|info +cluster|slots".utf8), refusal: .tooEarly)
+
+    private static let placeOfGet = CommandTable.find(ArraySlice("get".utf8))?.place ?? 0
+    private static let placeOfPublish = CommandTable.find(ArraySlice("publish".utf8))?.place ?? 0
+
+    let selectors: [RuleSelector]
+    /// What is said in the place of any other reason; nil: these are the rights of a user.
+    package let refusal: Denial.Reason?
+    /// As a procedure carries them: a line for each selector.
+    package let bytes: [UInt8]
+    package let mayPublishAnywhere: Bool
+
+    init(_ selectors: [RuleSelector], refusal: Denial.Reason? = nil) {
+        self.selectors = selectors
+        self.refusal = refusal
+        bytes = Array(selectors.map(\.text).joined(separator: [UInt8(ascii: "\n")]))
+        mayPublishAnywhere = selectors.contains { $0.hasAllChannels && $0.commands.allowed.contains(Self.placeOfPublish) }
+    }
+
+    /// A selector that cannot be read allows nothing.
+    package convenience init(bytes: [UInt8], refusal: Denial.Reason? = nil) {
+        let lines = bytes.split(separator: UInt8(ascii: "\n"))
+        self.init(lines.map { (try? RuleSelector($0, isStored: true)) ?? RuleSelector() }, refusal: refusal)
+    }
+
+    package var isOfGuest: Bool { selectors.isEmpty }
+
+    /// - Parameter place: of its page; that of its subcommand, where it has one.
+    package func denial(of command: RESPCommand, at place: Int) -> Denial? {
+        let needs = CommandNeeds.all[place]
+        guard !needs.isFree else { return nil }
+        let lookUp = needs.isSort ? CommandNeeds.lookUp(ofSort: command) : nil
+        var furthest = (reason: Denial.Reason.command, word: 0)
+        for selector in selectors {
+            if let found = selector.objection(to: command, at: place, needs) {
+                if (found.reason.rawValue, found.word) > (furthest.reason.rawValue, furthest.word) { furthest = found }
+            } else if lookUp == nil || selector.allowsForAllKeys(.read) {
+                return nil
+            } else {
+                furthest = (.sortOption, 0)
+            }
+        }
+        if let refusal { return Denial(refusal) }
+        switch furthest.reason {
+        case .command: return Denial(.command, CommandTable.pages[place].name.utf8)
+        case .sortOption: return Denial(.sortOption, (lookUp ?? "").utf8)
+        default: return Denial(furthest.reason, command.slice(furthest.word))
+        }
+    }
+
+    /// Of any words: what is no command is denied.
+    package func denial(of command: RESPCommand) -> Denial? {
+        guard let place = CommandTable.find(command)?.place(of: command) else {
+            return Denial(refusal ?? .command, command.slice(0))
+        }
+        return denial(of: command, at: place)
+    }
+
+    /// False also where only `denial` can tell.
+    package func allows(_ command: PlainCommand, key: UnsafeRawBufferPointer) -> Bool {
+        allows(CommandTable.place(of: command), command.isIncrement ? .both : command.isWrite ? .write : .read, to: key)
+    }
+
+    package func allowsGet(of key: UnsafeRawBufferPointer) -> Bool { allows(Self.placeOfGet, .read, to: key) }
+
+    private func allows(_ place: Int, _ access: KeyAccess, to key: UnsafeRawBufferPointer) -> Bool {
+        selectors.contains { $0.commands.allowed.contains(place) && $0.allows(access, to: key) }
+    }
+
+    package func allows(listeningTo topic: Topic) -> Bool {
+        selectors.contains { $0.allows(channel: topic.name[...], isPattern: topic.kind == .pattern) }
+    }
+
+    package func denial(of demands: [Demand]) -> Denial? { demands.lazy.compactMap(denial).first }
+
+    private func denial(of demand: Demand) -> Denial? {
+        switch demand {
+        case .login: self === Self.ofEarlyUser ? nil : refusal.map { Denial($0) }
+        case .command(let command): denial(of: command)
+        case .backup: denial(of: "dump", at: CommandSet.placeOfDump, forAllKeys: .read)
+        case .restoration: denial(of: "restore", at: CommandSet.placeOfRestore, forAllKeys: .write)
+        }
+    }
+
+    private func denial(of name: String, at place: Int, forAllKeys access: KeyAccess) -> Denial? {
+        let able = selectors.filter { $0.commands.allowed.contains(place) }
+        guard !able.isEmpty else { return Denial(refusal ?? .command, name.utf8) }
+        return able.contains { $0.allowsForAllKeys(access) } ? nil : Denial(.key, "*".utf8)
+    }
+}

@@ -1,0 +1,53 @@
+import TorcProtocol
+import TorcRedis
+
+extension RedisConversation {
+    var user: [UInt8] { clients.connection(at: place)?.user ?? User.defaultName }
+
+    func obey(_ rights: Rights?) -> Bool {
+        guard rights !== session.rights else { return true }
+        session.rights = rights
+        ahead.rights = rights
+        reader.isOfGuest = rights?.isOfGuest == true
+        guard let rights else { return true }
+        var commands = [job, nextJob].flatMap { $0?.series?.commandsLeft ?? [] }.map(Demand.command)
+        if session.listening.contains(.monitor) { commands.append(Demand("monitor")) }
+        return rights.denial(of: commands) == nil
+            && subscriber?.topics.all.allSatisfy { rights.allows(listeningTo: $0.0) } != false
+    }
+
+    func logIn(_ call: LoginCall) {
+        let access: Access = clients.access
+        if call.user == nil, access.book[User.defaultName]?.needsPassword == false {
+            return refuse(access.isKnown ? .needlessPassword : Denial(.tooEarly).fault)
+        }
+        schedule(
+            ClosureJob { conversation in
+                access.logIn(at: conversation.place, as: call.user ?? User.defaultName, call.password) { denial in
+                    conversation.end { conversation.answer(call, denial) }
+                }
+            })
+    }
+
+    private func answer(_ call: LoginCall, _ denial: Denial?) {
+        if let denial { return refuse(denial.fault) }
+        var writer = RESPWriter(session.version)
+        catchUp()
+        session.welcome(call, &writer)
+        say(writer.output)
+    }
+
+    /// What its scripts were denied at their primary.
+    func noteDenials(in outcome: Outcome, of procedure: Procedure) {
+        guard procedure.rights != nil else { return }
+        for denial in outcome.procedureReply?.denials.compactMap(Denial.init(bytes:)) ?? [] {
+            clients.access.note(denial, in: .lua, at: place)
+        }
+    }
+}
+
+extension RedisFault {
+    fileprivate static let needlessPassword = RedisFault(
+        "ERR AUTH <password> called without any password configured for the default user. "
+            + "Are you sure your configuration is correct?")
+}
