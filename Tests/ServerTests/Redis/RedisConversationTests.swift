@@ -1,4 +1,5 @@
 import TorcProtocol
+import TorcRedis
 import XCTest
 
 @testable import TorcServer
@@ -193,6 +194,32 @@ final class RedisConversationTests: RedisTestCase {
         second.send("PING\r\n")
         run { second.isAtEnd }
         XCTAssertEqual(second.text, "-ERR max number of clients reached\r\n")
+    }
+
+    func test_fullNode_closesAGuestForANewClient_butNoUser() throws {
+        var limits = ClientLimits()
+        limits.clientsMax = 2
+        try serve(limits: limits)
+        var book = UserBook(tokenKey: [], isOpen: false)
+        try book.set([0x61], ["on", "nopass", "+ping"].map { Array($0.utf8) }, ScryptHasher())
+        clients.access.follow(book, isKnown: true, isLate: false)
+        let (user, guest) = (try connect(), try connect())
+        XCTAssertEqual(reply(to: "AUTH a x", from: user), "+OK")
+        XCTAssertEqual(reply(to: "PING", from: guest), "-NOAUTH Authentication required.")
+        XCTAssertEqual(reply(to: "AUTH a x", from: try connect()), "+OK")
+        run { guest.isAtEnd }
+        XCTAssertEqual(reply(to: "PING", from: user), "+PONG")
+    }
+
+    func test_login_outlastsAChange_unlessTheNodeHeardOfItLate() throws {
+        let client = try connect()
+        XCTAssertEqual(reply(to: "PING", from: client), "+PONG")
+        var book = UserBook(tokenKey: [])
+        book.protect(with: PasswordHash(salt: [], hash: []), resets: false)
+        for (isLate, answer) in [(false, "+PONG"), (true, "-NOAUTH Authentication required.")] {
+            clients.access.follow(book, isKnown: true, isLate: isLate)
+            XCTAssertEqual(reply(to: "PING", from: client), answer)
+        }
     }
 
     func test_clientKill_ofAnother_andOfItself() throws {

@@ -2,7 +2,8 @@ import TorcProcedures
 import TorcProtocol
 import TorcRedis
 
-/// What a `CommandSeries` would come to at a node that is alone, without a copy of its commands or of their replies.
+/// What a `CommandSeries` would come to at a node that is alone, without a copy of its commands or of their replies. Only for who may
+/// do everything: no rule is looked at here.
 extension RedisConversation {
     private typealias Words = UnsafeBufferPointer<UnsafeRawBufferPointer>
 
@@ -12,7 +13,8 @@ extension RedisConversation {
 
     /// - Returns: whether any command was taken up.
     func takeInPlace() -> Bool {
-        guard let requests = clients.requests, requests.isAlone, session.takesPlain, clients.redis.takesPlain, seen == nil,
+        guard let requests = clients.requests, requests.isAlone, session.rights == nil, session.takesPlain,
+            clients.redis.takesPlain, seen == nil,
             answers.isEmpty
         else { return false }
         var size = 0
