@@ -11,7 +11,8 @@ struct Lockout {
     /// - Parameter last: the one before, where no server has answered since.
     init(_ error: TorcError, at time: UInt64, after last: Lockout?) {
         self.error = error
-        pause = last.map { min(2 * $0.pause, Self.pauseMax) } ?? Self.pauseMin
+        // Lines that were opened together count as one try.
+        pause = last.map { time < $0.end ? $0.pause : min(2 * $0.pause, Self.pauseMax) } ?? Self.pauseMin
         end = time + pause
     }
 }
