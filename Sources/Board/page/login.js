@@ -5,6 +5,8 @@
 
 /** A node answers wrong tries late. */
 const LOGIN_PATIENCE = 15000;
+/** By this field the node knows not to have the browser ask for a password, which the browser would keep. */
+const FROM_PAGE = {'X-Requested-With': 'torc'};
 
 class Login {
     constructor(section, button) {
@@ -26,8 +28,7 @@ class Login {
 
     /** As `fetch`, in the name of the user. */
     async fetch(path, options) {
-        // By this field the node knows not to have the browser ask for a password, which that would keep.
-        const headers = {'X-Requested-With': 'torc', ...this.session && {Authorization: `Bearer ${this.session.token}`}};
+        const headers = {...FROM_PAGE, ...this.session && {Authorization: `Bearer ${this.session.token}`}};
         const answer = await fetch(path, {...options, headers, cache: 'no-store'});
         if (answer.status === 401) this.onUnknown();
         if (answer.status === 403) this.button.hidden = false;
@@ -61,7 +62,7 @@ class Login {
         send.disabled = true;
         write(fault, '');
         try {
-            const answer = await fetch('login', {method: 'POST', headers: {Authorization: `Basic ${basic}`}, signal: AbortSignal.timeout(LOGIN_PATIENCE)});
+            const answer = await fetch('login', {method: 'POST', headers: {...FROM_PAGE, Authorization: `Basic ${basic}`}, signal: AbortSignal.timeout(LOGIN_PATIENCE)});
             const told = await answer.json();
             if (answer.ok) {
                 // The node counts whole seconds.
