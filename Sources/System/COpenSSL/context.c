@@ -3,6 +3,10 @@
 
 #include "internal.h"
 
+/* By default OpenSSL frees all its state in exit(), and another thread that uses it or ends just then crashes.
+   Only its first initialization can switch that off. */
+__attribute__((constructor)) static void keep_state_at_exit(void) { OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL); }
+
 static torc_tls_context *make(bool is_server, int version_min) {
     torc_tls_context *context = calloc(1, sizeof *context);
     if (!context) return NULL;
