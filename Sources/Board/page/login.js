@@ -19,7 +19,7 @@ class Login {
             event.preventDefault();
             this.enter();
         });
-        button.addEventListener('click', () => this.session ? this.leave('You are logged out.') : this.demand());
+        button.addEventListener('click', () => this.session ? this.logOut() : this.demand());
         if (this.session) Object.assign(button, {hidden: false, textContent: `Log out ${this.session.user}`});
         section.querySelector('.plain').hidden = isSecureContext;
     }
@@ -42,7 +42,10 @@ class Login {
     }
 
     /** An error of the node, for people. */
-    words(error) { return error.replace(/^NOPERM this user has no permissions to/, () => `${this.session?.user ?? 'The default user'} may not`); }
+    words(error) {
+        return error.replace('one of the keys used as arguments', 'this key')
+            .replace(/^NOPERM this user has no permissions to/, () => `${this.session?.user ?? 'The default user'} may not`);
+    }
 
     demand() {
         if (this.isAsking) return;
@@ -75,6 +78,12 @@ class Login {
         }
         send.disabled = false;
         password.focus();
+    }
+
+    logOut() {
+        // The address names the key that was looked at.
+        history.replaceState(null, '', location.pathname);
+        this.leave('You are logged out.');
     }
 
     leave(why) {
