@@ -14,7 +14,7 @@ def missing():
 
 
 class Browser(Server):
-    def __init__(self, width=1280, height=800):
+    def __init__(self, width=1280, height=800, flags=()):
         super().__init__(free_ports(1)[0])
         self.session = None
         folder = processes.folder('torc-browser.')
@@ -24,7 +24,7 @@ class Browser(Server):
         options = {'args': ['--headless=new', f'--window-size={width},{height}', '--no-sandbox', '--disable-gpu', '--hide-scrollbars',
                             '--disable-dev-shm-usage', '--no-first-run', '--disable-background-networking', '--disable-component-update',
                             '--disable-sync', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost',
-                            f'--user-data-dir={folder}/profile'],
+                            f'--user-data-dir={folder}/profile', *flags],
                    'binary': shutil.which('chromium')}
         capabilities = {'alwaysMatch': {'browserName': 'chrome', 'goog:chromeOptions': options, 'goog:loggingPrefs': {'browser': 'ALL'}}}
         self.session = self.call('POST', '/session', {'capabilities': capabilities})['sessionId']

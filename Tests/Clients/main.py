@@ -11,11 +11,11 @@ import unittest
 import processes
 import settings
 
-<<<<<<< HEAD
 MODULES = ['test_tester', 'test_differential', 'test_introspection', 'test_connections', 'test_transactions', 'test_tools',
            'test_http', 'test_metrics', 'test_plan', 'test_board', 'test_hostile', 'test_routing', 'test_pubsub', 'test_lua',
            'test_databases', 'test_scripts', 'test_applications', 'test_collections', 'test_streams', 'test_backup',
-           'test_waiting', 'test_queues', 'test_secret', 'test_certificates', 'test_relocation', 'test_rules', 'test_users']
+           'test_waiting', 'test_queues', 'test_secret', 'test_certificates', 'test_relocation', 'test_rules', 'test_users',
+           'test_protected']
 
 
 class Verdicts(unittest.TestResult):
