@@ -17,6 +17,8 @@ JSON = {1: 0.95, 16: 0.8, 64: 0.6}
 # Database 1, scripts, PUBLISH, collections: one node ÷ the faster of Redis and Valkey; three ÷ Redis with two replicas and WAIT 1.
 APPLICATIONS = {1: 1.0, 16: 1.2}
 APPLICATIONS_REPLICATED = 0.9
+TLS = {1: 1.0, 16: 1.2}   # ÷ Redis or Valkey with TLS
+SECRET = 0.85             # SET on three nodes with a ring secret ÷ without
 REPLICATED_SET = 1.5      # ÷ Redis with two replicas and WAIT 1
 REPLICATED_SET_THROUGH_ANY = {1: 0.9, 16: 1.0}
 QUORUM_GET = 0.6          # ÷ a GET at one

@@ -15,9 +15,12 @@ sys.path.insert(0, os.path.join(os.path.dirname(HERE), 'Clients'))
 import chart  # noqa: E402
 import processes  # noqa: E402
 import scenes  # noqa: E402
+import security  # noqa: E402
 import settings  # noqa: E402
 import tables  # noqa: E402
 from stores import Valkey  # noqa: E402
+
+SCENES = scenes.ALL | {'security': security.scene}
 
 
 def output(*command):
@@ -85,14 +88,14 @@ def main():
     parser.add_argument('-runs', type=int, help='runs of each side where two are compared (5); more where the machine is noisy')
     parser.add_argument('-bin', default=os.path.join(ROOT, '.build', 'release'), help='folder of torc-node, torc and torc-sim')
     parser.add_argument('-out', default=os.path.join(ROOT, 'docs'), help='folder to write to')
-    parser.add_argument('-only', help=f'some of {", ".join(scenes.ALL)}, with commas')
+    parser.add_argument('-only', help=f'some of {", ".join(SCENES)}, with commas')
     options = parser.parse_args()
     settings.short, settings.seconds, settings.binaries = options.short, options.seconds, os.path.abspath(options.bin)
     if options.runs is not None and options.runs < 1: parser.error(f'-runs: at least 1, not {options.runs}')
     settings.runs = options.runs
-    names = options.only.split(',') if options.only else list(scenes.ALL)
-    unknown = [name for name in names if name not in scenes.ALL]
-    if unknown: parser.error(f'-only: there is no {unknown[0]}; there are {", ".join(scenes.ALL)}')
+    names = options.only.split(',') if options.only else list(SCENES)
+    unknown = [name for name in names if name not in SCENES]
+    if unknown: parser.error(f'-only: there is no {unknown[0]}; there are {", ".join(SCENES)}')
     if what := missing(): parser.exit(2, f'bench: missing: {what}\n')
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP): signal.signal(number, processes.end_by_signal)
     report = {'short': options.short, 'rounds': scenes.runs(), 'rounds_alone': scenes.rounds(),
@@ -100,7 +103,7 @@ def main():
               'machine': machine(), 'versions': versions(), 'rows': [], 'failures': []}
     for name in names:
         print(f'bench: {name}', file=sys.stderr, flush=True)
-        try: report['rows'] += [row.report() for row in scenes.ALL[name]()]
+        try: report['rows'] += [row.report() for row in SCENES[name]()]
         except Exception as error:  # what the others came to must not be lost with it
             traceback.print_exc()
             report['failures'].append(f'{name}: {type(error).__name__}: {error}')
