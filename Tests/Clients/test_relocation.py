@@ -45,6 +45,19 @@ class Relocations(unittest.TestCase):
 
     def test_database_0_is_swapped_whole(self): self.check_swap(0, 1)
 
+    def test_a_swap_of_database_0_gets_through_among_copies(self):
+        client, over = self.client(2), threading.Event()
+
+        def keep(database):
+            other = self.client(database)
+            while not over.is_set():
+                with contextlib.suppress(redis.ResponseError): other.set('a', 1), other.copy('a', 'a', 2 + (database + 1) % 4, replace=True)
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            try:
+                for number in range(8): pool.submit(keep, 2 + number % 4)
+                for _ in range(settings.amount(1, 10)): self.assertTrue(client.swapdb(0, 1))
+            finally: over.set()
+
     def test_a_swap_serves_who_waits_and_aborts_who_watches(self):
         one, other = self.client(1), self.client(2)
         one.set('watched', 1), other.set('watched', 1), other.rpush('jobs', 'job')

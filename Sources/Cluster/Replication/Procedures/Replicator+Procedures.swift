@@ -109,14 +109,21 @@ extension Replicator {
                 let reason =
                     isStuck(replica(slot))
                     ? "writes of slot \(slot) wait for their majority"
-                    : lockReason(replica(slot)) ?? "slow scripts keep \(me.node) busy"
+                    : lockReason(replica(slot)) ?? "slow scripts, or keys that change their database, keep \(me.node) busy"
                 respond(.outcome(.busy(reason)), to: item.request.number, at: item.origin)
             }
             while let item = held.first, !mustHold(item.request, replica(slot)) {
                 held.removeFirst()
                 take(item.request, from: item.origin)
             }
-            for item in held { leadership.hold(item) }
+            // A lock that was just taken may be one that some of them must not wait for.
+            for item in held {
+                if passesLock(item.request, replica(slot)) {
+                    take(item.request, from: item.origin)
+                } else {
+                    leadership.hold(item)
+                }
+            }
             if !held.isEmpty { procedures.holding.insert(slot) }
         }
     }

@@ -16,6 +16,8 @@ final class RelocationJob: RedisJob {
     }
 
     func take(_ outcome: Outcome, of tag: Int) {
+        // For WAIT: the decision, from which the rest follows.
+        if case .written(let version, _, _) = outcome { conversation?.lastWrite = (relocation.slots[0], version) }
         conversation?.finish { writer in
             switch (outcome, relocation) {
             case (.written, .swap): writer.ok()

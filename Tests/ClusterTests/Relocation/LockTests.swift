@@ -1,0 +1,101 @@
+import TorcProtocol
+import XCTest
+
+@testable import TorcCluster
+
+/// The ways of a relocation that chance seldom takes in the simulator, on three whole nodes in virtual time.
+final class LockTests: XCTestCase {
+    private let places = [1, 2].map { Relocation.Place([7], in: Database(number: $0)) }.sorted { $0.slot < $1.slot }
+    private var swap: Relocation { .swap(places[0].database, places[1].database) }
+    private var nodes = TestNodes()
+    private var token: UInt64 = 1_000
+
+    override func setUp() {
+        nodes = TestNodes()
+        let first = nodes.found(slots: places.map(\.slot))
+        for number in 2...3 { _ = nodes.join(TestNodes.settings(number), through: first) }
+        nodes.run(for: .seconds(8))
+        for host in nodes.hosts { host.node?.replicator.procedures.olderNode = { nil } }
+        for index in 0...1 { ask(.set(value: [UInt8(index)], ttlMilliseconds: nil), index) }
+    }
+
+    @discardableResult
+    private func ask(_ operation: TorcProtocol.Operation, _ index: Int) -> Outcome? {
+        let host = nodes.hosts[0]
+        token += 1
+        nodes.turn(host) {
+            $0.coordinator.submit(
+                operation, key: places[index].name, slot: places[index].slot, consistency: .quorum, token: token)
+        }
+        nodes.run(until: { host.answers[token] != nil }, within: .seconds(4))
+        return host.answers[token]
+    }
+
+    private var values: [[UInt8]?] { (0...1).map { if case .found(let entry) = ask(.get, $0) { entry.value } else { nil } } }
+
+    private func lock(_ index: Int, for relocation: Relocation, home: SlotLock.ID? = nil) -> SlotLock.ID {
+        guard case .written(let version, _, _) = ask(.relocation(.lock(relocation, home: home)), index) else {
+            XCTFail("no lock")
+            return SlotLock.ID(slot: places[index].slot, version: .zero)
+        }
+        return SlotLock.ID(slot: places[index].slot, version: version)
+    }
+
+    /// What a driver does up to the decision.
+    private func prepare() -> [SlotLock.ID] {
+        let home = lock(0, for: swap)
+        let locks = [home, lock(1, for: swap, home: home)]
+        for index in 0...1 {
+            let change = LogEntry.KeyedChange(
+                key: places[index].stagedName, change: .set(.plain([UInt8(1 - index)]), expiry: nil))
+            ask(.relocation(.stage(locks[index].version, [change])), index)
+        }
+        return locks
+    }
+
+    func test_driver_thatFallsSilentBeforeTheDecision_changesNothingAndCannotDecideLater() {
+        let locks = prepare()
+        XCTAssertEqual(values, [[0], [1]])
+        XCTAssertEqual(ask(.relocation(.commit(locks[0].version, others: [locks[1]])), 0), .refused(.interrupted))
+        XCTAssertEqual(values, [[0], [1]])
+    }
+
+    func test_driver_thatFallsSilentBehindTheDecision_hasItsWorkEnded() {
+        let locks = prepare()
+        ask(.relocation(.commit(locks[0].version, others: [locks[1]])), 0)
+        XCTAssertEqual(values, [[1], [0]])
+    }
+
+    func test_lock_thatComesAgainBehindTheDecision_removesNothing() {
+        let locks = prepare()
+        ask(.relocation(.commit(locks[0].version, others: [locks[1]])), 0)
+        ask(.relocation(.commit(locks[1].version)), 1)
+        _ = lock(1, for: swap, home: locks[0])
+        XCTAssertEqual(values, [[1], [0]])
+    }
+
+    func test_request_thatWaitsLongForALock_hearsWhy() {
+        let away = SlotLock.ID(slot: Slot(key: []), version: Version(rawValue: 1))
+        _ = lock(1, for: swap, home: away)
+        XCTAssertEqual(
+            ask(.delete, 1),
+            .busy("slot \(places[1].slot) waits for the end of a SWAPDB between databases, which slot 0 has to decide"))
+    }
+
+    func test_swap_whereANodeIsFull_changesNothing() {
+        nodes.turn(nodes.hosts[1]) { $0.replicator.onShortage(.memory) }
+        guard case .full = ask(.relocation(.whole(swap)), 0) else { return XCTFail("it was not refused") }
+        XCTAssertEqual(values, [[0], [1]])
+    }
+
+    func test_move_ofTooMuch_isRefused() {
+        let head = CollectionHead(
+            .list, id: CollectionID(version: .zero, number: 1), pageBytes: UInt64(Limits.relocationBytesMax) + 1)
+        var bytes = [UInt8](repeating: 0, count: head.bytes)
+        head.write(to: &bytes)
+        ask(.write(Write(.set(.collection(bytes)), for: .forever)), 0)
+        ask(.delete, 1)
+        XCTAssertEqual(ask(.relocation(.whole(.move(places[0], to: places[1]))), 0), .refused(.relocationTooLarge))
+        XCTAssertEqual(values, [bytes, nil])
+    }
+}
