@@ -162,15 +162,27 @@ extension Replicator {
         var standing: Planner.Standing = hasRoom(member) ? [.isAlive, .mayCome] : .isAlive
         guard let flow = leadership.flow(to: member), flow.isDeclared else { return standing }
         if flow.acknowledged == replica.log.position { standing.insert(.hasEverything) }
-        if flow.acknowledged >= replica.log.commit || replica.log.count(after: flow.acknowledged) < Self.lagMax {
+        if isClose(flow.acknowledged, in: replica) {
             standing.insert(.isReady)
             if peers[member.node]?.isStopping != true, !awaitsDigest(of: member, in: replica) { standing.insert(.mayLead) }
+        } else {
+            // Nothing else tells when it has caught up.
+            agenda.watch(replica.slot)
         }
         return standing
     }
 
     /// Whose copy lacks fewer writes has them before clients notice that the slot is closed.
     private static let lagMax = 64
+
+    /// Under thousands of writes a second more than `lagMax` are always on their way: then it counts how old the first of them is.
+    private func isClose(_ position: Version, in replica: Replica) -> Bool {
+        let lag = replica.log.count(after: position)
+        guard position < replica.log.commit, lag >= Self.lagMax else { return true }
+        let written = replica.log[replica.log.count - lag].timestamp
+        return replica.log.reaches(position) && written <= wallTime
+            && .milliseconds(wallTime.milliseconds - written.milliseconds) < settings.closingTimeout / 5
+    }
 
     private func stepClosing(
         _ replica: Replica, _ leadership: Leadership, next: [Member], since: Instant
