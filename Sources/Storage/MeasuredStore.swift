@@ -19,7 +19,9 @@ extension DiskStore: MeasuredStore {
     package func measure(_ text: inout MetricsText) {
         table.measure(limit: memoryBytesMax, &text)
         text.add(
-            "torc_disk_lookups_total", .counter, "Keys that were looked up on disk, since they are not in memory.", diskLookUps)
+            "torc_disk_lookups_total", .counter, "Keys that were looked up on disk, since they are not in memory.",
+            loopLookUps + lookUps.count)
+        text.add("torc_disk_blocking_lookups_total", .counter, "Those during which the node did nothing else.", loopLookUps)
         text.add(
             "torc_log_sync_duration_seconds", "Syncs of the log, each for all writes that waited.", [([], syncTimes)])
         text.add("torc_log_written_bytes_total", .counter, "Bytes that have come to the log.", logBytes)

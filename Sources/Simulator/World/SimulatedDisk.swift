@@ -70,6 +70,11 @@ package final class SimulatedDisk: Store {
         return StoreChunk(entries: taken, isLast: taken.count == rest.count)
     }
 
+    // Reads ahead take as long as the syncs under way, or a stall.
+    package var isBehind: Bool { !waiting.isEmpty }
+    package func isPreparing(_ slot: Slot) -> Bool { !waiting.isEmpty }
+    package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { now >= stalledUntil }
+
     package func expiries(in slot: Slot, from: Timestamp, countMax: Int) -> [Expiry] {
         Expiry.all(of: live.tables[slot] ?? [:], from: from, countMax: countMax)
     }

@@ -37,6 +37,7 @@ extension DiskStore {
     }
 
     package func append(_ entry: LogEntry, to slot: Slot) {
+        if table.hasOverflowed { prepare(for: entry, in: slot) }
         batch.put(
             .log, key: StorageKey.log(slot, entry.version), value: StorageRecord.bytes(entry, sizeHint: entry.size))
     }
@@ -50,7 +51,11 @@ extension DiskStore {
         if let value { batch.put(.meta, key: key, value: value) } else { batch.delete(.meta, key: key) }
     }
 
-    package func freeRemoved() { table.tidy() }
+    package func freeRemoved() {
+        table.tidy()
+        takeFindings()
+        stretches.onTick()
+    }
 
     package func removeAll(in slot: Slot) {
         table.removeAll(in: slot, batch: sequence)

@@ -4,6 +4,7 @@ import TorcProtocol
 extension DiskStore {
     package func entry(in slot: Slot, key: [UInt8]) throws(StoreError) -> Entry? {
         try checkOpen()
+        if table.hasOverflowed { takeFindings() }
         let finding = key.withUnsafeBytes { bytes -> (isKnown: Bool, entry: Entry?) in
             switch table.find(bytes, in: slot) {
             case .entry(let view): (true, view.entry)
@@ -26,7 +27,9 @@ extension DiskStore {
 
     /// Asks the database, on this thread, for what has left the table or never came there, and takes it in.
     private func fetch(_ key: [UInt8], in slot: Slot) throws(StoreError) -> Entry? {
-        diskLookUps += 1
+        loopLookUps += 1
+        // They are needed next.
+        beginLookUps()
         let bytes: [UInt8]?
         do throws(RocksError) {
             bytes = try database.get(.data, key: StorageKey.data(slot, key))
@@ -43,7 +46,7 @@ extension DiskStore {
     /// Buckets that are looked at for what may leave the table with each entry that comes, and one more for so many of its
     /// bytes: so as much leaves as comes, also where few large entries are spread over many slots.
     private static let bucketsPerFetch = 128
-    private static let bytesPerBucket = 128
+    static let bytesPerBucket = 128
 
     package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { table.prefetch(requests) }
 

@@ -10,7 +10,8 @@ import TorcProtocol
 /// the log.
 ///
 /// Where the table has all of a slot no read asks the disk, for what is not there either. Beyond `memoryBytesMax` entries leave
-/// the table that are in the database and were not looked at lately; a look-up of one asks the database, on the loop thread.
+/// the table that are in the database and were not looked at lately; a look-up of one asks the database: on another thread
+/// where it is foreseen (`DiskStore+Preparing`), else on the loop thread.
 /// Invariant: of each key the table has what was last done to it, or the database has that, and then the table has nothing of it
 /// or the same; in a slot of which anything has left, a removal stays in the table until the database knows it.
 package final class DiskStore: Store {
@@ -23,6 +24,10 @@ package final class DiskStore: Store {
     /// Buckets that are looked at for what may leave the table with each batch.
     private static let bucketsPerBatch = 2_048
 
+    /// Once entries have left the table, RocksDB's cache gets one part of so many of the memory: without indexes and filters at
+    /// hand a look-up reads some blocks of every level.
+    private static let cacheShare = 16
+
     let path: String
     let database: RocksDatabase
     let table: Table
@@ -32,6 +37,13 @@ package final class DiskStore: Store {
     let memoryBytesMax: Int
     /// What is left of that for the table at the moment.
     private var tableBytesMax: Int
+    /// What RocksDB's cache has got of it; nil: no entry has left the table yet.
+    private var cacheBytes: Int?
+    let copyBehindBytesMax: Int
+    let lookUps: LookUps
+    let stretches: Stretches
+    /// Of the batch that was closed last.
+    private(set) var lastTicket: Ticket = 0
     private let log: Log
     private let thread: SyncThread
     private let times: SyncTimes
@@ -47,8 +59,8 @@ package final class DiskStore: Store {
     private let policy: SyncPolicy
     /// Bytes that have come to the log.
     private(set) var logBytes = 0
-    /// Keys that were asked of the database.
-    var diskLookUps: UInt64 = 0
+    /// Keys that were asked of the database on the loop thread.
+    var loopLookUps: UInt64 = 0
     /// RocksDB was too far behind them when the latest batch came: that is durable, and answered, when it has caught up a
     /// little. So clients wait, and the loop does not.
     private var isCrowded = false
@@ -61,8 +73,8 @@ package final class DiskStore: Store {
     /// - Parameters:
     ///   - memoryBytesMax: what the table may take; 0: no limit.
     ///   - openTablesMax: files of RocksDB that may be open at a time.
-    ///   - wake: called when `durable` has grown later than in `commit`, and when `failure` is set; mostly on another
-    ///     thread, and never after `close`.
+    ///   - wake: called when `durable` has grown later than in `commit`, when something was fetched, and when `failure`
+    ///     is set; mostly on another thread, and never after `close`.
     package convenience init(
         in folder: DataFolder, policy: SyncPolicy, memoryBytesMax: Int = 0, openTablesMax: Int = 256,
         wake: @escaping @Sendable () -> Void
@@ -107,6 +119,9 @@ package final class DiskStore: Store {
         sequence = opening.last + 1
         memoryBytesMax = tuning.memoryBytesMax
         tableBytesMax = tuning.memoryBytesMax
+        copyBehindBytesMax = tuning.copyBehindBytesMax
+        lookUps = LookUps(database, tuning: tuning, wake: wake)
+        stretches = Stretches(database, tuning: tuning, wake: wake)
         self.policy = policy
         if let error = thread.start() {
             abandon()
@@ -148,6 +163,8 @@ package final class DiskStore: Store {
     package func close() {
         guard isOpen else { return }
         thread.stop()
+        lookUps.stop()
+        stretches.stop()
         database.stopTidying()
         tidier.stop()
         writeBack.stop(isWhole: thread.failure == nil)
@@ -159,7 +176,11 @@ package final class DiskStore: Store {
         return room.isNearlyFull ? .endOfDisk : .disk
     }
 
-    package var durable: Ticket { thread.durable }
+    package var durable: Ticket {
+        guard table.hasOverflowed, let awaited = lookUps.awaited else { return thread.durable }
+        return min(thread.durable, awaited - 1)
+    }
+
     /// How long syncs of the log took.
     package var syncTimes: DurationHistogram { times.latest }
     package var position: UInt64 { log.ends.synced }
@@ -184,9 +205,14 @@ package final class DiskStore: Store {
             }
             redone = nil
         }
+        if table.hasOverflowed {
+            beginLookUps()
+            takeFindings()
+        }
         makeRoom(bucketsMax: Self.bucketsPerBatch)
         let (ticket, isCrowded) = thread.close(hasChanges: hasChanges, mustSync: mustSync, end: logBytes)
         self.isCrowded = isCrowded
+        lastTicket = ticket
         return ticket
     }
 
@@ -195,7 +221,9 @@ package final class DiskStore: Store {
 
     /// Looks at so many buckets of the table for what may leave it, if it takes too much.
     func makeRoom(bucketsMax: Int) {
-        if table.bytes > tableBytesMax { table.evict(bytesMax: tableBytesMax, stored: stored, bucketsMax: bucketsMax) }
+        if table.hasOverflowed, cacheBytes == nil { cacheBytes = database.growCache(to: memoryBytesMax / Self.cacheShare) }
+        let bytesMax = tableBytesMax - (cacheBytes ?? 0)
+        if table.bytes > bytesMax { table.evict(bytesMax: bytesMax, stored: lookUps.stored ?? stored, bucketsMax: bucketsMax) }
     }
 
     /// The database has every batch up to here.

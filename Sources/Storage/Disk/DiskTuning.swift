@@ -18,10 +18,16 @@ struct DiskTuning: Sendable {
     var flushBytes = 64 << 20
     /// So many bytes of log may be not in the database. Beyond, answers to writers wait, and a quarter beyond that the loop.
     var behindBytesMax = 1 << 30
+    /// From so many on copies wait: fewer than `waitingBytesMax`, so that no copy makes the loop write.
+    var copyBehindBytesMax = 48 << 20
+    /// What is read at a time ahead of who goes through a slot that is not whole.
+    var stretchBytes = 4 << 20
     /// What the table may take, as far as what is not in the database yet and what expires lets it.
     var memoryBytesMax = Int.max
     /// Told on any thread.
     var onStep: (@Sendable (StorageStep) -> Void)?
+    /// Told on a thread that is about to read what the loop will need: tests hold it there.
+    var onReadAhead: (@Sendable () -> Void)?
 }
 
 extension DiskTuning {

@@ -11,6 +11,8 @@ final class RocksBatch {
     private(set) var pointer = rocksdb_writebatch_create()
     /// Of keys and values.
     private var bytes = 0
+    /// Records of the family `data` that it deletes.
+    private(set) var dataRemovals = 0
     /// Handles, by the raw value of their family.
     private let families: [OpaquePointer?]
 
@@ -19,7 +21,7 @@ final class RocksBatch {
     deinit { rocksdb_writebatch_destroy(pointer) }
 
     func removeAll() {
-        defer { bytes = 0 }
+        defer { (bytes, dataRemovals) = (0, 0) }
         guard bytes > Self.bytesKept else { return rocksdb_writebatch_clear(pointer) }
         rocksdb_writebatch_destroy(pointer)
         pointer = rocksdb_writebatch_create()
@@ -29,6 +31,7 @@ final class RocksBatch {
     func add(_ family: RocksFamily, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) {
         let handle = families[family.rawValue]
         bytes += key.count + (value?.count ?? 0)
+        if value == nil, family == .data { dataRemovals += 1 }
         guard let value else { return rocksdb_writebatch_delete_cf(pointer, handle, key.chars, key.count) }
         rocksdb_writebatch_put_cf(pointer, handle, key.chars, key.count, value.chars, value.count)
     }

@@ -16,14 +16,23 @@ extension RocksDatabase {
     ///   - isUrgent: however few these are.
     /// - Returns: whether that was enough.
     func tidy(removals: Int, isUrgent: Bool = false) throws(RocksError) -> Bool {
-        let (least, overflow) = UInt64(removals).multipliedReportingOverflow(by: Self.mergedPerRemoval)
-        guard isUrgent || overflow || least >= number("rocksdb.estimate-num-keys", of: .data) else { return false }
+        guard isUrgent || isWorthMerging(removals) else { return false }
+        let ofData = dataRemovals.load(ordering: .relaxed)
         try flush()
-        mergeAll(.data)
+        // Log entries and request ids are deleted with any writes: no reason to write gigabytes of entries anew.
+        if isUrgent || dataBytes <= tuning.mergedBytesMax || isWorthMerging(ofData) {
+            dataRemovals.subtract(ofData, ordering: .relaxed)
+            mergeAll(.data)
+        }
         // Bounded by the backlog.
         mergeAll(.log)
         if number("rocksdb.total-sst-files-size", of: .meta) <= Self.metaBytesMax { mergeAll(.meta) }
         return true
+    }
+
+    private func isWorthMerging(_ removals: Int) -> Bool {
+        let (least, overflow) = UInt64(removals).multipliedReportingOverflow(by: Self.mergedPerRemoval)
+        return overflow || least >= number("rocksdb.estimate-num-keys", of: .data)
     }
 
     /// Removes table files that have nothing outside of the range, unread. Other records of it stay, and older ones may show again.

@@ -1,5 +1,6 @@
 import CTorcRocksDB
 import Glibc
+import Synchronization
 import TorcProtocol
 
 /// RocksDB's C interface in Swift's terms; every unsafe pointer to it is in this folder.
@@ -13,7 +14,10 @@ final class RocksDatabase: @unchecked Sendable {
     private let unloggedOptions: OpaquePointer?
     private let readOptions: OpaquePointer?
     private let batch: RocksBatch
-    private let unmergedFilesMax: Int
+    private let cache: OpaquePointer?
+    let tuning: RocksTuning
+    /// Records of the family `data` that were deleted since it was tidied.
+    let dataRemovals = Atomic(0)
 
     /// The names of the column families of the database at `path`.
     static func familyNames(at path: String) throws(RocksError) -> [String] {
@@ -39,7 +43,10 @@ final class RocksDatabase: @unchecked Sendable {
     init(path: String, tuning: RocksTuning) throws(RocksError) {
         try RocksError.checkLibrary()
         Self.lowerBackgroundPriority()
-        let options = try tuning.makeOptions()
+        let cache = tuning.makeCache()
+        var isOpen = false
+        defer { if !isOpen { rocksdb_cache_destroy(cache) } }
+        let options = try tuning.makeOptions(cache: cache)
         defer { rocksdb_options_destroy(options) }
         let names = RocksFamily.allCases.map { strdup($0.name) }
         defer { names.forEach { free($0) } }
@@ -58,7 +65,9 @@ final class RocksDatabase: @unchecked Sendable {
         unloggedOptions = rocksdb_writeoptions_create()
         readOptions = rocksdb_readoptions_create()
         batch = RocksBatch(families: handles)
-        unmergedFilesMax = tuning.unmergedFilesMax
+        self.cache = cache
+        self.tuning = tuning
+        isOpen = true
         rocksdb_writeoptions_disable_WAL(unloggedOptions, 1)
     }
 
@@ -69,6 +78,14 @@ final class RocksDatabase: @unchecked Sendable {
         rocksdb_writeoptions_destroy(unloggedOptions)
         families.forEach { rocksdb_column_family_handle_destroy($0) }
         rocksdb_close(database)
+        rocksdb_cache_destroy(cache)
+    }
+
+    /// - Returns: by how much the cache is larger than at first.
+    func growCache(to bytes: Int) -> Int {
+        guard bytes > tuning.blockCacheBytes else { return 0 }
+        rocksdb_cache_set_capacity(cache, bytes)
+        return bytes - tuning.blockCacheBytes
     }
 
     func get(_ family: RocksFamily, key: [UInt8]) throws(RocksError) -> [UInt8]? {
@@ -143,6 +160,7 @@ final class RocksDatabase: @unchecked Sendable {
         defer { batch.removeAll() }
         fill(batch)
         try RocksError.check { rocksdb_write(database, logged ? writeOptions : unloggedOptions, batch.pointer, $0) }
+        dataRemovals.add(batch.dataRemovals, ordering: .relaxed)
     }
 
     /// Syncs what was written before and logged.
@@ -154,7 +172,13 @@ final class RocksDatabase: @unchecked Sendable {
     /// the next write or flush tells which.
     var isBehind: Bool {
         number("rocksdb.background-errors", of: .data) == 0
-            && RocksFamily.allCases.contains { unmergedFiles(of: $0) >= unmergedFilesMax }
+            && RocksFamily.allCases.contains { unmergedFiles(of: $0) >= tuning.unmergedFilesMax }
+    }
+
+    /// How near it is to that: 0 up to half as many files, then up to 100.
+    var percentBehind: Int {
+        let files = RocksFamily.allCases.reduce(0) { max($0, unmergedFiles(of: $1)) }
+        return min(max(200 * files / tuning.unmergedFilesMax - 100, 0), 100)
     }
 
     /// So many files of level 0 are merged by themselves.

@@ -20,7 +20,7 @@ struct RocksTuning: Sendable {
     var tidying = Tidier.Patience()
 
     /// The caller destroys them with `rocksdb_options_destroy`.
-    func makeOptions() throws(RocksError) -> OpaquePointer? {
+    func makeOptions(cache: OpaquePointer?) throws(RocksError) -> OpaquePointer? {
         let defaults = rocksdb_options_create()
         defer { rocksdb_options_destroy(defaults) }
         guard let options = rocksdb_options_create() else { return nil }
@@ -41,14 +41,17 @@ struct RocksTuning: Sendable {
         rocksdb_options_set_bytes_per_sync(options, 1 << 20)
         setPatience(options)
         setReporting(options)
-        setTables(options)
+        setTables(options, cache: cache)
         return options
     }
 
     /// Those that its C interface has no calls for. After a failure nothing is to be written, at the end neither; else it was
-    /// flushed before. The hint is one for all records, that of the prefix of no bytes.
+    /// flushed before. The hint is one for all records, that of the prefix of no bytes. Files that were merged away are
+    /// removed by RocksDB's threads, not by the last who read them, which may be the loop. Open files are counted together: in 64
+    /// parts some are closed and opened all the time, long before there are `openFilesMax`.
     private var textOptions: String {
         "avoid_flush_during_shutdown=true" + (hasHint ? ";memtable_insert_with_hint_prefix_extractor=fixed:0" : "")
+            + ";avoid_unnecessary_blocking_io=true;table_cache_numshardbits=0"
             + ";target_file_size_base=\(tableBytes);max_bytes_for_level_base=\(4 * tableBytes);max_compaction_bytes=\(mergedBytesMax)"
     }
 
@@ -78,16 +81,17 @@ struct RocksTuning: Sendable {
         rocksdb_options_set_stats_persist_period_sec(options, 0)
     }
 
-    private func setTables(_ options: OpaquePointer?) {
+    private func setTables(_ options: OpaquePointer?, cache: OpaquePointer?) {
         let tables = rocksdb_block_based_options_create()
-        let cache = makeCache()
         rocksdb_block_based_options_set_block_cache(tables, cache)
         rocksdb_block_based_options_set_filter_policy(tables, rocksdb_filterpolicy_create_bloom_full(10))
         rocksdb_block_based_options_set_cache_index_and_filter_blocks(tables, 1)
         rocksdb_block_based_options_set_pin_l0_filter_and_index_blocks_in_cache(tables, 1)
+        // A block ends before a record that does not fit, however little it has: else a small value is read with the large one
+        // behind it. 100 would turn that off.
+        rocksdb_block_based_options_set_block_size_deviation(tables, 99)
         setPieces(tables)
         rocksdb_options_set_block_based_table_factory(options, tables)
-        rocksdb_cache_destroy(cache)
         rocksdb_block_based_options_destroy(tables)
     }
 
@@ -100,8 +104,8 @@ struct RocksTuning: Sendable {
         rocksdb_block_based_options_set_pin_top_level_index_and_filter(tables, 1)
     }
 
-    /// In one part: a part of many has no room for a filter as older files have them, and one thread reads at a time.
-    private func makeCache() -> OpaquePointer? {
+    /// In one part: a part of many has no room for a filter as older files have them. The caller destroys it.
+    func makeCache() -> OpaquePointer? {
         let options = rocksdb_lru_cache_options_create()
         defer { rocksdb_lru_cache_options_destroy(options) }
         rocksdb_lru_cache_options_set_capacity(options, blockCacheBytes)

@@ -32,6 +32,8 @@ final class Table {
     /// Where the search for what may leave goes on.
     private var hand = (slot: 0, bucket: 0)
     private let seed: UInt64
+    /// Whether there has ever been a slot that was not whole.
+    private(set) var hasOverflowed = false
 
     /// - Parameter seed: of the hashes; unknown to clients, so that they cannot choose keys that collide.
     init(seed: UInt64 = .random(in: 0 ... .max), slackBytes: Int = Heap.usualSlackBytes) {
@@ -60,7 +62,10 @@ final class Table {
     func isWhole(_ slot: Slot) -> Bool { place(slot.index).pointee.isWhole }
 
     /// The database has entries that are not here.
-    func setPartial(_ slot: Slot) { place(slot.index).pointee.setPartial() }
+    func setPartial(_ slot: Slot) {
+        place(slot.index).pointee.setPartial()
+        hasOverflowed = true
+    }
 
     // MARK: Reading
 
@@ -78,6 +83,9 @@ final class Table {
         defer { entry.isRecent = true }
         return .entry(entry.view)
     }
+
+    /// What is under the key, a removal too, stays when the search for what may leave comes by next.
+    func noteUse(of key: UnsafeRawBufferPointer, in slot: Slot) { place(slot.index).pointee.find(key)?.isRecent = true }
 
     /// Has the memory fetched that finding their keys will look at. Each step needs what the one before brought, and takes
     /// it for all keys at once.
@@ -231,6 +239,7 @@ final class Table {
             let table = beginChange(of: slot)
             let next = table.pointee.evict(from: hand.bucket, countMax: part, stored: stored, &heap)
             endChange(of: table)
+            if !table.pointee.isWhole { hasOverflowed = true }
             left -= max(Self.slotCost, min(part, place(slot.index).pointee.capacity))
             hand = next.map { (hand.slot, $0) } ?? ((hand.slot + 1) % Slot.count, 0)
         }

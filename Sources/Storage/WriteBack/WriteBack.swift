@@ -30,6 +30,9 @@ final class WriteBack: Sendable {
 
     /// Between two looks at whether RocksDB is still behind with merging.
     private static let lookMilliseconds = 20
+    /// Just before that it gets so much. It is slowed down little by little, since a halt lasts for a whole merge, many seconds,
+    /// and where the log is full no write is answered meanwhile.
+    private static let slowestBytesPerMillisecond = 16 << 10
 
     private let log: Log
     private let room: DiskRoom
@@ -84,6 +87,7 @@ final class WriteBack: Sendable {
                 noteRead: { [self] in
                     noteRead(bytes: $0, stored: $1, onRead)
                     look(database)
+                    rest(milliseconds: $0 / Self.slowestBytesPerMillisecond * database.percentBehind / 100)
                 },
                 mayGoOn: { [self] in mayGoOn(database) },
                 noteFlush: { [self] in flushed.store(state.withLock { $0.read }, ordering: .relaxed) },
@@ -153,9 +157,14 @@ final class WriteBack: Sendable {
             guard database.isBehind else { return true }
             // The log grows meanwhile.
             look(database)
-            let next = timespec.now.adding(milliseconds: Self.lookMilliseconds)
-            state.wait { state in state.end != nil || !timespec.now.isBefore(next) ? .done(()) : .wait(deadline: next) }
+            rest(milliseconds: Self.lookMilliseconds)
         }
+    }
+
+    /// A stop cuts it short.
+    private func rest(milliseconds: Int) {
+        let next = timespec.now.adding(milliseconds: min(milliseconds, 1_000))
+        state.wait { state in state.end != nil || !timespec.now.isBefore(next) ? .done(()) : .wait(deadline: next) }
     }
 
     /// Ends the thread.

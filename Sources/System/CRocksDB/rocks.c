@@ -13,6 +13,7 @@
     each(rocksdb_block_based_options_create) \
     each(rocksdb_block_based_options_destroy) \
     each(rocksdb_block_based_options_set_block_cache) \
+    each(rocksdb_block_based_options_set_block_size_deviation) \
     each(rocksdb_block_based_options_set_cache_index_and_filter_blocks) \
     each(rocksdb_block_based_options_set_filter_policy) \
     each(rocksdb_block_based_options_set_index_type) \
@@ -21,6 +22,7 @@
     each(rocksdb_block_based_options_set_pin_top_level_index_and_filter) \
     each(rocksdb_cache_create_lru_opts) \
     each(rocksdb_cache_destroy) \
+    each(rocksdb_cache_set_capacity) \
     each(rocksdb_close) \
     each(rocksdb_column_family_handle_destroy) \
     each(rocksdb_compact_range_cf_opt) \

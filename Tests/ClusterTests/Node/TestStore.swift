@@ -39,6 +39,10 @@ final class TestStore: Store {
     var shortage: Shortage?
     /// As if each look had to ask a disk.
     var isOnDiskOnly = false
+    var isBehind = false
+    /// Nothing that is prepared comes.
+    var isSlowToRead = false
+    private(set) var prepared: [[UInt8]] = []
     private var live = State()
     private var safe = State()
     private var open: [Change] = []
@@ -81,6 +85,10 @@ final class TestStore: Store {
         }
         return StoreChunk(entries: taken, isLast: taken.count == rest.count)
     }
+
+    func prepare(_ keys: [[UInt8]], in slot: Slot) { prepared += keys }
+    func isPreparing(_ slot: Slot) -> Bool { isSlowToRead }
+    func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { !isSlowToRead }
 
     func expiries(in slot: Slot, from: Timestamp, countMax: Int) -> [Expiry] {
         Expiry.all(of: live.tables[slot] ?? [:], from: from, countMax: countMax)

@@ -50,6 +50,55 @@ final class LargeSlotTests: XCTestCase {
         XCTAssertEqual(joiner.node?.replicator.counted(copy), original.tally)
     }
 
+    func test_copy_waitsForTheDisksOfBothSides_andIsNotGivenUp() throws {
+        let source = nodes.makeRing(1, inSmallPieces)[0]
+        fill(200, at: source)
+        source.store.isSlowToRead = true
+        let joiner = join(source)
+        let copy = try replica(at: joiner)
+        nodes.run(for: .seconds(4))
+        XCTAssertEqual(copy.keys, 1)
+        (source.store.isSlowToRead, joiner.store.isBehind) = (false, true)
+        nodes.run(for: .seconds(2))
+        XCTAssertTrue((10...22).contains(copy.keys), "\(copy.keys)")
+        joiner.store.isBehind = false
+        XCTAssertTrue(nodes.run(until: { copy.isComplete }, within: .seconds(10)))
+        XCTAssertEqual(joiner.node?.replicator.syncCounters.entriesKept, 0, "it never began anew")
+    }
+
+    func test_copy_logBetweenPieces_waitsForTheKeysThatHaveCome() throws {
+        let source = nodes.makeRing(1, inSmallPieces)[0]
+        fill(200, at: source)
+        let joiner = join(source)
+        let copy = try replica(at: joiner)
+        joiner.store.isSlowToRead = true
+        XCTAssertTrue(nodes.run(until: { copy.keys > 5 }))
+        for number in [0, 199] { _ = nodes.submit(source, .set(value: [2], ttlMilliseconds: nil), key(number)) }
+        XCTAssertTrue(nodes.run(until: { !joiner.store.prepared.isEmpty }))
+        XCTAssertEqual(joiner.store.entry(in: slot, key: key(0))?.value, [1])
+        XCTAssertTrue(nodes.run(until: { copy.isComplete }))
+        XCTAssertEqual(joiner.store.prepared, [key(0)])
+        XCTAssertEqual(joiner.store.table(of: slot), source.store.table(of: slot))
+    }
+
+    func test_learner_alwaysHundredsOfWritesBehind_isTakenInOnceTheseAreRecent() throws {
+        let source = nodes.makeRing(1)[0]
+        let joiner = nodes.join(TestNodes.settings(2), through: source)
+        let original = try replica(at: source)
+        func write(steps: Int, syncTime: Duration) {
+            joiner.store.syncTime = { syncTime }
+            for _ in 0..<steps where original.memberCount == 1 {
+                for number in 0..<12 { _ = nodes.submit(source, .set(value: [1], ttlMilliseconds: nil), key(number)) }
+                nodes.run(for: .milliseconds(10))
+            }
+        }
+        write(steps: 300, syncTime: .milliseconds(400))
+        XCTAssertTrue(try replica(at: joiner).isComplete)
+        XCTAssertEqual(original.memberCount, 1)
+        write(steps: 120, syncTime: .milliseconds(100))
+        XCTAssertEqual(original.memberCount, 2)
+    }
+
     func test_logPins_ofTwoNodes_keepWhatTheSlowerOneNeeds() throws {
         let host = nodes.makeRing(1, inSmallPieces)[0]
         let (replicator, replica) = (try XCTUnwrap(host.node?.replicator), try replica(at: host))

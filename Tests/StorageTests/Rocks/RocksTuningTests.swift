@@ -14,6 +14,43 @@ final class RocksTuningTests: XCTestCase {
         return try XCTUnwrap(Int(line.dropFirst(7)))
     }
 
+    func test_reads_ofSmallValuesBetweenLargeOnes_leaveTheLargeOnesUnread() throws {
+        let folder = try TemporaryFolder()
+        let database = try RocksDatabase(path: folder.path, tuning: RocksTuning())
+        defer { database.close() }
+        var random = TorcCluster.Random(seed: 1)
+        let large = (0..<32_768).map { _ in UInt8.random(in: 0...255, using: &random) }
+        let small = Array(large.prefix(100))
+        try database.write((100..<300).map { .put(.data, key: Self.key($0), value: $0 % 2 == 0 ? small : large) })
+        try database.flush()
+        let before = try bytesRead()
+        for number in 50..<150 { XCTAssertEqual(try database.get(.data, key: Self.key(2 * number)), small) }
+        XCTAssertLessThan((try bytesRead() - before) / 100, 4_096)
+    }
+
+    func test_tidy_ofMuchData_writesItAnewOnlyForItsOwnDeletes() throws {
+        let folder = try TemporaryFolder()
+        let database = try RocksDatabase(path: folder.path, tuning: RocksTuning(mergedBytesMax: 1_000))
+        defer { database.close() }
+        try database.write((0..<1_000).map { .put(.data, key: Self.key($0), value: [1]) })
+        for family in [RocksFamily.log, .meta, .data] {
+            try database.write((0..<500).map { .delete(family, key: Self.key($0)) })
+            XCTAssertTrue(try database.tidy(removals: 500))
+            XCTAssertEqual(database.unmergedFiles(of: .data), family == .data ? 0 : 1)
+        }
+    }
+
+    func test_percentBehind_risesFromHalfOfTheUnmergedFilesOn() throws {
+        let folder = try TemporaryFolder()
+        let database = try RocksDatabase(path: folder.path, tuning: RocksTuning(unmergedFilesMax: 3))
+        defer { database.close() }
+        for percent in [0, 33, 100] {
+            try database.write([.put(.data, key: [1], value: [1])])
+            try database.flush()
+            XCTAssertEqual(database.percentBehind, percent)
+        }
+    }
+
     func test_reads_whereFiltersAreLargerThanTheCache_fetchBlocksAndNoWholeFilter() throws {
         // The filter of 400,000 keys takes half a megabyte, twice the cache.
         let folder = try TemporaryFolder()

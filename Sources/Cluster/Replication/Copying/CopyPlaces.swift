@@ -10,6 +10,8 @@ struct CopyPlaces {
     private var waiting = RiskQueue()
     private var waitingLessons = RiskQueue()
     private var lessons: Batches
+    /// Of copies that are under way.
+    var parked: [ParkedSupply] = []
 
     /// - Parameter span: over what time all lessons are spread.
     init(countMax: Int, rate: Int, span: Duration) {
@@ -21,7 +23,7 @@ struct CopyPlaces {
     var isIdle: Bool { underWay.isEmpty && !areWaiting }
     private var areWaiting: Bool { !waiting.isEmpty || !waitingLessons.isEmpty }
     /// Whether a turn has nothing to do here.
-    var isQuiet: Bool { !areWaiting && lessons.isIdle }
+    var isQuiet: Bool { !areWaiting && lessons.isIdle && parked.isEmpty }
     var isFull: Bool { underWay.count >= countMax }
 
     /// When the next lessons may begin; nil: none waits.
@@ -43,7 +45,10 @@ struct CopyPlaces {
         underWay.insert(slot)
     }
 
-    mutating func end(_ slot: Slot) { underWay.remove(slot) }
+    mutating func end(_ slot: Slot) {
+        underWay.remove(slot)
+        parked.removeAll { $0.supply.slot == slot }
+    }
 
     /// Takes those for which there are places now.
     mutating func takeWaiting(now: Instant) -> [Slot] {

@@ -23,6 +23,8 @@ extension Replicator {
         guard hasRoomForTable(of: replica) else { return putOff(replica) }
         if after == nil { replica.pull?.isEmptyAhead = false }
         if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
+        // For the pieces after this one.
+        if let after { _ = store.prepareChunk(of: replica.slot, after: after) }
         guard let (entries, range) = ownPiece(of: replica, KeyRange(after: after, through: nil)) else { return }
         let tally = entries.reduce(into: Tally(of: replica.slot)) { $0.add($1.entry, key: $1.key) }
         // What is held is written to, by the stream.

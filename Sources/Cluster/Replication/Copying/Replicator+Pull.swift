@@ -97,7 +97,7 @@ extension Replicator {
         agenda.watch(replica.slot)
     }
 
-    func onSupply(_ supply: Supply, from member: Member) {
+    func onSupply(_ supply: Supply, from member: Member, mayPark: Bool = true) {
         if onMendSupply(supply, from: member) { return }
         let replica = replica(supply.slot)
         guard var pull = replica.pull, pull.source == member,
@@ -107,6 +107,7 @@ extension Replicator {
         pull.lastHeard = now
         replica.pull = pull
         if supply.content.replacesTable, keepsWhatItAccepted(replica) { return failPull(of: replica) }
+        if mayPark, park(supply, for: replica, pull) { return }
         switch supply.content {
         case .later: break
         case .refused:

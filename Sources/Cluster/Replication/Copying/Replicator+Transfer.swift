@@ -28,9 +28,11 @@ extension Replicator {
         }
     }
 
-    /// How many complete copies there are of what is asked for; nil: who asks does not take what it was sent.
+    /// How many complete copies there are of what is asked for; nil: who asks does not take what it was sent, or the piece
+    /// is still on its way from the disk.
     private func copiesThatTake(_ waiting: WaitingFetch) -> Int? {
         guard outbox.unsentBytes(to: waiting.member.node) < settings.supplyUnsentBytesMax else { return nil }
+        if let key = waiting.fetch.want.cursor, !store.prepareChunk(of: waiting.fetch.slot, after: key) { return nil }
         // What a reader lacks endangers nothing.
         let isForReader = targets.readers.contains(waiting.member)
         return completeCopies(of: replica(waiting.fetch.slot)) + (isForReader ? Configuration.membersMax : 0)
@@ -54,5 +56,16 @@ extension Replicator {
     /// Members but for this node that are there.
     func livingCopies(of replica: Replica) -> Int {
         replica.configuration?.members.count { $0 != me && isAlive($0) } ?? 0
+    }
+}
+
+extension Fetch.Want {
+    /// Behind which key the table is to be read; nil: from its start, or not at all.
+    fileprivate var cursor: [UInt8]? {
+        switch self {
+        case .log: nil
+        case .copy(let after): after
+        case .compare(let range, _), .difference(let range, _): range.after
+        }
     }
 }

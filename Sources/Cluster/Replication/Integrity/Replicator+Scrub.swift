@@ -14,6 +14,7 @@ extension Replicator {
         guard failure == nil, settings.scrubBytesPerSecond > 0, !has(.skipTheScrub) else { return }
         scrubs.earn(now.since(lastTick))
         while scrubs.isOpen, failure == nil, let slot = scrubs.next(now: now, mayScrub) {
+            if let key = replica(slot).scrub?.cursor, !store.prepareChunk(of: slot, after: key) { return }
             scrubs.spend(scrubPiece(of: replica(slot)) + Self.seekCost)
         }
     }

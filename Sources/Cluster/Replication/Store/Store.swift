@@ -101,6 +101,21 @@ package protocol Store: AnyObject {
     /// How many entries of `slot` expire at `time` or before.
     func expiryCount(in slot: Slot, through time: Timestamp) -> Int
 
+    // MARK: Sparing the loop a wait for the disk. Nothing depends on these but speed; a turn follows when something is fetched
+
+    /// These keys are about to be changed: what is under them on disk only is fetched. `append` does the same by itself.
+    func prepare(_ keys: [[UInt8]], in slot: Slot)
+
+    /// Whether that is under way for a key of the slot.
+    func isPreparing(_ slot: Slot) -> Bool
+
+    /// Somebody goes through the slot chunk by chunk, and has come to `key`.
+    /// - Returns: false: the next chunk is on its way from the disk; who can wait asks again later.
+    func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool
+
+    /// Whether so much is still to be written that changes for which no client waits should wait.
+    var isBehind: Bool { get }
+
     // MARK: Reading at a start, before the first change: what an earlier process committed; of a store that is not
     // persistent nothing
 
@@ -177,6 +192,14 @@ extension Store {
     ) -> Bool { false }
 
     package func freeRemoved() {}
+
+    package func prepare(_ keys: [[UInt8]], in slot: Slot) {}
+
+    package func isPreparing(_ slot: Slot) -> Bool { false }
+
+    package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { true }
+
+    package var isBehind: Bool { false }
 
     package func latestVersion(in slot: Slot) -> Version? { nil }
 

@@ -11,6 +11,7 @@ extension Replicator {
         proposals.beginTurn()
         if suspicions.isLookDue { watchPrimaries() }
         supplyWaiting()
+        if !copies.parked.isEmpty { takeParked() }
         tellOfConfigurations()
         finishTurn()
         agenda.endTurn()

@@ -1,0 +1,9 @@
+import TorcProtocol
+
+/// An answer of a copy's source that waits for this node's store (`Replicator+Parking`).
+struct ParkedSupply {
+    let supply: Supply
+    let source: Member
+    /// From then on it is taken anyway.
+    let until: Instant
+}

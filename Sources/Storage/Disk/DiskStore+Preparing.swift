@@ -1,0 +1,58 @@
+import TorcCluster
+import TorcProtocol
+
+/// Beyond the memory: threads fetch what the loop is about to need.
+///
+/// To apply a write takes the entry that it replaces, for the slot's tally. That is looked up from when the write is appended,
+/// while the log is synced, and the batch counts as durable when both are done. So writers wait for the disk, and the loop does not.
+extension DiskStore {
+    /// Fewer than for a read (`bucketsPerFetch`): the batch of the write makes room, too.
+    private static let bucketsPerFinding = 16
+
+    package var isBehind: Bool { writeBack.behindBytes > copyBehindBytesMax }
+
+    package func prepare(_ keys: [[UInt8]], in slot: Slot) {
+        guard isOpen, !table.isWhole(slot) else { return }
+        for key in keys { key.withUnsafeBytes { gather($0, in: slot) } }
+        beginLookUps()
+    }
+
+    package func isPreparing(_ slot: Slot) -> Bool { lookUps.isUnderWay(in: slot) }
+
+    package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool {
+        !isOpen || table.isWhole(slot) || stretches.prepare(slot, after: key)
+    }
+
+    @inline(never)
+    func prepare(for entry: LogEntry, in slot: Slot) {
+        guard isOpen, !table.isWhole(slot) else { return }
+        if entry.withSmallValue({ key, _ in gather(key, in: slot) }) != nil { return }
+        entry.forEachChange { key, _ in key.withUnsafeBytes { gather($0, in: slot) } }
+    }
+
+    private func gather(_ key: UnsafeRawBufferPointer, in slot: Slot) {
+        if case .absent = table.find(key, in: slot), lookUps.gather(Array(key), in: slot) { beginLookUps() }
+    }
+
+    func beginLookUps() { lookUps.begin(ticket: lastTicket + 1, stored: stored) }
+
+    /// Puts what the threads have found into the table; that there is nothing, as a removal. It counts as of the latest batch:
+    /// where the table is full of what is not written back, it would else be the first to leave, before it is used.
+    func takeFindings() {
+        let latest = sequence - 1
+        lookUps.finish { name, record in
+            name.key.withUnsafeBytes { key in
+                guard !table.isWhole(name.slot), case .absent = table.find(key, in: name.slot) else { return }
+                if let record {
+                    record.withUnsafeBytes {
+                        if let view = EntryView(key: key, record: $0) { table.put(view, in: name.slot, batch: latest) }
+                    }
+                } else {
+                    table.remove(key: name.key, in: name.slot, batch: latest)
+                }
+                table.noteUse(of: key, in: name.slot)
+                makeRoom(bucketsMax: Self.bucketsPerFinding + (record?.count ?? 0) / Self.bytesPerBucket)
+            }
+        }
+    }
+}
