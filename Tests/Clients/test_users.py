@@ -312,7 +312,7 @@ class Lives(Case):
             except ConnectionError: return None
         self.assertIn(b'in no ring yet', until(status, 30, 'it listens').body)
         self.assertIn(b'in no ring yet', do(self.link(node), 'SUBSCRIBE a'))
-        self.assertEqual(self.json(node)('STATUS'), 'OK')
+        self.assertEqual(do(self.link(node), 'PING'), b'+PONG\r\n')
 
     @unittest.skipUnless(os.environ.get('TORC_EARLIER'), 'TORC_EARLIER names no torc-node of a release without users')
     def test_an_earlier_release_prevents_users_and_cannot_join_once_there_are_some(self):

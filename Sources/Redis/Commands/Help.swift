@@ -5,7 +5,8 @@ package enum Help {
     private static let lines: [String: [String]] = [
         "ACL": [
             "CAT [<category>]", "DELUSER <username> ...", "DRYRUN <username> <command> [<arg> ...]", "GENPASS [<bits>]",
-            "GETUSER <username>", "LIST", "LOG [<count>|RESET]", "SAVE", "SETUSER <username> [<rule> ...]", "USERS", "WHOAMI",
+            "GETUSER <username>", "LIST", "LOAD", "LOG [<count>|RESET]", "SAVE", "SETUSER <username> [<rule> ...]", "USERS",
+            "WHOAMI",
         ],
         "OBJECT": ["ENCODING <key>", "FREQ <key>", "IDLETIME <key>", "REFCOUNT <key>"],
         "MEMORY": ["USAGE <key> [SAMPLES <count>]"],

@@ -5,7 +5,7 @@ package final class Rights: Sendable {
     package static let ofGuest = Rights([], refusal: .notLoggedIn)
     /// At a node that does not know the ring's users yet.
     package static let ofEarlyGuest = Rights([], refusal: .tooEarly)
-    /// The same, for who is let in by what the node knows so far: he may ask why it is in no ring.
+    /// The same, for who is let in by what the node knows so far: he may ask how the node is.
     package static let ofEarlyUser = Rights(bytes: Array("+ping +info +cluster|info +cluster|slots".utf8), refusal: .tooEarly)
 
     private static let placeOfGet = CommandTable.find(ArraySlice("get".utf8))?.place ?? 0

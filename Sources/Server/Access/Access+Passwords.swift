@@ -20,6 +20,8 @@ extension Access {
             take: { [unowned self] verdict in
                 tries[place] = nil
                 guard connection.isOpen else { return }
+                // As when the ring's hash takes the place of that of `-password-file`: the same password, with another salt.
+                if let user, book[name]?.passwords != user.passwords { return logIn(at: place, as: name, password, take) }
                 switch verdict {
                 case .right(let proof): take(admit(Login(user: name, proof: proof), connection))
                 case .wrong: take(refuse(name, at: place))

@@ -205,8 +205,10 @@ final class RedisConversationTests: RedisTestCase {
         clients.access.follow(book, isKnown: true, isLate: false)
         let (user, guest) = (try connect(), try connect())
         XCTAssertEqual(reply(to: "AUTH a x", from: user), "+OK")
-        XCTAssertEqual(reply(to: "PING", from: guest), "-NOAUTH Authentication required.")
+        guest.send("PING\r\n")
+        run { guest.text.hasPrefix("-NOAUTH") }
         XCTAssertEqual(reply(to: "AUTH a x", from: try connect()), "+OK")
+        XCTAssertEqual(clients.connections.count(where: \.isOpen), 2)
         run { guest.isAtEnd }
         XCTAssertEqual(reply(to: "PING", from: user), "+PONG")
     }
@@ -216,10 +218,27 @@ final class RedisConversationTests: RedisTestCase {
         XCTAssertEqual(reply(to: "PING", from: client), "+PONG")
         var book = UserBook(tokenKey: [])
         book.protect(with: PasswordHash(salt: [], hash: []), resets: false)
-        for (isLate, answer) in [(false, "+PONG"), (true, "-NOAUTH Authentication required.")] {
-            clients.access.follow(book, isKnown: true, isLate: isLate)
-            XCTAssertEqual(reply(to: "PING", from: client), answer)
+        clients.access.follow(book, isKnown: true, isLate: false)
+        XCTAssertEqual(reply(to: "PING", from: client), "+PONG")
+        clients.access.follow(book, isKnown: true, isLate: true)
+        client.send("PING\r\n")
+        run { client.text.hasSuffix("-NOAUTH Authentication required.\r\n") }
+    }
+
+    func test_rightPassword_thatGetsAnotherSaltWhileItIsHashed_isRight() throws {
+        let books = try (0..<2).map { _ in
+            var book = UserBook(tokenKey: [])
+            try book.set(User.defaultName, [Array(">a".utf8)], ScryptHasher())
+            return book
         }
+        let client = try connect()
+        XCTAssertEqual(reply(to: "PING", from: client), "+PONG")
+        var ends: [Denial?] = []
+        clients.access.follow(books[0], isKnown: true, isLate: false)
+        clients.access.logIn(at: 0, as: User.defaultName, Array("a".utf8)) { ends.append($0) }
+        clients.access.follow(books[1], isKnown: true, isLate: false)
+        run { !ends.isEmpty }
+        XCTAssertEqual(ends, [nil])
     }
 
     func test_clientKill_ofAnother_andOfItself() throws {
