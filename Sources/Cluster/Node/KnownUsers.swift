@@ -6,6 +6,12 @@ struct KnownUsers {
     var latest: RingUsers?
     /// They are to be synced with the end of this turn.
     var areUnsaved = false
+    /// The batch that has them, until it is durable.
+    var saving: Ticket?
+    /// The numbers that other nodes have said that they keep.
+    var numbers = NodeTable<UInt64>()
+    /// Changes that are written, and are answered when the nodes in reach keep them.
+    var waiting: [(number: UInt64, until: Instant, take: (RingNode.UsersEnd) -> Void)] = []
     /// Of the entry that this node has read as its primary, and found to be `latest`.
     var seenVersion: Version?
     var nextCheck = Instant.zero

@@ -5,6 +5,7 @@ import TorcProtocol
 /// Invariants:
 /// - Their entry is only ever replaced by who has read what is there.
 /// - A node keeps the latest that it has heard of, also through a restart.
+/// - A change is answered when the nodes in reach have it on their disks: else a loss of power could open their doors again.
 /// - They are the first word on every link. So a node that is of the ring knows what the node knew that took it in, or what those knew
 ///   that it asked about its disk.
 extension RingNode {
@@ -22,6 +23,8 @@ extension RingNode {
     package typealias UsersChange = (_ book: [UInt8]?, _ take: @escaping ([UInt8]?) -> Void) -> Void
 
     private static let userTriesMax = 32
+    /// For a node that is heard, and whose disk is stuck.
+    private static let savingTimeMax = Duration.seconds(3)
 
     package var users: RingUsers? { knownUsers.latest }
 
@@ -37,16 +40,20 @@ extension RingNode {
 
     func take(_ word: UsersMessage, from node: NodeID) {
         switch word {
-        case .changed(let heard): if adopt(heard, isLate: false) { tellAll(.number(heard.number)) }
-        case .known(let heard): if adopt(heard, isLate: true) { tellAll(.number(heard.number)) }
+        case .changed(let heard): adopt(heard, isLate: false)
+        case .known(let heard):
+            knownUsers.numbers[node] = heard.number
+            adopt(heard, isLate: true)
         case .number(let number):
+            knownUsers.numbers[node] = number
             let own = users?.number ?? 0
             if let users, own > number { tell(.known(users), to: node) }
-            if own < number { tell(.number(own), to: node) }
+            if own < number, areUsersSaved { tell(.number(own), to: node) }
         }
     }
 
     /// - Returns: whether they are news.
+    @discardableResult
     private func adopt(_ new: RingUsers, isLate: Bool) -> Bool {
         guard new.supersedes(users) else { return false }
         (knownUsers.latest, knownUsers.areUnsaved, knownUsers.seenVersion) = (new, true, nil)
@@ -91,6 +98,31 @@ extension RingNode {
         changeUsers({ $1(nil) }) { [unowned self] _ in knownUsers.isMending = false }
     }
 
+    // MARK: Keeping them
+
+    private var areUsersSaved: Bool { !knownUsers.areUnsaved && knownUsers.saving == nil }
+    var areUsersJustSaved: Bool { knownUsers.saving.map { store.durable >= $0 } ?? false }
+
+    /// At the end of a turn. The number that it tells also makes those ask whom the change's author does not reach.
+    func settleUsers() {
+        if areUsersJustSaved {
+            knownUsers.saving = nil
+            if areUsersSaved, let users { tellAll(.number(users.number)) }
+        }
+        while let first = knownUsers.waiting.first, now >= first.until || areKeptByAll(first.number) {
+            knownUsers.waiting.removeFirst().take(.done)
+        }
+    }
+
+    private func areKeptByAll(_ number: UInt64) -> Bool {
+        areUsersSaved && linkedNodes.allSatisfy { knownUsers.numbers[$0] ?? 0 >= number || !isHeard($0) }
+    }
+
+    private func answerWhenKept(_ take: @escaping (UsersEnd) -> Void) {
+        guard let users, !areKeptByAll(users.number) else { return take(.done) }
+        knownUsers.waiting.append((users.number, now + Self.savingTimeMax, take))
+    }
+
     // MARK: Changing them
 
     package func changeUsers(_ change: @escaping UsersChange, _ take: @escaping (UsersEnd) -> Void) {
@@ -111,7 +143,7 @@ extension RingNode {
             let base = users
             change(base?.book) { [unowned self, found, condition] book in
                 let next = book.flatMap { $0 == base?.book ? nil : RingUsers($0, after: base) } ?? base
-                guard let next, next != found else { return channels.whenHeard { take(.done) } }
+                guard let next, next != found else { return answerWhenKept(take) }
                 write(next, if: condition, take) { [unowned self] in
                     guard triesLeft > 1 else { return take(.failed("others change them at the same time")) }
                     changeUsers(change, triesLeft: triesLeft - 1, take)
@@ -131,10 +163,8 @@ extension RingNode {
         coordinator.ask(.write(write), of: RingUsers.name) { [unowned self] outcome in
             switch outcome {
             case .written:
-                _ = adopt(next, isLate: false)
-                // Also where another node has told this one first: only what it has sent itself is known to have been heard.
-                tellAll(.changed(next))
-                channels.whenHeard { take(.done) }
+                spread(next)
+                answerWhenKept(take)
             case .conflict: onConflict()
             case .unknown(let reason): take(.unknown(reason))
             default: take(.failed(outcome.reason))

@@ -182,6 +182,7 @@ package final class RingNode {
     /// When the node wants a turn though nothing happens before; nil: it wants none.
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
+        if areUsersJustSaved { return now }
         return surveys.rounds.areOver && !coordinator.sequels.isAnyDue ? replicator.nextTurnAt : now
     }
 
@@ -193,6 +194,7 @@ package final class RingNode {
         updateTargets()
         answerStatus()
         finishSurveys()
+        if knownUsers.saving != nil || !knownUsers.waiting.isEmpty { settleUsers() }
         coordinator.sendGathered()
         replicator.endTurn()
         repeat {
@@ -217,8 +219,9 @@ package final class RingNode {
         let memory = RingMemory(
             replicas: replicas, records: ring.records, history: ownDisk.history, settings: sharedSettings, users: users)
         store.setMeta(.ring, to: memory.bytes)
-        ownDisk.save(with: store.commit(mustSync: ownDisk.isUnsaved || knownUsers.areUnsaved))
-        knownUsers.areUnsaved = false
+        let ticket = store.commit(mustSync: ownDisk.isUnsaved || knownUsers.areUnsaved)
+        ownDisk.save(with: ticket)
+        if knownUsers.areUnsaved { (knownUsers.areUnsaved, knownUsers.saving) = (false, ticket) }
     }
 }
 
