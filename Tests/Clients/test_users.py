@@ -108,6 +108,12 @@ class Doors(Case):
                 *[('ADMIN', dict(value='PINS'), dict(value=text)) for text in ('REPAIR', 'REPLICAS 1', 'FORGET x', 'LEAVE x', 'NEW')]]:
             self.assertEqual((ask(type, **allowed), ask(type, **denied)), ('OK', 'NOPERM'), denied)
 
+    def test_names_of_writes_are_each_users_own(self):
+        for name in ('n1', 'n1', 'n2'):
+            self.user(name, '+incr ~*')
+            self.json(self.node, name)('INCR', key='named', client='worker', seq=1)
+        self.assertEqual(self.admin.get('named'), b'2')
+
     def test_every_route_of_http_needs_its_right(self):
         ask = self.http(self.node)
         self.admin.hset('hash', 'f', 'v')
@@ -118,8 +124,10 @@ class Doors(Case):
             self.assertNotIn(self.node.name.encode(), response.body)
         routes = {'PUT /kv/h': '+set %W~h', 'GET /kv/h': '+get %R~h', 'GET /delete?key=h': '+del ~h', 'GET /kv': '+scan',
                   'GET /kv?database=1': '+scan +select', 'POST /command': '+llen ~l', 'GET /collections/hash': '+type +hlen +hscan ~hash',
-                  'GET /metrics': '+info', 'GET /cluster/explain?key=h': '+cluster|info +get ~h', 'GET /cluster/slots/0-1': '+dump %R~*',
-                  'POST /cluster/entries': '+restore %W~*', 'POST /purge': '+config|set', 'GET /cluster/plan?leave=x': '+config|set',
+                  'GET /metrics': '+info', 'GET /cluster/explain?key=h': '+cluster|info +get ~h',
+                  'GET /cluster/slots/0-1': '+dump %R~* +scan +select +cluster|info',
+                  'POST /cluster/entries': '+restore %W~* +scan +select +cluster|info',
+                  'POST /purge': '+config|set', 'GET /cluster/plan?leave=x': '+config|set',
                   **{f'GET /cluster{path}': '+cluster|info' for path in ('', '/ring', '/settings', '/history')},
                   **{f'POST /cluster/{path}': '+config|set' for path in ('leave?id=x', 'forget?id=x', 'repair', 'replicas?copies=1')}}
         for line, rules in routes.items():
@@ -236,6 +244,7 @@ class Doors(Case):
         for number in range(7): self.assertRegex(do(link, f'AUTH w {number}'), b'^-WRONGPASS')
         self.assertGreater(time.monotonic() - begin, 1.4)
         self.assertEqual(do(link, 'AUTH w pw'), OK)
+        self.assertNotIn(b'AUTH', do(self.link(self.node, PASSWORD), 'SLOWLOG GET'))
 
     def test_z_guests_have_little_room_and_time(self):
         for request, answer in [(b'*11\r\n', b'unauthenticated multibulk'), (b'*1\r\n$20000\r\n', b'unauthenticated bulk'),

@@ -115,7 +115,10 @@ extension RingNode {
     }
 
     private func areKeptByAll(_ number: UInt64) -> Bool {
-        areUsersSaved && linkedNodes.allSatisfy { knownUsers.numbers[$0] ?? 0 >= number || !isHeard($0) }
+        func isInReach(_ node: NodeID) -> Bool {
+            replicator.silence(of: node).map { $0 < settings.replication.failoverAfter } ?? true
+        }
+        return areUsersSaved && linkedNodes.allSatisfy { knownUsers.numbers[$0] ?? 0 >= number || !isInReach($0) }
     }
 
     private func answerWhenKept(_ take: @escaping (UsersEnd) -> Void) {

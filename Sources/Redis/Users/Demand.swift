@@ -12,6 +12,9 @@ package enum Demand: Equatable, Sendable {
     static let status = Demand("cluster", Array("info".utf8))
     static let administration = Demand("config", Array("set".utf8))
 
+    /// Who may SELECT only some databases may not SELECT without naming one.
+    private static let ofAllDatabases = [Demand("select"), Demand("scan"), status]
+
     package init(_ name: String, _ words: [UInt8]...) { self = .command(RESPCommand([Array(name.utf8)] + words)) }
 
     package static func all(of request: JSONRequest) -> [Demand] {
@@ -50,8 +53,8 @@ package enum Demand: Equatable, Sendable {
         case .metrics: [Demand("info")]
         case .status, .ring, .events, .inquiry: [.status]
         case .explain(let key, let database): all(in: database) + [.status, Demand("get", key)]
-        case .slots: [.backup]
-        case .entries, .pages: [.restoration]
+        case .slots: [.backup] + ofAllDatabases
+        case .entries, .pages: [.restoration] + ofAllDatabases
         case .plan, .departure, .purge, .settings, .administration: [.administration]
         }
     }
@@ -94,6 +97,6 @@ package enum Demand: Equatable, Sendable {
     private static func isQuestion(_ text: String) -> Bool {
         let words = text.uppercased().split(separator: " ")
         if words.count == 2 { return words[0] == "QUERY" && Int(words[1]) != nil }
-        return words.count == 1 && ["REPLICAS", "PINS", "RING", "HISTORY"].contains(words[0])
+        return words.count == 1 && ["REPLICAS", "PINS", "RING", "HISTORY", "PLAN"].contains(words[0])
     }
 }

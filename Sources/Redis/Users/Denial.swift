@@ -12,6 +12,8 @@ package struct Denial: Error, Equatable, Sendable {
         case tooEarly = 6
         case wrongPassword = 7
         case tooManyLogins = 8
+        /// From another machine, while the default user has no password.
+        case stranger = 9
     }
 
     private static let earlyText = "this node is in no ring yet"
@@ -32,7 +34,7 @@ package struct Denial: Error, Equatable, Sendable {
         case .key: "key"
         case .channel: "channel"
         case .wrongPassword: "auth"
-        case .sortOption, .notLoggedIn, .tooEarly, .tooManyLogins: nil
+        case .sortOption, .notLoggedIn, .tooEarly, .tooManyLogins, .stranger: nil
         }
     }
 
@@ -45,6 +47,8 @@ package struct Denial: Error, Equatable, Sendable {
         case .channel: RedisFault("NOPERM this user has no permissions to access one of the channels used as arguments")
         case .sortOption: RedisFault("ERR ", object[...], " option of SORT denied due to insufficient ACL permissions.")
         case .notLoggedIn: RedisFault("NOAUTH Authentication required.")
+        case .stranger:
+            RedisFault("NOAUTH the default user has no password, so he is served on the node's machine only: see -password-file")
         case .tooEarly: RedisFault(Outcome.unavailable(Self.earlyText))
         case .wrongPassword: RedisFault("WRONGPASS invalid username-password pair or user is disabled.")
         case .tooManyLogins: RedisFault("TRYAGAIN too many logins wait at this node; the password was not looked at")

@@ -3,6 +3,7 @@ import TorcProtocol
 /// What a connection may do. Where it may do everything it has none of these, and nothing is looked at.
 package final class Rights: Sendable {
     package static let ofGuest = Rights([], refusal: .notLoggedIn)
+    package static let ofStranger = Rights([], refusal: .stranger)
     /// At a node that does not know the ring's users yet.
     package static let ofEarlyGuest = Rights([], refusal: .tooEarly)
     /// The same, for who is let in by what the node knows so far: he may ask how the node is.

@@ -43,10 +43,15 @@ extension Access {
     private func admit(_ login: Login, _ connection: ClientConnection) -> Denial? {
         guard admits(login, connection) else { return refuse(login.user, at: connection.place) }
         set(login, of: connection)
+        connection.hasLoggedIn = true
         return nil
     }
 
     private func refuse(_ name: [UInt8], at place: Int) -> Denial {
+        if isKnown, book.isOpen, name == User.defaultName, clients.connection(at: place).map({ admits(.anonymous, $0) }) == false
+        {
+            return Denial(.stranger)
+        }
         let denial = Denial(isKnown ? .wrongPassword : .tooEarly, "AUTH".utf8)
         note(denial, at: place, user: name)
         return denial

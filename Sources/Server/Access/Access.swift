@@ -65,7 +65,7 @@ final class Access {
         guard let login, let user = book[login.user] else {
             guests.add(connection.place, at: clients.loop.turnTime)
             wake()
-            return connection.conversation.obey(isKnown ? .ofGuest : .ofEarlyGuest)
+            return connection.conversation.obey(!isKnown ? .ofEarlyGuest : book.isOpen ? .ofStranger : .ofGuest)
         }
         guests.remove(connection.place)
         return connection.conversation.obey(isKnown ? user.rights : .ofEarlyUser)
@@ -121,8 +121,7 @@ final class Access {
         let isHTTP = connection.conversation.speaks == .http
         let stays = isLate || isHTTP ? admits(login, connection) : book[login.user] != nil
         let mayGoOn = set(stays ? login : nil, of: connection)
-        // Who has logged in by himself does so again when he reconnects.
-        guard !mayGoOn || !stays && !isHTTP && login != .anonymous else { return }
+        guard !mayGoOn || !stays && !isHTTP && connection.hasLoggedIn else { return }
         // Who removes himself hears that it is done.
         if (connection.conversation as? RedisConversation)?.job is UsersJob { connection.end() } else { connection.close() }
     }

@@ -34,6 +34,8 @@ final class ClientConnection {
     let place: Int
     /// `Access` says it; nil: it is a guest.
     var login: Login?
+    /// Its client has logged in by itself, and will again when it reconnects.
+    var hasLoggedIn = false
     let conversation: any Conversation
     private var phase = Phase.serving
     /// Its input ended while something was under way before what else had come.

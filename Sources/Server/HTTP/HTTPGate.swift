@@ -57,7 +57,7 @@ final class HTTPGate {
         case nil:
             guard field.isEmpty else { return end(Denial(.wrongPassword)) }
             access.logOut(connection)
-            end(connection.login == nil ? Denial(access.isKnown ? .notLoggedIn : .tooEarly) : nil)
+            end(connection.login == nil ? Denial(rights?.refusal ?? .notLoggedIn) : nil)
         }
     }
 
@@ -104,7 +104,7 @@ extension HTTPRequest {
 extension HTTPFault {
     init(_ denial: Denial) {
         switch denial.reason {
-        case .notLoggedIn, .wrongPassword: self.init(.unauthorized, denial.text)
+        case .notLoggedIn, .wrongPassword, .stranger: self.init(.unauthorized, denial.text)
         case .tooEarly, .tooManyLogins: self.init(.serviceUnavailable, denial.text, isPassing: true)
         case .command, .key, .channel, .sortOption: self.init(.forbidden, denial.text)
         }

@@ -139,7 +139,7 @@ final class JSONConversation: Conversation {
             let name = request.database.name(of: request.key)
             clients.submit(
                 operation.question(about: name, of: request.database, in: slot, seen: request.seen), key: name, slot: slot,
-                consistency: request.consistency, name: request.name, token: token)
+                consistency: request.consistency, name: request.name.map(ownName), token: token)
         case .status: clients.ask(token) { $0.requestStatus(token: token) }
         case .slots: clients.ask(token) { $0.requestLeaders(of: request.key.isEmpty ? nil : slot, token: token) }
         case .administration(let text): clients.ask(token) { $0.administer(text, token: token) }
@@ -158,7 +158,7 @@ final class JSONConversation: Conversation {
             let sequence = answers.append(request)
             if command.mayWait { waiter = sequence }
             clients.submit(
-                command, consistency: request.consistency, name: request.name,
+                command, consistency: request.consistency, name: request.name.map(ownName),
                 token: ClientToken(place: place, sequence: sequence).rawValue)
         } catch {
             complete(answers.append(request), with: error.outcome, servedBy: clients.node)
@@ -182,6 +182,14 @@ final class JSONConversation: Conversation {
         clients.access.note(denial, at: place)
         refuse(JSONRequestError(JSONFault(denial.text), id: request.id, key: request.key))
         return true
+    }
+
+    /// Else who guesses what another user calls his writes gets their answers, or has them passed over. 0xFF is in no UTF-8.
+    private func ownName(_ name: RequestName) -> RequestName {
+        guard clients.access.hasUsers, let user = clients.connection(at: place)?.user, user != User.defaultName else {
+            return name
+        }
+        return RequestName(client: name.client + [0xFF] + user, sequence: name.sequence, isRetry: name.isRetry)
     }
 
     private func logIn(as user: [UInt8], _ password: [UInt8], _ sequence: UInt64) {

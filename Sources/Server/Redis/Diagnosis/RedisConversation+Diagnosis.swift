@@ -27,6 +27,8 @@ extension RedisConversation {
         // What is only queued is not done yet, and what waits is meant to take long.
         guard let since, session.queuedCommands <= 0, !(hasJob && command.slice(0).means("wait")), job?.series?.mayWait != true
         else { return }
+        // So is a login, and anybody could fill the log with those.
+        guard !hasJob || clients.access.tries[place] == nil else { return }
         guard hasJob || !answers.isEmpty else { return note(command, nanoseconds: clients.loop.now - since) }
         timed.items.append(.init(command: command, since: since, end: answers.tail, hasJob: hasJob))
         guard !timed.isListed else { return }
