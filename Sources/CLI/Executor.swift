@@ -91,8 +91,7 @@ struct Executor {
                 return .keyNotFound
             }
             guard !printsJSON else { return .ok }
-            let hasPairs = ["HSCAN", "ZSCAN"].contains(Command.text(words[0]).uppercased())
-            for line in hasPairs ? ReplyLines.lines(ofScan: reply) : ReplyLines.lines(of: reply) { printer.line(line) }
+            for line in ReplyLines.lines(of: reply, to: Command.text(words[0]).uppercased()) { printer.line(line) }
             return .ok
         } catch {
             return report(error)

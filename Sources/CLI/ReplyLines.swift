@@ -9,6 +9,16 @@ enum ReplyLines {
 
     static func lines(of reply: TorcReply) -> [[UInt8]] { reply.bytes.map { [$0] } ?? block(reply).map { Array($0.utf8) } }
 
+    /// - Parameter command: its name, in capitals.
+    static func lines(of reply: TorcReply, to command: String) -> [[UInt8]] {
+        switch (command, reply) {
+        case ("HSCAN", _), ("ZSCAN", _): lines(ofScan: reply)
+        // Rules and help are lines already: no quotes around them.
+        case ("ACL", .array(let items)) where items.allSatisfy { $0.bytes != nil }: items.compactMap(\.bytes)
+        default: lines(of: reply)
+        }
+    }
+
     /// Of HSCAN and ZSCAN, whose names and values come by turns behind the cursor.
     static func lines(ofScan reply: TorcReply) -> [[UInt8]] {
         let all = reply[1].elements

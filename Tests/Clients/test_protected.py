@@ -64,7 +64,7 @@ class RingOfThreeTests(unittest.TestCase):
         return verdict(output)
 
     def by_torc(self, port, user, password, command):
-        done = torc(port, *command.split(), tls='true', tls_ca=self.papers.ca, user=user or '', password=password or '')
+        done = torc(port, '-tls-ca', self.papers.ca, *command.split(), user=user or '', password=password or '')
         self.assertIn(done.returncode, (0, 2), done.stderr)
         return verdict(done.stderr) if done.returncode else 'allowed'
 
@@ -189,7 +189,8 @@ class OneNodeTests(unittest.TestCase):
         self.assert_refused(torc(self.port, *self.tls, '-tls-name', 'other.test', 'status'), 'does not match')
         self.assert_refused(torc(self.port, *self.tls, '-user', 'shop', 'status'), 'no password for user shop')
         self.assertNotIn('hunter2', torc(self.port, '-password', 'hunter2', 'status').stderr)
-        self.assertEqual(torc(self.port, '-tls', 'ACL', 'WHOAMI', tls_ca=self.papers.ca, password_file=self.papers.password_file).stdout, 'default\n')
+        listed = torc(self.port, 'ACL', 'LIST', client_tls_ca=self.papers.ca, client_password_file=self.papers.password_file)
+        self.assertRegex(listed.stdout, '(?m)^user shop on ')
 
     def test_a_password_file_is_read_as_editors_save_it(self):
         path = os.path.join(self.papers.folder, 'saved')

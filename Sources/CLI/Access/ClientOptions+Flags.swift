@@ -2,7 +2,9 @@ import Glibc
 import TorcClient
 import TorcFlags
 
-/// The user and TLS: by flags, else by variables of their names, and for a password at last by asking.
+/// The user and TLS: by flags, else by variables, and for a password at last by asking.
+///
+/// The variables are not named as the flags alone: a node that is started from the same shell would read them as its own settings.
 extension ClientOptions {
     init(_ flags: AccessFlags) throws(TorcError) {
         self.init(user: flags.user ?? Self.variable("USER"), tls: try Self.tls(flags))
@@ -10,29 +12,30 @@ extension ClientOptions {
             password = try PasswordSource.file(file, namedBy: "-password-file")
         } else if let text = Self.variable("PASSWORD") {
             password = text
-        } else if let file = Self.variable("PASSWORD_FILE") {
+        } else if let file = Self.variable("CLIENT_PASSWORD_FILE") {
+            password = try PasswordSource.file(file, namedBy: "TORC_CLIENT_PASSWORD_FILE")
+        } else if user == nil, let file = Self.variable("PASSWORD_FILE") {
+            // That of the node in whose container this runs.
             password = try PasswordSource.file(file, namedBy: "TORC_PASSWORD_FILE")
         } else if let user {
             password = try PasswordSource.terminal(for: user)
         }
     }
 
-    /// The variables of files do not imply TLS: a node reads the same ones, and `torc` may run in its container.
     private static func tls(_ flags: AccessFlags) throws(TorcError) -> TorcTLS? {
-        var isWanted =
-            flags.usesTLS || [flags.caFile, flags.certificateFile, flags.keyFile, flags.serverName].contains { $0 != nil }
-        if !isWanted, let text = variable("TLS") {
-            do throws(InvalidValue) {
-                isWanted = try ValueKind<Bool>.truth.parse(text)
-            } catch {
-                throw TorcError(.invalidRequest, "TORC_TLS: \(error.reason)")
-            }
+        let tls = TorcTLS(
+            caFile: flags.caFile ?? variable("CLIENT_TLS_CA"),
+            certificateFile: flags.certificateFile ?? variable("CLIENT_TLS_CERT"),
+            keyFile: flags.keyFile ?? (flags.certificateFile == nil ? variable("CLIENT_TLS_KEY") : nil),
+            serverName: flags.serverName ?? variable("CLIENT_TLS_NAME"))
+        if flags.usesTLS || [tls.caFile, tls.certificateFile, tls.keyFile, tls.serverName].contains(where: { $0 != nil }) {
+            return tls
         }
-        guard isWanted else { return nil }
-        return TorcTLS(
-            caFile: flags.caFile ?? variable("TLS_CA"), certificateFile: flags.certificateFile ?? variable("TLS_CERT"),
-            keyFile: flags.keyFile ?? (flags.certificateFile == nil ? variable("TLS_KEY") : nil),
-            serverName: flags.serverName ?? variable("TLS_NAME"))
+        do throws(InvalidValue) {
+            return try ValueKind<Bool>.truth.parse(variable("CLIENT_TLS") ?? "false") ? tls : nil
+        } catch {
+            throw TorcError(.invalidRequest, "TORC_CLIENT_TLS: \(error.reason)")
+        }
     }
 
     /// An empty one says nothing.
