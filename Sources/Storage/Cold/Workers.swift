@@ -1,5 +1,5 @@
 /// Threads that wait for the disk in the loop's place. They start with the first job: a node whose entries fit into memory has none.
-/// All of them together get about as much of a busy processor as the loop: with more they starve the thread that writes back.
+/// They are not patient: clients wait for them, and on busy processors patient ones fall behind the writes.
 ///
 /// Invariants: jobs begin in their order; none runs after `stop`. Only the loop thread calls.
 final class Workers {
@@ -34,7 +34,7 @@ final class Workers {
 
     private func start() {
         threads = (0..<count).map { _ in Thread() }.filter { [state] thread in
-            thread.start(isPatient: true) { while let job = Self.next(state) { job() } } == nil
+            thread.start { while let job = Self.next(state) { job() } } == nil
         }
     }
 
