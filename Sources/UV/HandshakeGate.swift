@@ -2,8 +2,8 @@
 ///
 /// A handshake costs as much as hundreds of requests, and anybody may start one. So handshakes wait here and run in short
 /// slices, each followed by a rest of the same length: however many there are, they take about half of the time at most.
-/// Those that have begun go first, so that work already done is not lost to a timeout. Of the others the oldest and the
-/// newest take turns, so that a newcomer does not wait behind a whole flood.
+/// Those that have begun get three steps of four, so that work already done is not lost to a timeout. Of the others
+/// the oldest and the newest take turns, so that a newcomer does not wait behind a whole flood.
 package final class HandshakeGate {
     private static let sliceNanoseconds: UInt64 = 2_000_000
     /// A slice that took longer was interrupted by the system.
@@ -12,6 +12,7 @@ package final class HandshakeGate {
     private let loop: Loop
     private var begun: ArraySlice<Stream> = []
     private var fresh: ArraySlice<Stream> = []
+    private var steps: UInt = 0
     private var takesNewest = false
     private var isDue = false
     /// Time that handshakes have taken since the last rest.
@@ -28,9 +29,12 @@ package final class HandshakeGate {
     }
 
     private func next() -> Stream? {
-        if let stream = begun.popFirst() { return stream }
+        steps &+= 1
+        if steps % 4 != 0, let stream = begun.popFirst() { return stream }
+        // Owners give up the oldest first, so this keeps the queue as short as their limits.
+        while fresh.first?.isOpen == false { fresh.removeFirst() }
         takesNewest.toggle()
-        return takesNewest ? fresh.popLast() : fresh.popFirst()
+        return (takesNewest ? fresh.popLast() : fresh.popFirst()) ?? begun.popFirst()
     }
 
     private func runSlice() {

@@ -61,8 +61,8 @@ extension Stream {
 
     private func shakeHands(_ bytes: UnsafeRawBufferPointer, _ tls: TLSLayer) {
         var rest = bytes
-        tls.hasBegun = true
         do { tls.isEstablished = try tls.session.handshake(&rest) } catch { return fail(error, tls) }
+        if !tls.session.output.isEmpty { tls.hasBegun = true }
         guard tls.isEstablished else { return sendOutput(tls) }
         tls.unsent.withUnsafeBytes { $0.isEmpty ? sendOutput(tls) : encrypt($0, tls) }
         let hadWaited = !tls.unsent.isEmpty

@@ -7,7 +7,7 @@ final class TLSLayer {
     let session: TLSSession
     let gate: HandshakeGate?
     var isEstablished = false
-    /// Whether the handshake has had its first step.
+    /// Whether this side has said something in the handshake, which is the costly part.
     var hasBegun = false
     /// Bytes from the peer that wait for the gate, or for the end of a pause.
     var unread: [UInt8] = []

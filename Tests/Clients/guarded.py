@@ -21,9 +21,11 @@ def talk(address, said, context=None):
 
 
 class GuardedNode(Node):
-    def start(self, *flags):
-        place = ['-id', self.name, '-addr', f'{HOST}:{self.port}', '-data', 'data', '-fsync', 'never', '-transfer-rate', '0']
-        self.launch([os.path.join(settings.binaries, 'torc-node'), *place, *map(str, flags)], self.folder)
+    host = HOST
+
+    def start(self, *flags, starter=(), binaries=None):
+        place = ['-id', self.name, '-addr', f'{self.host}:{self.port}', '-data', 'data', '-fsync', 'never', '-transfer-rate', '0']
+        self.launch([*starter, os.path.join(binaries or settings.binaries, 'torc-node'), *place, *map(str, flags)], self.folder)
         return self
 
     @property
@@ -50,9 +52,9 @@ class GuardedCase(unittest.TestCase):
         self.addCleanup(lambda: node.process and node.end())
         return node
 
-    def torc(self, node, *words, code=0):
+    def torc(self, node, *words, code=0, starter=()):
         server = ['-server', f'{HOST}:{node.port}'] if node else []
-        got, output, errors = run([os.path.join(settings.binaries, 'torc'), *server, *map(str, words)], 180)
+        got, output, errors = run([*starter, os.path.join(settings.binaries, 'torc'), *server, *map(str, words)], 180)
         self.assertEqual(got, code, output + errors)
         return output + errors
 

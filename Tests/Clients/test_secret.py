@@ -1,6 +1,7 @@
 """The ring's secret with real nodes: strangers, recordings played again, and changes under load."""
 import contextlib
 import json
+import os
 import signal
 import socket
 import ssl
@@ -10,7 +11,7 @@ from pathlib import Path
 
 from certificates import Authority
 from guarded import GuardedCase, talk
-from processes import HOST, free_ports, until
+from processes import HOST, free_ports, run, until
 from relay import Relay
 from wire import Link
 
@@ -19,7 +20,7 @@ MEMORY = ('-storage', 'memory')
 
 
 class SecretTests(GuardedCase):
-    def relayed(self, *flags):
+    def relayed(self, *flags, binaries=None):
         """A node that the others reach through a relay."""
         port, door = free_ports(2)
         node = self.node(port)
@@ -27,11 +28,11 @@ class SecretTests(GuardedCase):
         self.addCleanup(node.relay.close)
         node.door = f'{HOST}:{door}'
         node.flags = ['-advertise', node.door, *flags]
-        return node.start(*node.flags).await_ready()
+        return node.start(*node.flags, binaries=binaries).await_ready()
 
-    def ring(self, count, *flags):
-        first = self.relayed(*flags)
-        nodes = [first] + [self.relayed(*flags, '-join', first.door) for _ in range(count - 1)]
+    def ring(self, count, *flags, binaries=None):
+        first = self.relayed(*flags, binaries=binaries)
+        nodes = [first] + [self.relayed(*flags, '-join', first.door, binaries=binaries) for _ in range(count - 1)]
         self.settle(nodes)
         return nodes
 
@@ -69,6 +70,36 @@ class SecretTests(GuardedCase):
         self.assert_no_start(['-secret-file', self.folder], 'is a directory')
         self.assert_no_start(['-secret-file', 'absent'], 'no such file')
 
+    def test_beyond_loopback_nothing_is_open_by_accident(self):
+        """Each node has a network namespace of its own, with an address that is not loopback."""
+        alone = ['unshare', '-n', 'sh', '-c', 'ip link set lo up && ip addr add 192.0.2.1/32 dev lo && exec "$@"', 'sh']
+        if run([*alone, 'true'], 20)[0]: self.skipTest('needs the right to make network namespaces')
+        secret, password, both = self.secret('ring'), self.secret('password'), Path(self.folder, 'both')
+        both.write_text('none\n' + secret.read_text())
+        login = ['-password-file', password]
+
+        def start(*flags):
+            node = self.node(8081)
+            node.host = '192.0.2.1'
+            return node.start(*MEMORY, *flags, starter=alone)
+
+        def ask(node, *words, code):
+            inside = ['nsenter', '-n', '-t', str(node.await_ready().pid)]
+            return self.torc(None, '-server', '192.0.2.1:8081', *words, code=code, starter=inside)
+
+        for flags in ([], login, ['-secret-file', both, *login]):
+            self.assertEqual((node := start(*flags)).process.wait(20), 2)
+            self.assertIn('anybody there could join', node.log)
+        start('-insecure', *login).await_log('gets around the passwords')
+        ask(node := start('-secret-file', secret), 'SET', 'k', 'v', code=2)
+        node.await_log('those of other machines are refused')
+        ask(node := start('-secret-file', secret, *login), *login, 'SET', 'k', 'v', code=0)
+        node.await_log('clients need a password')
+        ask(node, 'secret', 'status', code=2)
+        self.assertIn('unencrypted', ask(node, *login, 'secret', 'change', self.secret('next'), code=2))
+        ask(node, *login, 'ACL', 'SETUSER', 'default', '-@admin', code=0)
+        self.assertRegex(ask(node, *login, 'secret', 'status', code=2), 'NOPERM|permission')
+
     def test_strangers_are_told_and_learn_nothing(self):
         authority = Authority(self.folder)
         member = self.relayed(*MEMORY, '-secret-file', self.secret('ring'), *authority.issue().flags)
@@ -103,6 +134,7 @@ class SecretTests(GuardedCase):
         first.end(signal.SIGTERM)
         first.start(*first.flags).await_log(f'no answer from {second.name}', first.log.count('no answer from') + 1)
         self.replay(first, packets, streams)
+        self.assertIn('most members', self.torc(first, 'secret', 'change', self.secret('next'), '-skip-dead', code=3))
         second.start(*second.flags)
         self.settle(nodes)
         self.assertEqual(second.ask('GET', 'key'), ('$', b'confidential-new'))
@@ -147,7 +179,8 @@ class SecretTests(GuardedCase):
             for path in (two, three): self.assertNotIn(path.read_bytes().strip(), node.log.encode() + node.relay.recording())
 
     def test_an_upgrade_by_restarts_never_sends_the_secret(self):
-        nodes = self.ring(3)
+        """TORC_OLDER_BIN names the programs of an earlier version to begin with."""
+        nodes = self.ring(3, binaries=os.environ.get('TORC_OLDER_BIN'))
         secret, both = self.secret('ring'), Path(self.folder, 'both')
         both.write_text('none\n' + secret.read_text())
         for node in nodes:

@@ -10,8 +10,8 @@ final class KeyringTests: XCTestCase {
     }
     override func tearDown() { try? FileManager.default.removeItem(at: folder) }
 
-    private func start(with secret: RingSecret) throws -> KeyringStore {
-        var store = KeyringStore(configured: Keyring(secret))
+    private func start(with secret: RingSecret, _ other: RingSecret? = nil) throws -> KeyringStore {
+        var store = KeyringStore(configured: Keyring(secret, other))
         try store.load(from: folder.path)
         return store
     }
@@ -56,6 +56,7 @@ final class KeyringTests: XCTestCase {
         XCTAssertEqual(try start(with: one).keyring, Keyring(two, one))
         try store.change(to: Keyring(three))
         for stale in [one, two, .plain] { XCTAssertEqual(try start(with: stale).keyring, Keyring(three)) }
+        XCTAssertEqual(try start(with: one, three).keyring, Keyring(three))
         let fourth = RingSecret.random()
         XCTAssertEqual(try start(with: fourth).state, SecretState(Keyring(fourth), source: .configuration))
         XCTAssertEqual(try start(with: one).keyring, Keyring(fourth))

@@ -15,6 +15,7 @@ struct SecretCommand {
 
     private struct Survey {
         var states: [String: SecretState] = [:]
+        var membersHeard = 0
         var silent: [(node: TorcStatus.Node, reason: String)] = []
     }
 
@@ -70,6 +71,11 @@ struct SecretCommand {
     private func change(to secret: RingSecret, skipsDead: Bool) throws(Failure) {
         for _ in 0..<Self.stepsMax {
             let survey = try survey()
+            // To a node that is cut off, all others look dead.
+            guard survey.membersHeard > survey.silent.count(where: { $0.node.status != "down" && !$0.node.isReader }) else {
+                let names = survey.silent.map { "\($0.node.id): \($0.reason)" }.joined(separator: "; ")
+                throw Failure(message: "a change needs an answer from most members (\(names))", code: .unavailable)
+            }
             if let (node, reason) = survey.silent.first(where: { !skipsDead || $0.node.liveness != "dead" }) {
                 throw stopped(at: node.id, reason + (node.liveness == "dead" ? "; start it, or lock it out with -skip-dead" : ""))
             }
@@ -84,9 +90,12 @@ struct SecretCommand {
     }
 
     private func take(_ step: SecretStep, among count: Int) throws(Failure) {
-        let client = step.order.carriesSecret ? try confidentialClient() : client
+        if step.order.carriesSecret, client.options.tls == nil, localServers.isEmpty {
+            throw Failure(
+                message: "the secret would cross the network unencrypted: use -tls, or a -server on localhost", code: .usage)
+        }
         for (index, node) in step.nodes.enumerated() {
-            do { _ = try ask(node, step.order, through: client, insists: true) } catch { throw stopped(at: node, error.advised) }
+            do { _ = try ask(node, step.order, insists: true) } catch { throw stopped(at: node, error.advised) }
             if !printsJSON {
                 printer.line("\(Self.words(of: step.order)): \(node) (\(count - step.nodes.count + index + 1) of \(count))")
             }
@@ -120,17 +129,17 @@ struct SecretCommand {
         advise(survey.silent.map(\.node.id), "locked out until restarted with the new -secret-file")
     }
 
-    /// Without TLS: one that stays with the named servers on this machine, and never moves on to another node.
-    private func confidentialClient() throws(Failure) -> TorcClient {
-        guard client.options.tls == nil else { return client }
-        let local = servers.filter { $0.host == "localhost" || SocketAddress(ip: $0.host, port: $0.port)?.isLoopback == true }
+    private var localServers: [NodeAddress] {
+        servers.filter { $0.host == "localhost" || SocketAddress(ip: $0.host, port: $0.port)?.isLoopback == true }
+    }
+
+    /// Without TLS a secret must stay on this machine. A client learns of other nodes with its second request, and may move on
+    /// to them, so each try gets a new one.
+    private func carrier(of order: SecretOrder) throws(TorcError) -> TorcClient {
+        guard order.carriesSecret, client.options.tls == nil else { return client }
         var options = client.options
         options.learnDelay = .seconds(86_400)
-        guard !local.isEmpty, let client = try? TorcClient(servers: local.map(\.description), options: options) else {
-            throw Failure(
-                message: "the secret would cross the network unencrypted: use -tls, or a -server on localhost", code: .usage)
-        }
-        return client
+        return try TorcClient(servers: localServers.map(\.description), options: options)
     }
 
     // MARK: Asking
@@ -140,7 +149,8 @@ struct SecretCommand {
         do throws(TorcError) {
             for node in try client.awaitAnswer(to: JSONRequest(kind: .status)).status().nodes where node.status != "gone" {
                 do throws(TorcError) {
-                    survey.states[node.id] = try ask(node.id, .show, through: client, insists: node.liveness != "dead")
+                    survey.states[node.id] = try ask(node.id, .show, insists: node.liveness != "dead")
+                    if !node.isReader { survey.membersHeard += 1 }
                 } catch {
                     guard error.denial == nil else { throw error }
                     survey.silent.append((node, error.message))
@@ -152,13 +162,14 @@ struct SecretCommand {
         return survey
     }
 
-    private func ask(_ node: String, _ order: SecretOrder, through client: TorcClient, insists: Bool) throws(TorcError)
+    private func ask(_ node: String, _ order: SecretOrder, insists: Bool) throws(TorcError)
         -> SecretState
     {
         let end = ContinuousClock.now + Self.patience
         while true {
             do throws(TorcError) {
-                let answer = try client.awaitAnswer(to: JSONRequest(kind: .administration("SECRET \(node) \(order.text)")))
+                let answer = try carrier(of: order).awaitAnswer(
+                    to: JSONRequest(kind: .administration("SECRET \(node) \(order.text)")))
                 if let state = SecretState(Command.text(answer.response.value ?? [])) { return state }
                 throw answer.error ?? TorcError(.invalidRequest, "its answer is unreadable")
             } catch {

@@ -7,8 +7,9 @@
 ///     retired FINGERPRINT…      the latest secrets that were given up
 ///     sum SHA-256               of the lines above
 ///
-/// At a start that file wins, unless the secret file has been edited since and names a secret that was not retired. So a
-/// forgotten file or flag never brings an old secret back, and a node that missed a change can be given the new one.
+/// At a start that file wins, unless the secret file has been edited since and names a secret that was not retired. Retired
+/// ones are left out even then. So a forgotten file, line or flag never brings an old secret back,
+/// and a node that missed a change can be given the new one.
 package struct KeyringStore {
     private static let retiredMax = 256
 
@@ -41,9 +42,9 @@ package struct KeyringStore {
         }
         retired = values("retired")
         let isEdited = configured.secrets.map(\.fingerprint) != values("configured")
-        let isUsable = configured.secrets.contains { !$0.isPlain && !retired.contains($0.fingerprint) }
+        let usable = configured.secrets.filter { !retired.contains($0.fingerprint) }
         keyring = Keyring(current, secrets.last)
-        if isEdited, isUsable { try change(to: configured) }
+        if isEdited, !usable.allSatisfy(\.isPlain) { try change(to: Keyring(usable[0], usable.last)) }
     }
 
     /// On disk first: if that fails, nothing has changed.

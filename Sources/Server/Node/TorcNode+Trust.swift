@@ -3,12 +3,12 @@ import TorcCrypto
 import TorcProtocol
 import TorcUV
 
-/// Sealed packets, and clients who lack TLS.
+/// The line about protection, sealed packets, and clients who lack TLS.
 extension TorcNode {
     func tellProtection() {
         let protection = Protection(
             options: options, keyring: trust.keyring, isLoopback: sockets.listeners.allSatisfy(\.address.isLoopback),
-            isOpen: options.password == nil)
+            isOpen: isOpenToEverybody)
         guard protection.line != protectionTold else { return }
         protectionTold = protection.line
         if protection.isExposed { log.warning(protection.line) } else { log.info(protection.line) }

@@ -28,7 +28,7 @@ extension Startup {
     func loadSecrets(from folder: String) throws(StartError) {
         do { try trust.loadSecrets(from: folder) } catch { throw StartError("\(error)") }
         guard trust.secrets.state.source == .folder else { return }
-        log.warning("uses the secret that torc secret change left in the data folder: put the ring's secret into -secret-file")
+        log.warning("uses the secret that torc secret change left in the data folder: put that one alone into -secret-file")
     }
 
     /// Only the secret is asked for. The users may not be known before the node has joined, so clients of other machines are

@@ -54,6 +54,7 @@ struct Startup {
         if let folder = identity.folder { try loadSecrets(from: folder.path) }
         // The folder may hold a change that was interrupted while nodes without a secret were still accepted.
         try checkExposure(of: sockets.listeners.map(\.address))
+        next.resetsUsers = false
         next.data = identity.folder?.path ?? next.data
         next.address = NodeAddress(host: wanted.host, port: sockets.address.port).description
         let wakeup = WakeupRelay()
@@ -74,6 +75,7 @@ struct Startup {
         try node.usePasswordFile()
         try begin(node, seeds: seeds)
         node.tellProtection()
+        node.clients.access.onChange = { [unowned node] in node.tellProtection() }
         let code = node.run()
         node.links.close()
         node.clients.closeAll()
