@@ -22,7 +22,7 @@ final class DefectTests: XCTestCase {
         case .dropWithoutComparing: [.rot, .leave, .join]
         case .goByTheOwnClock: [.misset]
         case .changeSettingsBlindly, .changeUsersBlindly: [.settings, .partition]
-        case .joinWithoutUsers: [.settings, .join]
+        case .joinWithoutUsers: [.settings, .wipe]
         case .runOnTheTable, .keepHalfAScript, .forgetLongReplies, .forgetIdleProcedures, .interruptUnasked:
             [.script, .crash, .breaks]
         case .replaceHeadsUnseen, .expireHeadsAlone, .copyHeadsAlone, .forgetGarbageEarly, .readPiecesAsTheyCome,
