@@ -44,9 +44,9 @@ final class DiskStoreOpeningTests: XCTestCase {
         let base = try TemporaryFolder()
         let path = base.file("db")
         try open(path).close()
-        try change(path, [.put(.meta, key: StorageKey.format, value: [8, 0, 0, 0])])
+        try change(path, [.put(.meta, key: StorageKey.format, value: [9, 0, 0, 0])])
         XCTAssertEqual(
-            refusal(path), "the database \(path)/db has format 8; this torc-node reads 7: use a newer torc-node")
+            refusal(path), "the database \(path)/db has format 9; this torc-node reads 8: use a newer torc-node")
         try change(path, [.put(.meta, key: StorageKey.format, value: [2])])
         XCTAssertTrue(refusal(path).hasPrefix("damaged data in \(path)/db: the format"))
     }
@@ -58,7 +58,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         try change(path, [.put(.meta, key: StorageKey.format, value: [1, 0, 0, 0])])
         XCTAssertEqual(
             refusal(path),
-            "the database \(path)/db has format 1; this torc-node reads 7: "
+            "the database \(path)/db has format 1; this torc-node reads 8: "
                 + "use the torc-node that made it, or start with an empty data folder")
     }
 

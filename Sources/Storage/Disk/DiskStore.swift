@@ -16,8 +16,9 @@ import TorcProtocol
 /// or the same; in a slot of which anything has left, a removal stays in the table until the database knows it.
 package final class DiskStore: Store {
     /// Of the database: what this version writes. Format 3 had no log beside it, format 4 no digests of large values, format 5 no names
-    /// longer than keys, format 6 no spaces and no replies of procedures; all are read as they are.
-    static let format: UInt32 = 7
+    /// longer than keys, format 6 no spaces and no replies of procedures, format 7 no locks and no users;
+    /// all are read as they are.
+    static let format: UInt32 = 8
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 
