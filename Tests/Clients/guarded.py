@@ -12,12 +12,12 @@ from processes import HOST, Node, folder, free_ports, run, until
 
 def talk(address, said, context=None):
     """All that a node answers, up to the end of the connection."""
-    link, answer = socket.create_connection(address, 20), b''
+    link, answer = socket.create_connection(address, 20), bytearray()
     if context: link = context.wrap_socket(link, server_hostname='localhost')
     with link, contextlib.suppress(ConnectionError):
         link.sendall(said)
         while piece := link.recv(1 << 16): answer += piece
-    return answer
+    return bytes(answer)
 
 
 class GuardedNode(Node):
@@ -38,8 +38,9 @@ class GuardedNode(Node):
         until(lambda: self.log.count(text) >= count, 20, lambda: f'{self.name} logs {text!r} in {self.log}')
 
     def metric(self, name, context=None):
-        text = talk(self.address, b'GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n', context).decode()
-        return int(re.search(rf'^torc_{name} (\d+)', text, re.MULTILINE)[1])
+        """Waits for it: a node that has just started does not gossip yet."""
+        def text(): return talk(self.address, b'GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n', context).decode()
+        return int(until(lambda: re.search(rf'^torc_{name} (\d+)', text(), re.MULTILINE), 20, name)[1])
 
 
 @unittest.skipUnless(settings.target == 'torc', 'about Torc')

@@ -2,6 +2,7 @@
 import contextlib
 import os
 import resource
+import select
 import shutil
 import signal
 import socket
@@ -106,7 +107,7 @@ class CertificateTests(GuardedCase):
     def test_a_flood_of_half_handshakes_starves_nobody(self):
         most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-        count = min(1_500 if settings.short else 10_000, most // 2)
+        count = min(1_000 if settings.short else 10_000, most // 2)
         flags = [*self.authority.issue('costly', kind=RSA).flags, '-secret-file', self.secret('ring')]
         node = self.serve(*flags)
         other = self.serve(*flags, *node.seed)
@@ -127,9 +128,10 @@ class CertificateTests(GuardedCase):
             start = node.processor_seconds()
             self.assertEqual(served.ask(b'SET', b'%d' % len(waits), b'v'), b'+OK\r\n')
             waits.append(node.processor_seconds() - start)
-            with contextlib.suppress(BlockingIOError): return flood[count // 2].recv(1) is not None
+            return len(answered.poll(0)) >= count - len(halves)
 
-        flood[count // 2].setblocking(False)
+        answered = select.poll()
+        for link in flood: answered.register(link, select.POLLIN)
         is_through()
         self.assertEqual(talk(node.address, PING, self.context), PONG)
         until(is_through, 60, 'the flood is answered')

@@ -9,6 +9,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import settings
 from certificates import Authority
 from guarded import GuardedCase, talk
 from processes import HOST, free_ports, run, until
@@ -131,7 +132,7 @@ class SecretTests(GuardedCase):
         second.end(signal.SIGTERM)
         first.await_log(f'no answer from {second.name}')
         self.replay(first, packets, streams)
-        first.end(signal.SIGTERM)
+        first.end()
         first.start(*first.flags).await_log(f'no answer from {second.name}', first.log.count('no answer from') + 1)
         self.replay(first, packets, streams)
         self.assertIn('most members', self.torc(first, 'secret', 'change', self.secret('next'), '-skip-dead', code=3))
@@ -180,6 +181,7 @@ class SecretTests(GuardedCase):
 
     def test_an_upgrade_by_restarts_never_sends_the_secret(self):
         """TORC_OLDER_BIN names the programs of an earlier version to begin with."""
+        if settings.short: self.skipTest('takes long')
         nodes = self.ring(3, binaries=os.environ.get('TORC_OLDER_BIN'))
         secret, both = self.secret('ring'), Path(self.folder, 'both')
         both.write_text('none\n' + secret.read_text())

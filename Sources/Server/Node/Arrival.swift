@@ -41,13 +41,16 @@ final class Arrival {
         }
     }
 
+    /// Thousands that came together must not all be closed in one turn.
+    private var grace: Duration { .milliseconds(number % 4_000) }
+
     private var origin: String { stream.remoteAddress?.description ?? "an unknown address" }
 
     private func read(_ bytes: UnsafeRawBufferPointer) {
         let isFirst = first.isEmpty
         first.append(contentsOf: bytes)
         first.removeFirst(ProtocolSniffer.blankLines(first))
-        if isFirst, !first.isEmpty { deadline.start(after: Self.decisionTime) }
+        if isFirst, !first.isEmpty { deadline.start(after: Self.decisionTime + grace) }
         guard case .known(let kind) = ProtocolSniffer.sniff(first) else { return }
         switch kind {
         case .json, .resp, .http:
@@ -100,7 +103,7 @@ final class Arrival {
         case .complete:
             let session = TLSSession(context)
             (first, handshake) = ([], (rejection, origin))
-            deadline.start(after: rejection == .peer ? Self.decisionTime : Self.handshakeTime)
+            deadline.start(after: (rejection == .peer ? Self.decisionTime : Self.handshakeTime) + grace)
             stream.onConnect = { [self] in
                 handshake = nil
                 proceed(session)
