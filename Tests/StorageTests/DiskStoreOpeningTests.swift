@@ -102,7 +102,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         }
         try change(path, [])
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [7, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [8, 0, 0, 0])
         database.close()
     }
 
@@ -119,26 +119,30 @@ final class DiskStoreOpeningTests: XCTestCase {
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), large)
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [7, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [8, 0, 0, 0])
         database.close()
         try change(path, [.put(.meta, key: StorageKey.format, value: [4, 0, 0, 0])])
         try FileManager.default.removeItem(atPath: "\(path)/log")
         XCTAssertTrue(refusal(path, mustExist: true).hasPrefix("damaged data in "), refusal(path, mustExist: true))
     }
 
-    func test_open_formatBeforeSpaces_isTakenOverAndMarked() throws {
+    func test_open_formatBeforeSpaces_isTakenOverAndMarked() throws { try checkTakeOver(of: 6) }
+
+    func test_open_formatBeforeUsers_isTakenOverAndMarked() throws { try checkTakeOver(of: 7) }
+
+    private func checkTakeOver(of format: UInt8) throws {
         let base = try TemporaryFolder()
         let path = base.file("x")
         let store = try open(path)
         store.put(entry(1), key: [1], in: slot(1))
         _ = store.commit(mustSync: false)
         store.close()
-        try change(path, [.put(.meta, key: StorageKey.format, value: [6, 0, 0, 0])])
+        try change(path, [.put(.meta, key: StorageKey.format, value: [format, 0, 0, 0])])
         let again = try open(path, mustExist: true)
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), entry(1))
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [7, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [8, 0, 0, 0])
         database.close()
     }
 

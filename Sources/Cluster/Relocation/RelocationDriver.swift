@@ -139,7 +139,7 @@ final class RelocationDriver {
     }
 
     private func stage(_ changes: [LogEntry.KeyedChange], in slot: Slot, then goOn: @escaping () -> Void) {
-        var bytes = changes.count * Limits.relocationBytesPerKey
+        var bytes = changes.reduce(0) { $0 + $1.key.count + 256 }
         for case .set(let content, _) in changes.map(\.change) { bytes += content.bytes.count }
         steps.add(.stage(versions[slot] ?? .zero, changes), to: slot, bytes: bytes) { [unowned self] in
             if case .written = $0, failure == nil { goOn() } else { fail($0) }

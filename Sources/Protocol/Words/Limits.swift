@@ -65,7 +65,7 @@ package enum Limits {
     package static let keptReplyBytesPerSlotMax = 64 * 1024 * 1024
     /// What one relocation takes elsewhere, where a key counts as `relocationBytesPerKey` at least: its slots wait meanwhile.
     package static let relocationBytesMax = 1024 * 1024 * 1024
-    package static let relocationBytesPerKey = 1024
+    package static let relocationBytesPerKey = 4096
     /// Request ids that a slot remembers however old they are.
     package static let requestIDsPerSlotMin = 64
     /// Request ids that a slot remembers at the most: of all writes that may be pending when a primary is lost, and of as

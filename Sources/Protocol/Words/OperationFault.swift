@@ -30,7 +30,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
             "the command or transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
         case .damaged: "part of this collection is missing or damaged; DEL removes the key"
         case .relocationTooLarge:
-            "at most 1 GiB and 1048576 keys go to another database in one step, since both wait meanwhile: move them in parts; nothing was done"
+            "at most 1 GiB and 262144 keys go to another database in one step, since both wait meanwhile: move them in parts; nothing was done"
         case .wrongType: "the key holds a collection, not a string"
         case .notFinite: "increment would produce NaN or Infinity"
         }

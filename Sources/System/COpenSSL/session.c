@@ -5,7 +5,7 @@
 
 #include "internal.h"
 
-enum { output_bytes_kept = 4096, record_bytes = 16384, record_overhead = 32 };
+enum { output_bytes_kept = 4096, link_output_bytes_kept = 32768, record_bytes = 16384, record_overhead = 32 };
 
 static bool reserve(torc_tls *tls, size_t count) {
     size_t needed = tls->output_count + count;
@@ -19,7 +19,7 @@ static bool reserve(torc_tls *tls, size_t count) {
 
 void torc_tls_clear_output(torc_tls *tls) {
     tls->output_count = 0;
-    if (tls->output_capacity <= output_bytes_kept) return;
+    if (tls->output_capacity <= (tls->shared_key < 0 ? output_bytes_kept : link_output_bytes_kept)) return;
     free(tls->output);
     tls->output = NULL;
     tls->output_capacity = 0;
@@ -109,6 +109,8 @@ torc_tls_result torc_tls_handshake(torc_tls *tls) {
     int code = SSL_do_handshake(tls->ssl);
     if (code != 1) return judge(tls, code);
     ERR_clear_error();
+    // Links between nodes are few and busy: they do not allocate their buffers anew for each record.
+    if (tls->context->key_count) SSL_clear_mode(tls->ssl, SSL_MODE_RELEASE_BUFFERS);
     if (!tls->context->key_count || (SSL_session_reused(tls->ssl) && tls->shared_key >= 0)) return torc_tls_done;
     torc_complain(torc_first_problem(tls), "the other side did not prove that it has the secret");
     return torc_tls_failed;

@@ -83,7 +83,8 @@ final class LockTests: XCTestCase {
     }
 
     func test_swap_whereANodeIsFull_changesNothing() {
-        nodes.turn(nodes.hosts[1]) { $0.replicator.onShortage(.memory) }
+        nodes.hosts[1].store.shortage = .memory
+        nodes.run(for: .milliseconds(200))
         guard case .full = ask(.relocation(.whole(swap)), 0) else { return XCTFail("it was not refused") }
         XCTAssertEqual(values, [[0], [1]])
     }
