@@ -1,20 +1,28 @@
-import Dispatch
+import Glibc
 import Synchronization
 
 /// One value on its way from the loop's thread to one that waits for it.
 final class Reply<Value: Sendable>: Sendable {
     private let value = Mutex<Value?>(nil)
-    private let arrived = DispatchSemaphore(value: 0)
+    /// Not Dispatch's, so that `scripts/check-arm` can compile this.
+    private nonisolated(unsafe) let arrived = UnsafeMutablePointer<sem_t>.allocate(capacity: 1)
+
+    init() { sem_init(arrived, 0, 0) }
+
+    deinit {
+        sem_destroy(arrived)
+        arrived.deallocate()
+    }
 
     /// Once.
     func deliver(_ value: Value) {
         self.value.withLock { $0 = value }
-        arrived.signal()
+        withExtendedLifetime(self) { _ = sem_post(arrived) }
     }
 
     /// Blocks until it is there. Once.
     func wait() -> Value? {
-        arrived.wait()
+        while sem_wait(arrived) != 0, errno == EINTR {}
         return value.withLock { $0 }
     }
 }
