@@ -388,7 +388,11 @@ final class Checks {
 
     func rotted(_ entry: Entry, key: [UInt8], in slot: Slot, at node: SimulatedNode) {
         rot.rot(entry, key: key, in: slot, at: node)
-        if entry.isCollection || Space(of: key, in: slot) == .pages, let index = models.firstIndex(where: { $0.slot == slot }) {
+        // A relocation takes what has rotted to its other slots.
+        let reached =
+            world.relocations?.slots(sharingKeysWith: slot)
+            ?? (entry.isCollection || Space(of: key, in: slot) == .pages ? [slot] : [])
+        for index in models.indices where reached.contains(models[index].slot) {
             models[index].hasRotted = true
         }
     }

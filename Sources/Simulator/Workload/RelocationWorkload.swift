@@ -45,6 +45,9 @@ final class RelocationWorkload {
         look()
     }
 
+    /// Nil: it is none of theirs.
+    func slots(sharingKeysWith slot: Slot) -> [Slot]? { places.contains { $0.slot == slot } ? places.map(\.slot) : nil }
+
     private func anyDatabase() -> Database { Self.databases[Int.random(in: 0...1, using: &clients.random)] }
 
     private func relocate(_ relocation: Relocation, _ hear: @escaping (Outcome?) -> Void) {

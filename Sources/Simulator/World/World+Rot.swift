@@ -17,6 +17,8 @@ extension World {
         let slot = slots[Int(draw % UInt64(slots.count))]
         let keys = (node.disk.live.tables[slot] ?? [:]).keys.sorted { $0.lexicographicallyPrecedes($1) }
         let key = keys[Int(draw >> 8) % keys.count]
+        // They would name slots that this world has not.
+        guard ![.lock, .decisions].contains(Space(of: key, in: slot)) else { return }
         guard let entry = node.disk.rot(slot, key, bit: UInt8(truncatingIfNeeded: draw >> 56) % 8) else { return }
         note("\(node) has a rotten entry in slot \(slot)", node: node.number)
         checks.rotted(entry, key: key, in: slot, at: node)
