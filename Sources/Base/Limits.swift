@@ -26,6 +26,8 @@ package enum Limits {
     /// All words of one command of a Redis client.
     package static let respCommandBytesMax = 4 * valueBytesMax
     package static let clientsMax = 10_000
+    /// At one node.
+    package static let gatewaysMax: Int = 2_000
     /// Requests of one connection that are read ahead of their answers; then its socket is not read.
     package static let pipelinedRequestsMax = 4_096
     /// Answers that the clients of a node have not read; then the connection that has most of them is closed.

@@ -27,6 +27,8 @@ enum StatusTable {
             let lag = node.figures.first { $0.name == "lag_ms" }.flatMap { UInt64($0.value) }
             lines.append("\(node.id) is a reader\(lag.map { ", at most \(milliseconds($0 * 1_000)) behind" } ?? "")")
         }
+        let gateways: [Int] = status.nodes.flatMap(\.figures).filter { $0.name == "gateways" }.compactMap { Int($0.value) }
+        if let count = gateways.max() { lines.append(count == 1 ? "1 gateway is connected" : "\(count) gateways are connected") }
         for warning in status.warnings {
             lines.append("warning: \(warning.node.isEmpty ? "ring" : warning.node): \(warning.text)")
         }

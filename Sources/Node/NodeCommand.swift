@@ -27,7 +27,10 @@ enum NodeCommand {
                 .value("fsync", "always|everysec|never", \.fsync, .name, "when a write counts as durable"),
                 .value("zone", "NAME", \.zone, .zone, "copies of a key are spread over zones"),
                 .value("weight", "N", \.weight, .integer(in: 1...64), "how many times an ordinary share to take"),
-                .value("role", "member|reader", \.role, .name, "a reader has a copy of every key to read from, and no say"),
+                .value(
+                    "role", "member|reader|gateway", \.role, .name,
+                    "a reader has a copy of every key to read from, and no say; a gateway holds nothing, and hides failovers "
+                        + "from the application beside it"),
                 .value("max-lag", "TIME", \.maxLag, .duration, "how far behind a reader may be when it answers from its copy"),
                 .value("evict-after", "TIME", \.evictAfter, .duration, "when a dead node's slots go to others"),
                 .value(

@@ -11,6 +11,7 @@ enum ExplainCommand {
             flags: [
                 .value("seed", "N", \.seed, .seed, "of the run"),
                 .value("nodes", "N", \.nodes, .integer(in: 1...50), "as in that run"),
+                .value("gateways", "N", \.gateways, .integer(in: 0...50), "as in that run"),
                 .value("time", "TIME", \.time, .duration, "as in that run"),
                 .value("faults", "all|none|NAME,…", \.faults, .faults, "as in that run"),
                 .value("defect", "NAME", \.defect, .defect, "as in that run"),

@@ -18,6 +18,7 @@ enum RunCommand {
                 .value("from", "N", \.from, .seed, "the first of them (default: drawn)"),
                 .value("replay", "N", \.replay, .seed, "the run of that seed again, bit for bit"),
                 .value("nodes", "N", \.nodes, .integer(in: 1...nodesMax), "nodes at the beginning (default: the seed's choice)"),
+                .value("gateways", "N", \.gateways, .integer(in: 0...nodesMax), "gateways beside them"),
                 .value("time", "TIME", \.time, .duration, "for how long things go wrong (default: the seed's choice)"),
                 .value("faults", "all|none|NAME,…", \.faults, .faults, "what may go wrong (default: the seed's choice)"),
                 .value("jobs", "N", \.jobs, .integer(in: 1...256), "runs at a time (default: one for each core)"),

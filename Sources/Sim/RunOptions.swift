@@ -7,6 +7,7 @@ struct RunOptions {
     var from: UInt64?
     var replay: UInt64?
     var nodes: Int?
+    var gateways: Int = 0
     var time: Duration?
     var faults: FaultList?
     var defect: DefectName?
@@ -29,6 +30,7 @@ struct RunOptions {
     func request(seed: UInt64) -> PlanRequest {
         var request = PlanRequest(seed: seed)
         request.nodes = nodes
+        request.gateways = gateways
         request.span = time
         request.faults = faults?.kinds
         request.defect = defect?.name
@@ -39,6 +41,7 @@ struct RunOptions {
     func replayLine(seed: UInt64) -> String {
         var words = ["\(SimulatorCommand.program) -replay \(seed)"]
         if let nodes { words.append("-nodes \(nodes)") }
+        if gateways > 0 { words.append("-gateways \(gateways)") }
         if let time { words.append("-time \(time.wholeMilliseconds)ms") }
         if let faults { words.append("-faults \(faults.text)") }
         if let defect { words.append("-defect \(defect.name)") }

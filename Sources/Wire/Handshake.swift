@@ -9,6 +9,9 @@ package struct Hello: Equatable, Sendable {
     /// No JSON, RESP or HTTP connection begins with it, and it is no UTF-8.
     package static let magic: UInt8 = 0xF5
     package static let protocolVersion: UInt16 = 7
+    /// What a gateway writes in the place of the version. An earlier release refuses that in words; it would otherwise take the
+    /// gateway for a reader, and remember it for ever.
+    package static let gatewayVersion: UInt16 = 0x8000 | protocolVersion
     package static let bytesMax = 4 * 1024
 
     package let version: UInt16
@@ -57,6 +60,8 @@ package struct Hello: Equatable, Sendable {
 }
 
 extension Hello {
+    package var isGateway: Bool { features.contains(.isGateway) }
+
     /// The same, only to see who answers.
     package var looking: Hello {
         Hello(
@@ -67,7 +72,7 @@ extension Hello {
 
 extension Hello: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(version)
+        writer.write(isGateway ? Hello.gatewayVersion : version)
         writer.write(features.rawValue | UInt64(purpose.rawValue) << Hello.purposeShift)
         writer.write(ring?.rawValue ?? 0)
         writer.write(replicas)
@@ -79,9 +84,12 @@ extension Hello: WireFormat {
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let version = try reader.readUInt16()
-        guard version == Hello.protocolVersion else { throw .invalid("protocol version \(version)") }
+        guard version == Hello.protocolVersion || version == Hello.gatewayVersion else {
+            throw .invalid("protocol version \(version)")
+        }
         let word = try reader.readUInt64()
         let features = PeerFeatures(rawValue: word & (1 << Hello.purposeShift - 1))
+        guard features.contains(.isGateway) == (version == Hello.gatewayVersion) else { throw .invalid("role") }
         // What a later program may want is not known here: it wants a link at least.
         let purpose = Purpose(rawValue: UInt8(word >> Hello.purposeShift)) ?? .link
         let ring = try reader.readUInt64()
@@ -89,7 +97,7 @@ extension Hello: WireFormat {
         let record: RingRecord = try reader.read()
         let dialled: NodeID? = try reader.readOptional()
         self.init(
-            version: version, features: features, ring: ring == 0 ? nil : RingID(rawValue: ring),
+            features: features, ring: ring == 0 ? nil : RingID(rawValue: ring),
             replicas: replicas, record: record, dialled: dialled,
             start: reader.isAtEnd ? nil : try reader.read(), settings: reader.isAtEnd ? 0 : try reader.readUInt64(),
             purpose: purpose)

@@ -126,6 +126,8 @@ package enum PeerMessage: Equatable, Sendable {
     case channels(ChannelMessage)
     /// Blocking commands; only to who has `PeerFeatures.procedures`.
     indirect case waiter(WaiterMessage)
+    /// Only to a node with `PeerFeatures.gateways`.
+    indirect case gateway(GatewayMessage)
 }
 
 extension PeerMessage: WireFormat {
@@ -151,6 +153,7 @@ extension PeerMessage: WireFormat {
         case channels = 90, waiter = 91
         case foundingPlan = 100
         case leaseRequest = 120
+        case gateway = 130
     }
 
     package func write(to writer: inout ByteWriter) {
@@ -226,6 +229,7 @@ extension PeerMessage: WireFormat {
             Self.write(.repairReport, number, to: &writer)
             writer.write(report)
         case .repair(let orders): Self.write(.repair, orders, to: &writer)
+        case .gateway(let body): Self.write(.gateway, body, to: &writer)
         case .waiter(let body): Self.write(.waiter, body, to: &writer)
         case .channels(let body): Self.write(.channels, body, to: &writer)
         }
@@ -319,6 +323,7 @@ extension PeerMessage: WireFormat {
             let number = try reader.readUInt64()
             self = .repairReport(number: number, try reader.read())
         case .repair: self = .repair(try reader.readArray(elementBytesMin: RepairOrder.wireBytesMin))
+        case .gateway: self = .gateway(try reader.read())
         case .waiter: self = .waiter(try reader.read())
         case .channels: self = .channels(try reader.read())
         }

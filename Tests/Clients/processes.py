@@ -192,6 +192,20 @@ class Node(Server):
             return json.loads(json.loads(file.readline())['value'])
 
 
+class Gateway(Node):
+    """Runs in a folder of its own under `parent`."""
+
+    def __init__(self, program, parent, *flags):
+        Server.__init__(self, free_ports(1)[0])
+        self.name = f'gateway-{self.port}'
+        self.folder = tempfile.mkdtemp(prefix=self.name, dir=parent)
+        self.launch([program, '-role', 'gateway', '-addr', f'{HOST}:{self.port}', *map(str, flags)], self.folder)
+
+    @property
+    def log(self):
+        with open(os.path.join(self.folder, 'log')) as file: return file.read()
+
+
 class Ring:
     """Nodes of Torc; `nodes` are those that are there."""
 

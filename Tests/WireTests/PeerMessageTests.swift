@@ -71,6 +71,10 @@ final class PeerMessageTests: XCTestCase {
             .addressReport(AddressReport(address: NodeAddress(host: "web3", port: 8081), problem: "nobody answers")),
             .acknowledge([SlotPosition(slot: slot, epoch: 3, position: version)]),
             .settled([SlotPosition(slot: slot, epoch: 3, position: version)]),
+            .gateway(.records([])), .gateway(.arrived([member.node])), .gateway(.departed(member.node)),
+            .gateway(
+                .segment(TunnelSegment(from: member.node, to: member.node, generation: 1, acknowledged: 2, offset: 3, bytes: [4]))
+            ),
             .confirmRequest(round: 4), .leaseRequest(round: 6), .confirmation(round: 5), .poll(suspect: member),
             .pollAnswer(suspect: member, heard: true), .awaited([slot]), .prepare(Prepare(slot: slot, epoch: 3, ballot: ballot)),
             .promise(

@@ -34,6 +34,9 @@ package final class ChannelRouter {
     private var questions = Deque<Question>()
     private var publishers = Deque<() -> Void>()
     private var ticks = 0
+    /// Nodes whose link is about to open, each with the last tick to wait for it. Until they have said what their clients listen to,
+    /// a message could miss a subscriber there, and a subscription here a publisher there.
+    private var expected: NodeTable<Int> = NodeTable()
     #if DEFECTS
         package var defect: Defect?
     #endif
@@ -42,7 +45,8 @@ package final class ChannelRouter {
 
     // MARK: Subscribers
 
-    package var hasPeers: Bool { !peers.isEmpty }
+    package var hasPeers: Bool { !peers.isEmpty || isExpecting }
+    var nodes: [NodeID] { peers.sortedNodes + expected.sortedNodes }
 
     /// What the clients of other nodes listen to, and how many: a table for each node.
     package var interests: [TopicTable<Int>] { peers.values.map(\.interests) }
@@ -64,7 +68,7 @@ package final class ChannelRouter {
     /// Calls `goOn` when the nodes in reach have taken up all that this one has said to them so far; perhaps at once.
     package func whenHeard(_ goOn: @escaping () -> Void) {
         let asked = peers.values.filter { !$0.isSilent }
-        guard !asked.isEmpty, !has(.confirmSubscriptionsEarly) else { return goOn() }
+        guard !asked.isEmpty || isExpecting, !has(.confirmSubscriptionsEarly) else { return goOn() }
         for peer in asked { peer.mark() }
         questions.append(Question(marks: asked.map { ($0, $0.said) }, lastTick: ticks + ChannelPeer.patience, goOn: goOn))
     }
@@ -72,7 +76,7 @@ package final class ChannelRouter {
     // MARK: Publishers
 
     /// Whether who can wait with a message may publish it now.
-    package var hasRoom: Bool { !peers.values.contains { $0.isBehind } }
+    package var hasRoom: Bool { !isExpecting && !peers.values.contains { $0.isBehind } }
 
     /// Calls `goOn` when there is room, in the order of asking; perhaps at once.
     package func whenRoom(_ goOn: @escaping () -> Void) {
@@ -95,6 +99,21 @@ package final class ChannelRouter {
         return count
     }
 
+    // MARK: Nodes that are about to link
+
+    var isExpecting: Bool { !expected.isEmpty }
+
+    /// Publishers and new subscribers wait until the subscriptions of this node and of `node` are exchanged, or `ChannelPeer.patience`.
+    func expect(_ node: NodeID) {
+        expected[node] = ticks + ChannelPeer.patience
+        peers[node]?.mark()
+    }
+
+    func stopExpecting(_ node: NodeID) {
+        expected[node] = nil
+        release()
+    }
+
     // MARK: Inputs
 
     package func onLinkOpened(with node: NodeID, knowsMonitors: Bool = true) {
@@ -105,6 +124,7 @@ package final class ChannelRouter {
         peers[node] = peer
         if has(.forgetSubscriptions) { return }
         for (topic, subscribers) in own.all { tell(peer, topic, subscribers) }
+        if expected[node] != nil { peer.mark() }
     }
 
     package func onLinkClosed(with node: NodeID) {
@@ -124,6 +144,7 @@ package final class ChannelRouter {
         case .mark(let number): outbox.send(.channels(.heard(number)), to: node)
         case .heard(let number):
             peer.onHeard(number)
+            expected[node] = nil
             release()
         }
         if case .interest(let topic, _) = message, topic.kind == .monitor { updateIsMonitored() }
@@ -139,12 +160,13 @@ package final class ChannelRouter {
     package func onTick() {
         ticks += 1
         for peer in peers.values { peer.onTick() }
+        for node in expected.sortedNodes where expected[node] ?? 0 <= ticks { expected[node] = nil }
         release()
     }
 
     private func release() {
         while let first = questions.first,
-            ticks >= first.lastTick || first.marks.allSatisfy({ $0.peer.heard >= $0.number || $0.peer.isSilent })
+            ticks >= first.lastTick || !isExpecting && first.marks.allSatisfy({ $0.peer.heard >= $0.number || $0.peer.isSilent })
         {
             _ = questions.popFirst()
             first.goOn()

@@ -6,6 +6,7 @@ extension Replicator {
     /// `configuration` was decided. Decisions arrive in any order and any number of times.
     package func adopt(_ configuration: Configuration, of replica: Replica) {
         guard configuration.epoch > replica.epoch else { return }
+        guard !isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)
         startEmptyIfFirst(configuration, of: replica)
         let closedSince = stepDown(replica, for: configuration)

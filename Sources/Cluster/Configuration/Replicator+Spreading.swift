@@ -66,7 +66,7 @@ extension Replicator {
     func sendNews() {
         var rest = spreading.takeNews()[...]
         guard !rest.isEmpty else { return }
-        let nodes = connectedPeers
+        let nodes = connectedPeers + peers.gateways
         while !rest.isEmpty {
             let message = PeerMessage.configurations(Array(rest.prefix(Self.newsMax)))
             for node in nodes { send(message, to: node) }

@@ -133,6 +133,12 @@ package enum Defect: String, CaseIterable, Sendable {
     // Publish and subscribe
     case confirmSubscriptionsEarly = "confirm-subscriptions-early"
     case forgetSubscriptions = "forget-subscriptions"
+
+    // Gateways
+    case confirmByGateways = "confirm-by-gateways"
+    case rememberGateways = "remember-gateways"
+    case neverResendInTunnels = "never-resend-in-tunnels"
+    case publishBeforeGatewaysLink = "publish-before-gateways-link"
 }
 
 extension ChannelRouter {

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcWire
 
@@ -42,16 +43,11 @@ package struct HandshakeRules {
     func objection(to hello: Hello, known: Acquaintance?) -> (reason: String, isFinal: Bool)? {
         let record = hello.record
         if record.member == own.member { return (KnownRefusal.itself.rawValue, false) }
-        if let dialled = hello.dialled, dialled != own.node { return ("not that member", false) }
-        if let other = hello.ring, other != ring {
-            return ("this is ring \(ring), you belong to ring \(other)", false)
-        }
+        if let reason = misdirection(of: hello) { return (reason, false) }
         if settings > 0, !hello.features.contains(.settings) {
             return ("this ring has settings that your release does not know: start a later one", true)
         }
-        if level > .two, FeatureLevel(of: hello.features) < level {
-            return ("this ring has feature level \(level.rawValue), which your release is below: start a later one", true)
-        }
+        if let reason = shortfall(of: hello) { return (reason, true) }
         if hasUsers, !hello.features.contains(.users) {
             return ("this ring has users, which your release does not know: start a later one", true)
         }
@@ -70,6 +66,28 @@ package struct HandshakeRules {
         }
         if record.node == own.node { return (HandshakeRules.inUse(own), true) }
         return known.flatMap { objection(to: hello, knownAs: $0) }
+    }
+
+    /// Nil: the gateway is welcome.
+    /// - Parameters:
+    ///   - namesake: the ring's record under the gateway's id, if it has one.
+    ///   - others: how many other gateways have a link to this node.
+    func objection(toGateway hello: Hello, namesake: RingRecord?, others: Int) -> (reason: String, isFinal: Bool)? {
+        if let reason = misdirection(of: hello) { return (reason, false) }
+        if let reason = shortfall(of: hello) { return (reason, true) }
+        if let namesake { return (HandshakeRules.inUse(namesake), true) }
+        return others < Limits.gatewaysMax ? nil : ("a node takes \(Limits.gatewaysMax) gateways at most: stop some", false)
+    }
+
+    private func misdirection(of hello: Hello) -> String? {
+        if let dialled = hello.dialled, dialled != own.node { return "not that member" }
+        guard let other = hello.ring, other != ring else { return nil }
+        return "this is ring \(ring), you belong to ring \(other)"
+    }
+
+    private func shortfall(of hello: Hello) -> String? {
+        guard level > .two, FeatureLevel(of: hello.features) < level else { return nil }
+        return "this ring has feature level \(level.rawValue), which your release is below: start a later one"
     }
 
     private func objection(to hello: Hello, knownAs known: Acquaintance) -> (String, Bool)? {

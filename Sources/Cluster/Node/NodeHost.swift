@@ -12,6 +12,8 @@ package protocol NodeHost: Outbox {
     /// Dials `node` no more; an open connection stays until the other side ends it.
     func forgetLink(to node: NodeID)
 
+    /// Dials `node` at the next tick if there is no connection to it, whatever its backoff.
+    func redial(_ node: NodeID)
     /// Dials the addresses of the `-join` list at the next tick, whatever their backoff.
     func redialSeeds()
 
@@ -60,6 +62,7 @@ extension NodeHost {
 
     package func nodeStays() {}
 
+    package func redial(_ node: NodeID) {}
     package func redialSeeds() {}
 
     package func compute<Result: Sendable>(_ work: @escaping @Sendable () -> Result, _ take: @escaping (Result) -> Void) {

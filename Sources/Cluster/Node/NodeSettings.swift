@@ -27,6 +27,11 @@ package struct NodeSettings: Sendable {
         self.address = address
     }
 
+    package private(set) var isGateway: Bool = false
+
+    /// The node's id must be one that no process has had before.
+    package mutating func becomeGateway() { (weight, isGateway) = (0, true) }
+
     package var isReader: Bool { replication.readerLagMax != nil }
 
     /// - Parameter lagMax: how old what it shows may be.

@@ -2,15 +2,21 @@ import TorcModel
 
 /// The nodes to which there is an open link, and what each of them understands.
 struct OpenLinks {
-    /// Sorted.
+    /// The nodes of the ring, sorted.
     private(set) var nodes: [NodeID] = []
+    /// Sorted.
+    private(set) var gateways: [NodeID] = []
     private var features = NodeTable<PeerFeatures>()
     /// As of each node's latest link, open or not.
     private var lastFeatures: NodeTable<PeerFeatures> = NodeTable()
     /// Whose message was the last of the present turn.
     private var speaker: NodeID?
 
-    func contains(_ node: NodeID) -> Bool { nodes.contains(node) }
+    func contains(_ node: NodeID) -> Bool { features[node] != nil }
+
+    func isGateway(_ node: NodeID) -> Bool { !gateways.isEmpty && features(of: node).contains(.isGateway) }
+
+    var everLinked: [NodeID] { lastFeatures.sortedNodes }
 
     /// Nothing where there is no link.
     func features(of node: NodeID) -> PeerFeatures { features[node] ?? [] }
@@ -19,14 +25,18 @@ struct OpenLinks {
     func lastFeatures(of node: NodeID) -> PeerFeatures { lastFeatures[node] ?? [] }
 
     mutating func open(to node: NodeID, _ features: PeerFeatures) {
-        lastFeatures[node] = features
+        close(to: node)
         self.features[node] = features
-        guard !contains(node) else { return }
+        guard !features.contains(.isGateway) else {
+            return gateways.insert(node, at: gateways.firstIndex { node < $0 } ?? gateways.endIndex)
+        }
+        lastFeatures[node] = features
         nodes.insert(node, at: nodes.firstIndex { node < $0 } ?? nodes.endIndex)
     }
 
     mutating func close(to node: NodeID) {
         nodes.removeAll { $0 == node }
+        gateways.removeAll { $0 == node }
         features[node] = nil
     }
 

@@ -54,6 +54,8 @@ struct OwnClock {
         ring.hear(word, of: node, at: now, slept: slept, wall)
     }
 
+    var nodes: [NodeID] { ring.nodes }
+
     /// It is no node of the ring any more.
     mutating func forget(_ node: NodeID) { ring.forget(node) }
 

@@ -8,6 +8,8 @@ struct PeerDisks {
     /// Who was told last.
     private var cursor = 0
 
+    var nodes: [NodeID] { disks.sortedNodes + arriving.sortedNodes }
+
     subscript(node: NodeID) -> PeerDisk? {
         get { disks[node] }
         set { disks[node] = newValue }

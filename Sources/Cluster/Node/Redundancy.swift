@@ -34,12 +34,12 @@ extension RingNode {
     private func hasLiveCopy(_ member: Member) -> Bool {
         guard let record = ring.record(of: member.node), !isLost(member) else { return false }
         // At incarnation 0 a founding node has not joined yet.
-        return record.incarnation > 0 && membership?.liveness(of: member.node) != .dead
+        return record.incarnation > 0 && liveness(of: member.node) != .dead
     }
 
     private var causeOfMissingCopies: String {
         let members: [RingRecord] = ring.records.filter { !$0.isReader && ($0.status == .active || $0.status == .down) }
-        let dead: [String] = members.filter { membership?.liveness(of: $0.node) == .dead }.map(\.node.text)
+        let dead: [String] = members.filter { liveness(of: $0.node) == .dead }.map(\.node.text)
         if !dead.isEmpty {
             let names: String = dead.prefix(3).joined(separator: ", ") + (dead.count > 3 ? " and \(dead.count - 3) more" : "")
             return "\(names) \(dead.count == 1 ? "is" : "are") down"

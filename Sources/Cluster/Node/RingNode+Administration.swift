@@ -54,8 +54,14 @@ extension RingNode {
         }
     }
 
+    /// Why a node without membership decides nothing about other nodes.
+    var reasonForNoSay: String {
+        settings.isGateway
+            ? "this is a gateway, which has no say in the ring: ask one of its nodes" : "this node is in no ring yet"
+    }
+
     private func forget(named name: String, evenIfAlive: Bool) -> AdministrationAnswer {
-        guard let membership else { return .refused("this node is in no ring yet") }
+        guard let membership else { return .refused(reasonForNoSay) }
         guard let id = NodeID(name), let record = ring.record(of: id) else {
             return .refused("there is no node \(name) in this ring")
         }

@@ -140,6 +140,7 @@ extension RingNode {
         phase = .catchingUp
         carryOutEffects()
         beginClock()
+        expectGateways()
         onUsers(true)
         host.note(.info("node \(me) is in ring \(ringID) with \(ring.nodeCount - 1) other nodes"))
     }

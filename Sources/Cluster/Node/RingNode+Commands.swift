@@ -15,13 +15,13 @@ extension RingNode {
     }
 
     /// The linked nodes that understand commands.
-    package var commandPeers: [NodeID] { linkedNodes.filter { features(of: $0).contains(.ringCommands) } }
+    package var commandPeers: [NodeID] { linkedPeers.filter { features(of: $0).contains(.ringCommands) } }
 
     /// Sends a command to `commandPeers`, and calls `take` once with the rows that arrive in time, possibly at once.
     /// A node that is already silent gets the command too, since it may only be paused, but is not waited for.
     package func askPeers(_ question: CommandQuestion, _ take: @escaping ([NodeID: [ReplyRow]]) -> Void) {
         let peers: [NodeID] = commandPeers
-        let awaited: [NodeID] = peers.filter { replicator.silence(of: $0).map { $0 < Self.commandSilenceMin } ?? false }
+        let awaited: [NodeID] = peers.filter { silence(of: $0).map { $0 < Self.commandSilenceMin } ?? false }
         // No inquiry has the number 0, so such answers are dropped.
         var number: UInt64 = 0
         if !awaited.isEmpty {

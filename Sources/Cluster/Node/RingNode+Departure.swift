@@ -96,6 +96,6 @@ extension RingNode {
         guard let record = ring.record(of: node) else { return nil }
         let left = replicator.slotConfigurations.count { item in item.configuration.members.contains(record.member) }
         return DepartureReport(
-            record: record, liveness: membership?.liveness(of: node), slotsLeft: left, proof: departures.proof(of: record.member))
+            record: record, liveness: liveness(of: node), slotsLeft: left, proof: departures.proof(of: record.member))
     }
 }

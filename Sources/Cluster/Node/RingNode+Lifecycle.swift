@@ -18,6 +18,7 @@ extension RingNode {
     /// members durably have everything, and that their digests were seen to be equal (`Replicator+Drop`). What takes
     /// longer than `leaveTimeout` is given up: the data stays.
     package func leave() {
+        guard !settings.isGateway else { return stopGateway() }
         switch phase {
         case .joining: endBeforeItBegan()
         case .returning: trial?.mustLeave = true
@@ -28,6 +29,7 @@ extension RingNode {
 
     /// Gives the lead of its slots away and ends; its data stays, to be back soon.
     package func stop() {
+        guard !settings.isGateway else { return stopGateway() }
         switch phase {
         case .joining, .returning: endBeforeItBegan()
         case .catchingUp, .ready: beginStopping()
@@ -66,6 +68,7 @@ extension RingNode {
 
     /// Why this node is not ready, in words for an operator; nil: nothing is missing.
     package var unreadiness: String? {
+        guard !settings.isGateway else { return phase == .ready ? nil : gatewayUnreadiness }
         guard let membership, hasExchanged else { return "word of the ring from another node" }
         guard membership.ownRecord.status == .active else { return "its record to be active again" }
         let expected: [NodeID] = absentFounders.filter { membership.liveness(of: $0) != .dead }

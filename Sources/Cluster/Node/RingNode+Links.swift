@@ -9,13 +9,16 @@ extension RingNode {
     /// - Parameter node: who is expected there; nil: whoever answers.
     package func hello(to node: NodeID?) -> Hello {
         Hello(
-            ring: ringID, replicas: UInt8(clamping: replicas), record: presentRecord, dialled: node,
+            features: settings.isGateway ? .ofGateway : .own, ring: ringID, replicas: UInt8(clamping: replicas),
+            record: presentRecord, dialled: node,
             start: NodeStart(life: ownDisk.life, takesPart: membership != nil), settings: sharedSettings?.number ?? 0,
             purpose: node == nil ? purposeOfDialling() : .link)
     }
 
     /// What this node answers to an introduction.
     package func judge(_ hello: Hello) -> Welcome {
+        guard !settings.isGateway else { return refuseAsGateway(hello) }
+        guard !hello.isGateway else { return judge(gateway: hello) }
         let welcome = decide(on: hello)
         guard case .refused(let reason, let isFinal, _) = welcome, hello.features.contains(.respondents) else { return welcome }
         return .refused(reason: reason, isFinal: isFinal, respondent: respondent(to: hello))
@@ -97,8 +100,11 @@ extension RingNode {
 
     func openLink(with record: RingRecord, features: PeerFeatures) {
         offers.cancel(with: record.node)
+        guard !settings.isGateway else { return openLinkAsGateway(to: record, features) }
+        guard !features.contains(.isGateway) else { return openLink(toGateway: record, features) }
         links.open(to: record.node, features)
         introduceUsers(to: record.node)
+        introduceGateways(to: record.node)
         introduceClock(to: record.node)
         askAboutDisk(record, features)
         // Nobody has ever heard of a disk that came to the ring with this start.
@@ -144,6 +150,7 @@ extension RingNode {
     }
 
     func closeLink(with node: NodeID) {
+        guard !links.isGateway(node) else { return closeLink(toGateway: node) }
         links.close(to: node)
         disks[node]?.life = nil
         _ = heldLinks.release(node)
@@ -154,6 +161,7 @@ extension RingNode {
         channels.onLinkClosed(with: node)
         membership?.onDisconnect(node, now: now)
         endRelayedLinks(through: node)
+        removeRoutes(through: node)
     }
 
     /// Nobody accepts connections where `node` should be.
@@ -161,6 +169,7 @@ extension RingNode {
         trial?.heard(node)
         advanceTrial()
         replicator.onRefused(node, now: now)
+        channels.stopExpecting(node)
     }
 
     /// The other side will not have this node.
@@ -181,7 +190,9 @@ extension RingNode {
             return advanceTrial()
         }
         if takeForTrial(reason, isFinal: isFinal, of: whom) { return }
-        let words = "\(whom) refused this node: \(reason)"
+        let words: String =
+            KnownRefusal(reason) == .knowsNoGateways
+            ? "\(whom) is of an earlier release, which takes no gateways: upgrade it" : "\(whom) refused this node: \(reason)"
         if isFinal, phase == .joining || phase == .returning || phase == .catchingUp {
             end(failing: words)
         } else if words != lastRefusal {
@@ -203,7 +214,11 @@ extension RingNode {
     /// A message on the open link to `node`, direct or relayed.
     func receive(_ message: PeerMessage, from node: NodeID) {
         guard !knownUsers.outdated.contains(node) else { return }
-        noteContact(node)
+        if links.isGateway(node) {
+            guard message.isAllowedFromGateway || settings.isGateway else { return }
+        } else {
+            noteContact(node)
+        }
         if case .disk(let word) = message {
             replicator.onSignOfLife(from: node, now: now)
             return onDiskMessage(word, from: node)
@@ -264,6 +279,9 @@ extension RingNode {
         case .responses(let run):
             replicator.onSignOfLife(from: node, now: now)
             coordinator.onResponses(run, from: node)
+        case .gateway(let word):
+            replicator.onSignOfLife(from: node, now: now)
+            onGatewayMessage(word, from: node)
         case .channels(let word):
             replicator.onSignOfLife(from: node, now: now)
             channels.onMessage(word, from: node)
@@ -291,7 +309,7 @@ extension PeerMessage {
     /// Questions for clocks and for how a node is are answered, and users are heard of, whatever its disk is.
     fileprivate var isAboutSlotsOrRing: Bool {
         switch self {
-        case .clockQuestion, .clock, .statusRequest, .statusReport, .users: false
+        case .clockQuestion, .clock, .statusRequest, .statusReport, .users, .gateway: false
         default: true
         }
     }

@@ -40,10 +40,11 @@ extension RingNode {
         }
     }
 
-    private func onRecord(_ record: RingRecord) {
+    func onRecord(_ record: RingRecord) {
         let known = ring.record(of: record.node)
         guard ring.merge(record) else { return }
         isRingDirty = true
+        if !settings.isGateway { tellGateways(.records([record])) }
         // Nobody is left to hear anything from.
         if record.status == .gone, isAlone { hasExchanged = true }
         guard record.node != me else { return }
@@ -78,7 +79,7 @@ extension RingNode {
 
     /// Whether nobody else of these has a say.
     func isAlone(among records: [RingRecord]) -> Bool {
-        !settings.isReader && records.allSatisfy { $0.node == me || $0.status == .gone || $0.isReader }
+        settings.weight > 0 && records.allSatisfy { $0.node == me || $0.status == .gone || $0.isReader }
     }
 
     // MARK: Decisions about other nodes

@@ -8,7 +8,7 @@ extension RingNode {
 
     /// Why nothing came of `node`, in words.
     package func silenceReason(of node: NodeID) -> String {
-        if !linkedNodes.contains(node) { return "\(node) is out of reach" }
+        if !links.contains(node) { return "\(node) is out of reach" }
         return canBeAsked(node)
             ? "\(node) did not answer in time" : "\(node) is of an earlier release, which does not know the question"
     }

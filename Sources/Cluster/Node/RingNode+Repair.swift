@@ -11,7 +11,7 @@ extension RingNode {
     private static let shownMax = 20
 
     func inquire(token: UInt64, _ word: RepairWord) {
-        guard membership != nil else { return onAdministered(token, .refused("this node is in no ring yet")) }
+        guard membership != nil else { return onAdministered(token, .refused(reasonForNoSay)) }
         let number = (inquiries.map(\.number).max() ?? 0) + 1
         let others = ring.records.filter { $0.status != .gone && $0.node != me }.map(\.node)
         inquiries.append(

@@ -28,13 +28,15 @@ extension RingNode {
         let old = replicas
         sharedSettings = new
         if membership != nil { isRingDirty = true }
+        // A gateway may have no link to the node that has written them.
+        if !settings.isGateway { for gateway in linkedGateways { tellSettings(to: gateway) } }
         if old != new.replicas { host.note(.info("each key is to have \(new.replicas) copies in this ring, not \(old)")) }
         return true
     }
 
     /// Who has written them, or leads their slot, tells all; new links correct the rest.
     func spreadSettings() {
-        for node in linkedNodes { tellSettings(to: node) }
+        for node in linkedPeers { tellSettings(to: node) }
     }
 
     /// What there is too little of for as many copies as the ring is to keep.
@@ -72,7 +74,7 @@ extension RingNode {
 
     /// By what this node knows of the others.
     private func check(_ wish: SettingsChange) throws(RefusedChange) {
-        guard membership != nil else { throw RefusedChange(reason: "this node is in no ring yet") }
+        guard isInRing else { throw RefusedChange(reason: "this node is in no ring yet") }
         if let obstacle = obstacle(to: wish.level) { throw RefusedChange(reason: "\(obstacle); nothing was changed") }
         switch wish {
         case .replicas(let wanted, let whenPossible):

@@ -30,10 +30,15 @@ extension RingNode {
     /// What this node knows beside its slots, and what the process around it does.
     private var notes: StatusNotes {
         StatusNotes(
-            figures: replicator.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] } ?? [],
+            figures: (replicator.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] } ?? [])
+                + gatewayFigures,
             warnings: reachWarnings + ownClock.warnings + addressWarnings + replicator.shortageWarnings + replicator.lagWarnings
                 + settingsWarnings)
             + host.condition
+    }
+
+    private var gatewayFigures: [StatusNotes.Figure] {
+        linkedGateways.isEmpty ? [] : [StatusNotes.Figure(name: "gateways", value: Int64(linkedGateways.count))]
     }
 
     private var farewell: [NodeStatus.Waiting] {

@@ -66,6 +66,6 @@ extension RingNode {
     }
 
     private func isSilent(_ node: NodeID) -> Bool {
-        node != me && (replicator.silence(of: node).map { $0 >= Self.silenceMin } ?? true)
+        node != me && (silence(of: node).map { $0 >= Self.silenceMin } ?? true)
     }
 }

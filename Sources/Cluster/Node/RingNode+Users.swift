@@ -30,7 +30,7 @@ extension RingNode {
     package var users: RingUsers? { knownUsers.latest }
 
     /// Until then the ring may have other users than `users` says.
-    package var knowsUsers: Bool { membership != nil }
+    package var knowsUsers: Bool { isInRing }
 
     // MARK: Hearing of them
 
@@ -58,7 +58,7 @@ extension RingNode {
     private func adopt(_ new: RingUsers, isLate: Bool) -> Bool {
         guard new.supersedes(users) else { return false }
         (knownUsers.latest, knownUsers.areUnsaved, knownUsers.seenVersion) = (new, true, nil)
-        if membership != nil { isRingDirty = true }
+        if isInRing { isRingDirty = true }
         findOutdated()
         onUsers(isLate)
         return true
@@ -69,7 +69,7 @@ extension RingNode {
     }
 
     private func tellAll(_ word: UsersMessage) {
-        for node in linkedNodes { tell(word, to: node) }
+        for node in linkedPeers { tell(word, to: node) }
     }
 
     private func tell(_ word: UsersMessage, to node: NodeID) {
@@ -118,9 +118,9 @@ extension RingNode {
 
     private func areKeptByAll(_ number: UInt64) -> Bool {
         func isInReach(_ node: NodeID) -> Bool {
-            replicator.silence(of: node).map { $0 < settings.replication.failoverAfter } ?? true
+            silence(of: node).map { $0 < settings.replication.failoverAfter } ?? true
         }
-        return areUsersSaved && linkedNodes.allSatisfy { knownUsers.numbers[$0] ?? 0 >= number || !isInReach($0) }
+        return areUsersSaved && linkedPeers.allSatisfy { knownUsers.numbers[$0] ?? 0 >= number || !isInReach($0) }
     }
 
     private func answerWhenKept(_ take: @escaping (UsersEnd) -> Void) {

@@ -59,6 +59,10 @@ package final class RingNode {
     var links = OpenLinks()
     let router: LinkRouter
     var offers: RelayOffers
+    /// Nil unless this node is a gateway.
+    var gateway: GatewayState?
+    /// The ring's gateways, as this node has heard of them before it enters the ring.
+    var announcedGateways: [NodeID] = []
     var reach: ReachWatch = ReachWatch()
     var ownDisk: OwnDisk
     var ownClock: OwnClock
@@ -114,6 +118,7 @@ package final class RingNode {
         self.host = host
         ringID = ring
         self.now = now
+        gateway = settings.isGateway ? GatewayState() : nil
         ownDisk = OwnDisk(settings.member, life: origin, incarnation: incarnation)
         ownClock = OwnClock(startedAt: now)
         var seeds = Random(seed: seed)
@@ -126,6 +131,7 @@ package final class RingNode {
             seed: seeds.next(), now: now)
         coordinator = Coordinator(replicator: replicator, outbox: outbox, replies: replies, origin: origin)
         channels = ChannelRouter(outbox: outbox)
+        replicator.isGateway = settings.isGateway
         replicator.procedures.olderNode = { [unowned self] in nodeBelowLevelTwo }
         replicator.obstacle = { [unowned self] in obstacle(to: $0) }
         replicator.leases.clock = { [unowned host] in host.readClock() }
@@ -140,8 +146,22 @@ package final class RingNode {
     /// As its records carry it; durable.
     package var incarnation: UInt64 { ownDisk.incarnation }
 
-    /// The nodes to which there is an open link, sorted.
+    /// The nodes of the ring to which there is an open link, sorted.
     package var linkedNodes: [NodeID] { links.nodes }
+
+    /// All linked processes that may have clients: those nodes, then the gateways.
+    package var linkedPeers: [NodeID] { links.nodes + links.gateways }
+
+    /// Whether this node has entered a ring, as one of its nodes or as a gateway.
+    package var isInRing: Bool { membership != nil || gateway?.hasEntered == true }
+
+    /// Nil if the node is unknown.
+    package func liveness(of node: NodeID) -> Liveness? {
+        settings.isGateway ? ring.record(of: node).map { livenessAsGateway(of: $0.node) } : membership?.liveness(of: node)
+    }
+
+    /// For how long a linked peer has not been heard; nil if there is no link.
+    func silence(of node: NodeID) -> Duration? { router.tunnels[node]?.silence(now: now) ?? replicator.silence(of: node) }
 
     // MARK: Inputs
 
@@ -165,6 +185,7 @@ package final class RingNode {
         replicator.onTick(now: now, wallTime: replicator.wallTime)
         watchClocks()
         watchReach()
+        if settings.isGateway { tendGateway() }
         coordinator.onTick()
         channels.onTick()
         membership?.onTick(now: now)
@@ -201,7 +222,7 @@ package final class RingNode {
     /// When the node wants a turn though nothing happens before; nil: it wants none.
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
-        if areUsersJustSaved { return now }
+        if areUsersJustSaved || router.isAnyTunnelDue { return now }
         return surveys.rounds.areOver && !coordinator.sequels.isAnyDue ? replicator.nextTurnAt : now
     }
 
@@ -221,12 +242,13 @@ package final class RingNode {
             replicator.finishTurn()
         } while replicator.isAnyReconfigured
         keepRing()
+        if router.isAnyTunnelDue { flushTunnels() }
         if let failure = replicator.failure ?? store.failure { end(failing: failure.message) }
     }
 
     /// Has the table of targets follow the ring.
     private func updateTargets() {
-        guard membership != nil, !isComputingTargets, !replicator.targets.areOf(ring, placementRules) else { return }
+        guard isInRing, !isComputingTargets, !replicator.targets.areOf(ring, placementRules) else { return }
         isComputingTargets = true
         host.computeTargets(of: ring, placementRules)
     }

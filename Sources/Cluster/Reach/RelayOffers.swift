@@ -34,6 +34,14 @@ struct RelayOffers {
         return lastLink
     }
 
+    /// An offer that was accepted and never taken up may be from a gateway that is gone.
+    mutating func removeExpired(now: Instant) {
+        guard !accepted.isEmpty else { return }
+        for node in accepted.sortedNodes where accepted[node].map({ now.since($0.since) >= Self.lifetime }) == true {
+            accepted[node] = nil
+        }
+    }
+
     /// Called when a link to `node` opens, so that no older handshake can replace it.
     mutating func cancel(with node: NodeID) {
         made[node] = nil

@@ -31,7 +31,7 @@ extension RingNode {
         peersToReach.compactMap { node in
             if let link = router.relayed[node] { return (node, link.relay) }
             let isBroken =
-                reach.silence(of: node, now: now) >= Self.brokenLinkSilenceMin && membership?.liveness(of: node) == .alive
+                reach.silence(of: node, now: now) >= Self.brokenLinkSilenceMin && liveness(of: node) == .alive
             return isBroken ? (node, nil) : nil
         }
     }
@@ -46,7 +46,7 @@ extension RingNode {
 
     /// Every tick.
     func watchReach() {
-        guard settings.watchesReach, membership != nil else { return }
+        guard settings.watchesReach, isInRing else { return }
         tendRelayedLinks()
         let quiet = peersToReach.filter(isQuiet)
         offerRelayedLinks(to: quiet)

@@ -33,6 +33,7 @@ extension RingNode {
     // MARK: Every tick
 
     func tendRelayedLinks() {
+        offers.removeExpired(now: now)
         for node in router.relayed.sortedNodes {
             guard let link = router.relayed[node] else { continue }
             link.idleTicks += 1
@@ -59,7 +60,7 @@ extension RingNode {
     private func offerLink(to node: NodeID, through relays: [NodeID]) {
         let current = offers.made[node].flatMap { now.since($0.since) < RelayOffers.lifetime / 2 ? $0 : nil }
         var offer = current ?? RelayOffers.Made(link: offers.newLink(), since: now, repeatAt: now)
-        offer.repeatAt = now + (membership?.liveness(of: node) == .dead ? RelayOffers.lifetime / 2 : Self.offerInterval)
+        offer.repeatAt = now + (liveness(of: node) == .dead ? RelayOffers.lifetime / 2 : Self.offerInterval)
         let attempt = offers.made[node] == nil ? 0 : offers.attempts[node] ?? 0
         offers.attempts[node] = attempt + 1
         offers.made[node] = offer
@@ -75,7 +76,7 @@ extension RingNode {
     func onRelay(_ message: RelayMessage, from neighbour: NodeID) {
         guard settings.watchesReach else { return }
         guard message.destination == me else { return forward(message, from: neighbour) }
-        guard membership != nil, message.source != neighbour, message.source != me else { return }
+        guard isInRing, message.source != neighbour, message.source != me else { return }
         switch message.body {
         case .offer(let hello): onOffer(message, hello, through: neighbour)
         case .accept(let ring, let record, let features):
@@ -97,6 +98,8 @@ extension RingNode {
 
     private func forward(_ message: RelayMessage, from neighbour: NodeID) {
         guard message.source == neighbour else { return }
+        // An earlier release could not decode a gateway's offer.
+        guard !links.isGateway(neighbour) || features(of: message.destination).contains(.gateways) else { return }
         if canForward(to: message.destination), host.unsentBytes(to: message.destination) < Self.forwardingBacklogMax {
             host.send(.relay(message), to: message.destination)
         } else if case .data = message.body {

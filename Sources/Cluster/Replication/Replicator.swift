@@ -117,6 +117,8 @@ package final class Replicator {
     package internal(set) var isStopping = false
     /// The disk may be older than what the node has said (`RingNode+Trial`): nothing is decided, not even alone.
     var isOnTrial = false
+    /// A gateway holds no slot, and only follows who leads each.
+    var isGateway: Bool = false
 
     package init(
         member: Member, store: any Store, outbox: any Outbox, settings: ReplicatorSettings,
@@ -206,7 +208,7 @@ package final class Replicator {
     /// Who was not running heard nobody: that is no sign that the others are gone.
     private func noticeOwnPause() {
         guard now.since(lastTick) * 2 > settings.failoverAfter else { return }
-        for node in peers.order where peers[node]?.isConnected == true { peers[node]?.lastHeard = now }
+        for node in peers.order + peers.gateways where peers[node]?.isConnected == true { peers[node]?.lastHeard = now }
         suspicions.endAll()
     }
 

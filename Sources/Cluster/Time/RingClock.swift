@@ -95,6 +95,9 @@ package struct RingClock {
         isKnown = true
     }
 
+    /// Those whose clocks count.
+    var nodes: [NodeID] { readings.sortedNodes }
+
     /// It is no node of the ring any more.
     package mutating func forget(_ node: NodeID) {
         readings[node] = nil

@@ -82,9 +82,17 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// `PeerMessage.leaseRequest`, and `RingSettings.readLeases` with its changes in the ring's history.
     package static let leases: PeerFeatures = PeerFeatures(rawValue: 1 << 28)
 
+    /// `PeerMessage.gateway`, and links from gateways.
+    package static let gateways: PeerFeatures = PeerFeatures(rawValue: 1 << 30)
+    /// A role, not a capability: the sender is a gateway.
+    package static let isGateway: PeerFeatures = PeerFeatures(rawValue: 1 << 31)
+
+    /// What a gateway of this program announces.
+    package static let ofGateway: PeerFeatures = own.union(.isGateway)
+
     /// All that this program understands.
     package static let own: PeerFeatures = [
-        .scriptReferences, .ringCommands,
+        .scriptReferences, .ringCommands, .gateways,
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
         .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .users, .secrets, .relocations,
         .foundingPlans, .relays, .secretProofs, .commandsOnCopies, .commandRuns, .leases,

@@ -72,6 +72,8 @@ final class Links {
         seeds = addresses.map { Dialer(intended: nil, address: $0) }
     }
 
+    func redial(_ node: NodeID) { dialers[node]?.hurry() }
+
     func redialSeeds() {
         for seed in seeds { seed.hurry() }
     }
@@ -211,7 +213,7 @@ final class Links {
 
     /// Who joins by this node, or has moved, is tried where it says that it is.
     private func shouldCheck(_ hello: Hello) -> Bool {
-        guard hello.features.contains(.respondents) else { return false }
+        guard hello.features.contains(.respondents), !hello.isGateway else { return false }
         if hello.ring == nil { return true }
         return dialers[hello.record.node].map { $0.address != hello.record.address } ?? false
     }
@@ -226,11 +228,11 @@ final class Links {
         link.begin()
     }
 
-    /// Whether a link dialled by the node of `record` may take the place of what is open to it.
-    private func mayReplace(_ existing: PeerLink, by record: RingRecord) -> Bool {
-        if record.node < owner.ownID { return true }
+    /// Whether a link dialled by the sender of `hello` may take the place of what is open to it.
+    private func mayReplace(_ existing: PeerLink, by hello: Hello) -> Bool {
+        if hello.record.node < owner.ownID, !hello.isGateway { return true }
         return owner.now.since(existing.lastHeard) > Links.silenceReplaceable
-            || record.incarnation > existing.peer?.incarnation ?? 0
+            || hello.record.incarnation > existing.peer?.incarnation ?? 0
     }
 
     private func install(_ link: PeerLink, with record: RingRecord, features: PeerFeatures) {
@@ -283,7 +285,7 @@ extension Links: PeerLinkOwner {
         guard trust.keyring.accepts(link.secret) else { return link.abandon() }
         var welcome = owner.judge(hello)
         if case .accepted = welcome, let existing = open[hello.record.node],
-            !mayReplace(existing, by: hello.record)
+            !mayReplace(existing, by: hello)
         {
             welcome = .refused(reason: KnownRefusal.alreadyConnected.rawValue, isFinal: false)
         }

@@ -15,6 +15,8 @@ extension TorcNode: NodeHost {
 
     func forgetLink(to node: NodeID) { links.forget(node) }
 
+    func redial(_ node: NodeID) { links.redial(node) }
+
     func redialSeeds() { links.redialSeeds() }
 
     func dropLink(to node: NodeID) { links.drop(node) }

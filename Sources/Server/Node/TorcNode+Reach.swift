@@ -3,7 +3,7 @@ import TorcCluster
 
 /// What clients and Prometheus are told of broken links, and of a node that is cut off.
 extension TorcNode {
-    var outage: String? { ringNode.membership == nil ? "this node is in no ring yet" : ringNode.outage }
+    var outage: String? { ringNode.isInRing ? ringNode.outage : "this node is in no ring yet" }
 
     /// Every tick, and when a link opens.
     func followIsolation() {
@@ -12,6 +12,7 @@ extension TorcNode {
     }
 
     func measureReach(_ text: inout MetricsText) {
+        text.add("torc_gateways", .gauge, "Gateways that this node has a link to.", ringNode.linkedGateways.count)
         text.add(
             "torc_cut_off", .gauge, "1 where the node reaches no majority of its ring.", ringNode.isolation == nil ? 0 : 1)
         text.add(

@@ -45,7 +45,8 @@ extension TorcNode: RingView {
     var slotsTargeted: Int { ringNode.replicator.targets.placesHeld(by: identity.node) }
     var slotsUnsettled: Int { ringNode.replicator.census.unsettled.count }
     var expiredKeys: UInt64 { ringNode.replicator.expiredKeys }
-    var linkedNodes: [NodeID] { links.nodes }
+    var linkedNodes: [NodeID] { links.nodes.filter { !gateways.contains($0) } }
+    var gateways: [NodeID] { ringNode.linkedGateways }
 
     var time: Timestamp {
         _ = now
@@ -55,7 +56,7 @@ extension TorcNode: RingView {
     func record(of node: NodeID) -> RingRecord? { ringNode.ring.record(of: node) }
 
     func isAlive(_ node: NodeID) -> Bool {
-        node == identity.node || ringNode.membership?.liveness(of: node) != .dead
+        node == identity.node || ringNode.liveness(of: node) != .dead
     }
 
     func configuration(of slot: Slot) -> Configuration? { ringNode.replicator.configuration(of: slot) }

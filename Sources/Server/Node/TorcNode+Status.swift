@@ -22,7 +22,7 @@ extension TorcNode: NodeDesk {
         }
     }
 
-    private func liveness(of node: NodeID) -> Liveness { ringNode.membership?.liveness(of: node) ?? .dead }
+    private func liveness(of node: NodeID) -> Liveness { ringNode.liveness(of: node) ?? .dead }
 
     func requestKeyCount(token: UInt64) {
         guard isInRing(for: token) else { return }
@@ -61,7 +61,7 @@ extension TorcNode: NodeDesk {
     /// Where it is in none, that is the answer.
     private func isInRing(for token: UInt64) -> Bool {
         _ = now
-        if ringNode.ringID != nil, ringNode.membership != nil { return true }
+        if ringNode.ringID != nil, ringNode.isInRing { return true }
         clients.complete(token, with: .unavailable("this node is in no ring yet"), servedBy: identity.node)
         return false
     }

@@ -91,6 +91,7 @@ final class TorcNode {
         settings.zone = options.zone
         settings.weight = UInt16(options.weight)
         if options.role == .reader { settings.becomeReader(lagMax: options.maxLag) }
+        if options.role == .gateway { settings.becomeGateway() }
         settings.replicas = options.replicas
         settings.evictAfter = options.evictAfter
         settings.leaveTimeout = options.leaveTimeout
@@ -160,7 +161,7 @@ final class TorcNode {
         largePages.look(loop) { (store as? any MeasuredStore)?.ownMemory ?? [] }
         (store as? DiskStore)?.lend(bytes: clients.room.unreadBytes)
         // Each member that comes takes some from the clients.
-        clients.clientsMax = descriptors.clientsMax(nodes: ringNode.ring.nodeCount)
+        clients.clientsMax = descriptors.clientsMax(nodes: ringNode.ring.nodeCount + ringNode.linkedGateways.count)
         sentinel?.onTick()
         clients.load.onTick()
         clients.access.keeper?.onTick()

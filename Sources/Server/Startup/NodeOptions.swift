@@ -10,6 +10,8 @@ package struct NodeOptions {
         case member
         /// Has a copy of everything, and no say.
         case reader
+        /// Holds nothing. It stands beside an application, and hides the failures of nodes from it.
+        case gateway
     }
 
     package enum StorageKind: String, CaseIterable, Sendable { case rocksdb, memory }

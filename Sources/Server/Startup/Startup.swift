@@ -15,6 +15,9 @@ struct Startup {
     /// Runs a node with these options until it ends.
     /// - Returns: the exit code.
     static func run(_ options: NodeOptions) -> Int32 {
+        var options: NodeOptions = options
+        // A configuration file that all machines share may name a data folder.
+        if options.role == .gateway { options.storage = .memory }
         Signal.ignoreBrokenPipe()
         // The data folder holds password hashes and secrets.
         umask(0o077)
@@ -24,7 +27,6 @@ struct Startup {
             limit: raiseDescriptorLimit(), isOnDisk: options.storage == .rocksdb, hasSentinel: options.sentinel.address != nil)
         let log = Logger(level: options.logLevel, format: options.logFormat)
         do throws(StartError) {
-            var options = options
             options.password = try readPassword(options)
             options.sentinel.password = try readPassword(in: options.sentinel.passwordFile, of: "-sentinel-password-file")
             let trust = Trust(try readKeyring(options))
@@ -66,7 +68,7 @@ struct Startup {
         let announcement =
             advertised.map { Announcement(advertised: $0, boundTo: sockets.address) }
             ?? Announcement.following(wanted, boundTo: sockets.address, machine: machine)
-        announcement.tell(log)
+        if options.role != .gateway { announcement.tell(log) }
         let node = TorcNode(
             NodeParts(
                 options: options, log: log, loop: loop, identity: identity, address: announcement.address,
@@ -83,6 +85,7 @@ struct Startup {
         node.tellProtection()
         node.clients.access.onChange = { [unowned node] in node.tellProtection() }
         let code = node.run()
+        if options.role == .gateway { next.join = gatewaySeeds(after: node) }
         node.links.close()
         node.clients.closeAll()
         // Streams that nobody has taken over yet tell the node that they close.
@@ -94,6 +97,7 @@ struct Startup {
     // MARK: The ring
 
     private func begin(_ node: TorcNode, seeds: [NodeAddress]) throws(StartError) {
+        guard options.role != .gateway else { return node.links.addSeeds(seeds) }
         if try Startup.make({ () throws(StoreError) in try node.ringNode.isAstray() }) { return }
         if node.ringNode.ringID != nil {
             try Startup.make { () throws(StoreError) in try node.ringNode.resume(hasSeeds: !seeds.isEmpty) }
@@ -121,7 +125,9 @@ struct Startup {
         }
         try checkExposure(of: addresses)
         return try Startup.make { () throws(IOError) in
-            try NodeSockets.open(loop, on: addresses) { log.info("-addr \(options.address): \($0.text); left out") }
+            try NodeSockets.open(loop, on: addresses, withDatagrams: options.role != .gateway) {
+                log.info("-addr \(options.address): \($0.text); left out")
+            }
         }
     }
 
@@ -201,6 +207,7 @@ struct Startup {
             }
             return id
         }
+        guard options.role != .gateway else { return Identity(inMemory: try Startup.gatewayID(prefix: id)) }
         switch options.storage {
         case .memory:
             let made = NodeID("node-" + String(UInt64.random(in: 1 ... .max), radix: 36))
@@ -247,6 +254,7 @@ struct Startup {
     }
 
     private func checkRole() throws(StartError) {
+        if options.role == .gateway { try checkGatewayOptions() }
         guard options.role == .reader, options.maxLag < .seconds(1) else { return }
         throw StartError(
             "-max-lag must be at least 1s: a reader learns twice a second how far behind it is", code: StartError.badUsage)

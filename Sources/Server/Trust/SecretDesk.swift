@@ -78,9 +78,18 @@ final class SecretDesk {
         }
         do {
             if try node.trust.follow(order) { node.tellProtection() }
+            passOn(order)
             return SecretMessage(.state, number: number, node.trust.secrets.state.text)
         } catch {
             return SecretMessage(.refusal, number: number, error.reason)
+        }
+    }
+
+    /// `torc secret` addresses the nodes of the ring, and each passes its orders on to its gateways. No answer has the number 0.
+    private func passOn(_ order: SecretOrder) {
+        guard node.options.role != .gateway, order != .show else { return }
+        for gateway in node.gateways where obstacle(to: order, for: gateway) == nil {
+            node.links.send(.secret(SecretMessage(.order, number: 0, order.text)), to: gateway)
         }
     }
 

@@ -6,7 +6,7 @@ extension Checks {
     /// What is not yet as it should be, in words; nil: all is.
     func unsettled(in world: World) -> String? {
         misplaced(in: world) ?? expiring(in: world) ?? world.collections?.unsettled ?? world.relocations?.unsettled
-            ?? world.channels?.unsettled
+            ?? world.channels?.unsettled ?? unsettledGateways(in: world)
     }
 
     /// Where the workload has ttls of days, they are some seconds longer than this.
@@ -30,7 +30,7 @@ extension Checks {
 
     /// What somebody must still do; nil: nothing.
     func misplaced(in world: World) -> String? {
-        let nodes = world.nodes.filter { $0.isUp }
+        let nodes = world.nodes.filter { $0.isUp && !$0.isGateway }
         for node in nodes {
             if let process = node.process, process.phase != .ready {
                 return "\(node) is \(process.phase), waits for \(process.unreadiness ?? "nothing")"

@@ -63,7 +63,7 @@ final class Checks {
 
     func afterTurn(of node: SimulatedNode) {
         makeRoom(for: node)
-        guard let replicator = node.process?.replicator else { return }
+        guard !node.isGateway, let replicator = node.process?.replicator else { return }
         lookAtDisk(of: node)
         for index in models.indices {
             let replica: Replica = replicator.replica(models[index].slot)

@@ -29,7 +29,7 @@ struct StuckWatch {
     mutating func look(at world: World) -> String? {
         var next: [Thing: (stand: Stand, looks: Int)] = [:]
         var problem: String?
-        for node in world.nodes {
+        for node in world.nodes where !node.isGateway {
             guard let process = node.process else { continue }
             let evictAfter = world.settings.evictAfter
             for (thing, stand) in StuckWatch.pending(at: node, process, world.slots, evictAfter) {

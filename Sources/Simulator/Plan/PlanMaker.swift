@@ -32,6 +32,7 @@ struct PlanMaker {
         if kinds.contains(.misset) { prepareMissetClock(&settings) }
         settings.replication.setDefect(request.defect)
         settings.watchesReach = request.seed.isMultiple(of: 2)
+        (settings.gateways, settings.gatewaysFail) = (request.gateways, request.seed % 3 != 0)
         let machines = members + spare + (kinds.contains(.reader) ? 1 : 0)
         if kinds.contains(.reader) { settings.reader = machines - 1 }
         let steps = FaultMaker(

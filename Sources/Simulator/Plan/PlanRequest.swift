@@ -5,6 +5,7 @@ package struct PlanRequest: Sendable {
     package var span: Duration?
     /// Nil: a mix that the seed chooses.
     package var faults: Set<FaultKind>?
+    package var gateways: Int = 0
     package var defect: String?
 
     package init(seed: UInt64) { self.seed = seed }

@@ -18,6 +18,12 @@ package struct WorldSettings: Sendable {
     package var hasChannels = false
     /// The number of the node that is a reader; nil: none is.
     package var reader: Int?
+    /// Machines with a gateway, numbered after those of the plan.
+    package var gateways: Int = 0
+    /// Whether gateways crash, pause and stop too.
+    package var gatewaysFail: Bool = false
+    /// Whether clients stay away from the nodes of the ring.
+    package var clientsUseOnlyGateways: Bool = false
     /// Whether nodes relay around a broken link. Without that, as in earlier releases, the replication protocol has to cope with it.
     package var watchesReach: Bool = true
     package var replication = ReplicatorSettings()

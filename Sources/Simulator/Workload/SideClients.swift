@@ -52,8 +52,7 @@ final class SideClients {
         token += 1
         world.schedule(after: random.duration(in: .zero...pause)) { [unowned self, token] in
             guard isForEver || !isStopped else { return }
-            guard let node = world.nodes.filter({ $0.isRunning && $0.process?.membership != nil }).randomElement(using: &random)
-            else {
+            guard let node = world.servingNodes.randomElement(using: &random) else {
                 return send(pause: .milliseconds(200), isForEver: isForEver, submit, hear: hear)
             }
             pending[token] = (node.number, hear)

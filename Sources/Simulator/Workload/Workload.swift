@@ -109,7 +109,7 @@ final class Workload {
     }
 
     private func pick(_ number: Int) -> SimulatedNode? {
-        let ready = world.nodes.filter { $0.isRunning && $0.process?.membership != nil }
+        let ready = world.servingNodes
         return ready.isEmpty ? nil : ready[number % ready.count]
     }
 

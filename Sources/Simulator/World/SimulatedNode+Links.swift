@@ -60,7 +60,7 @@ extension SimulatedNode {
         guard let process, mayAct() else { return }
         let node = hello.record.node
         var welcome = process.judge(hello)
-        if case .accepted = welcome, let existing = links[node], !mayReplace(existing, by: hello.record) {
+        if case .accepted = welcome, let existing = links[node], !mayReplace(existing, by: hello) {
             welcome = .refused(reason: "already connected", isFinal: false)
         }
         world.network.transmit(.welcome(welcome), over: connection, to: 0)
@@ -72,11 +72,11 @@ extension SimulatedNode {
     }
 
     /// Where both sides dialled, what the node with the lower name dialled counts.
-    private func mayReplace(_ existing: Connection, by record: RingRecord) -> Bool {
-        if record.node < name { return true }
+    private func mayReplace(_ existing: Connection, by hello: Hello) -> Bool {
+        if hello.record.node < name, !hello.isGateway { return true }
         let end = existing.ends[existing.end(of: number)]
         return world.now.since(end.lastHeard) > SimulatedNode.silenceReplaceable
-            || end.peerIncarnation < record.incarnation
+            || end.peerIncarnation < hello.record.incarnation
     }
 
     func received(_ welcome: Welcome, on connection: Connection) {
@@ -198,6 +198,8 @@ extension SimulatedNode: NodeHost {
             dialers[node] = SimulatedDialer(intended: node, address: address)
         }
     }
+
+    package func redial(_ node: NodeID) { dialers[node]?.hurry() }
 
     package func forgetLink(to node: NodeID) {
         guard let dialer = dialers.removeValue(forKey: node), let attempt = dialer.attempt else { return }

@@ -8,7 +8,8 @@ import TorcProcedures
 /// when it goes on.
 package final class SimulatedNode {
     package let number: Int
-    package let name: NodeID
+    package private(set) var name: NodeID
+    let isGateway: Bool
     /// A copy of another node, which lives.
     let isClone: Bool
     /// The latest copy of its folder.
@@ -57,12 +58,13 @@ package final class SimulatedNode {
     var draws: Random
 
     /// - Parameter original: whose copy it is; nil: nobody's.
-    init(number: Int, in world: World, cloneOf original: SimulatedNode? = nil) {
+    init(number: Int, in world: World, cloneOf original: SimulatedNode? = nil, isGateway: Bool = false) {
         self.number = number
         self.world = world
         guard let name = original?.name ?? NodeID("n\(number)") else { preconditionFailure("n\(number) is a node's name") }
         self.name = name
         isClone = original != nil
+        self.isGateway = isGateway
         disks = Random(seed: world.plan.seed, purpose: UInt64(1_000 + number))
         draws = Random(seed: world.plan.seed, purpose: UInt64(2_000 + number))
         processors = Random(seed: world.plan.seed, purpose: UInt64(3_000 + number))
@@ -104,12 +106,13 @@ package final class SimulatedNode {
     /// - Parameter founding: the slots of the ring that it makes; nil: it is of a ring, or joins one.
     func start(founding slots: [Slot]? = nil) {
         guard !isUp, !isRetired else { return }
+        if isGateway { name = NodeID("g\(number)-\(life)") ?? name }
         world.note("\(self) starts", node: number)
         life += 1
         isPaused = false
         exitCode = nil
         seals = SealWatch()
-        mayEnd = isClone
+        mayEnd = isClone || isGateway
         mayFail = false
         hadLeft = false
         if isMachineDown {
@@ -122,7 +125,7 @@ package final class SimulatedNode {
         let node = makeProcess()
         process = node
         node.onTime(clock.monotonic(world.now), clock.wall(world.now))
-        hasJoined = true
+        hasJoined = !isGateway
         begin(node, founding: slots)
         receive { _ in }
         tick(life)
@@ -142,7 +145,7 @@ package final class SimulatedNode {
                 }
                 world.fail(.wontStart, "\(self) does not start: \(error.message)")
             }
-        } else {
+        } else if !isGateway {
             joinByList(node)
         }
         refreshSeeds()
@@ -168,7 +171,8 @@ package final class SimulatedNode {
         settings.leaveTimeout = .seconds(30)
         settings.replication = world.settings.replication
         settings.membership = world.settings.membership
-        settings.watchesReach = world.settings.watchesReach
+        settings.watchesReach = world.settings.watchesReach || isGateway
+        if isGateway { settings.becomeGateway() }
         if isReader { settings.becomeReader(lagMax: World.readerLagMax) }
         let process = RingNode(
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,

@@ -232,7 +232,7 @@ extension World {
     private func keepsTime(_ node: SimulatedNode) -> Bool { settings.missetsClock && node.number < 2 }
 
     /// Nodes that have all that they should have.
-    private var wholeNodes: Int { nodes.count { $0.isRunning && !$0.isReader && $0.process?.phase == .ready } }
+    private var wholeNodes: Int { nodes.count { $0.isRunning && !$0.isReader && !$0.isGateway && $0.process?.phase == .ready } }
 
     /// What has rotted is mended from the others: so many that they are a majority stay.
     private var rots: Bool {

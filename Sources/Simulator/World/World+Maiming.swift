@@ -27,7 +27,7 @@ extension World {
         guard failure == nil, checks.isMaimed else { return }
         // A clone that was turned away has the name and disk of a node that lives.
         let retired = nodes.filter { $0.isRetired && !$0.isClone }.map(\.member)
-        for node in nodes where node.isRunning {
+        for node in nodes where node.isRunning && !node.isGateway {
             node.receive { process in
                 let left = process.ring.records.filter { $0.status != .gone && retired.contains($0.member) }
                 for record in left { process.administer("FORGET \(record.node)", token: 0) }

@@ -8,7 +8,9 @@ extension World {
     @discardableResult
     package func run() -> Failure? {
         begin()
+        startGateways()
         guard failure == nil else { return failure }
+        if settings.gatewaysFail { planFaultsOfGateways() }
         watchWhatIsStuck()
         relocations?.start()
         workload.start()
@@ -54,7 +56,7 @@ extension World {
         for node in nodes {
             node.resume()
             node.effectsLeft = nil
-            if node.hasJoined { node.start() }
+            if node.hasJoined || node.isGateway { node.start() }
         }
         // Where all have moved at once, those who have found each other need not be the whole ring.
         for node in nodes {
@@ -65,7 +67,7 @@ extension World {
     private func settle() {
         let isSettled = run(upTo: plan.settlingMax) {
             // Who was still about to leave or to stop when everything was mended comes back now.
-            for node in nodes where node.hasJoined && !node.isUp { node.start() }
+            for node in nodes where (node.hasJoined || node.isGateway) && !node.isUp { node.start() }
             for node in nodes { node.refreshSeeds() }
             return workload.isIdle && checks.unsettled(in: self) == nil
         }

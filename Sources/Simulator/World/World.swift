@@ -48,6 +48,7 @@ package final class World {
         queue = EventQueue(seed: plan.seed)
         (slots, keys) = World.makeKeys(plan.settings)
         for _ in 0..<plan.nodes { addNode() }
+        for _ in 0..<plan.settings.gateways { addNode(isGateway: true) }
         targets.fail = { [unowned self] in fail(.targets, $0) }
     }
 
@@ -117,8 +118,8 @@ package final class World {
     // MARK: Nodes
 
     @discardableResult
-    func addNode() -> SimulatedNode {
-        let node = SimulatedNode(number: nodes.count, in: self)
+    func addNode(isGateway: Bool = false) -> SimulatedNode {
+        let node = SimulatedNode(number: nodes.count, in: self, isGateway: isGateway)
         network.addNode()
         nodes.append(node)
         placesChanged(node)

@@ -53,6 +53,7 @@ extension Replicator {
     private func isConfirmed(by peer: PeerConnection, _ replica: Replica) -> Bool {
         guard replica.memberCount <= 3 else { return false }
         if has(.confirmByAnybody) { return true }
+        guard !peer.isGateway || has(.confirmByGateways) else { return false }
         // Where there are no more nodes than members all others are members, and a slot that is led steadily has heard them all.
         if peers.connectedCount == replica.memberCount - 1, census.steady.contains(replica.slot) { return true }
         return replica.leadership?.flows.contains { $0.peer === peer && $0.isMember && $0.isDeclared } ?? false

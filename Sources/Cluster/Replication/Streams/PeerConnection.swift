@@ -20,6 +20,7 @@ final class PeerConnection {
     var isStopping = false
     /// Whether it is a reader, by the ring records known here: it is asked for no confirmation.
     var isReader = false
+    var isGateway: Bool = false
 
     /// The last round of confirmations that it is to be asked for.
     var wantedRound: UInt64 = 0

@@ -5,8 +5,13 @@ import TorcModel
 /// Invariant: no two connections have the same number, so what belongs to an earlier one is told from what is of the present one.
 struct Peers {
     private var table = NodeTable<PeerConnection>()
-    /// In the order in which they came to be known. None is ever taken away.
+    /// By place. A node of the ring keeps its place for ever; a gateway's goes to the next gateway.
     private var connections: [PeerConnection] = []
+    private var freePlaces: [Int] = []
+    /// The nodes of the ring, in no order to rely on. Gateways are in none of the lists and counts of nodes.
+    private(set) var all: [PeerConnection] = []
+    /// Sorted. All are connected.
+    private(set) var gateways: [NodeID] = []
     /// In a fixed order, for every decision that walks over them.
     private(set) var order: [NodeID] = []
     private(set) var connectedCount = 0
@@ -15,8 +20,7 @@ struct Peers {
     private var lastSession: UInt64 = 0
 
     var isEmpty: Bool { table.isEmpty }
-    /// In no order to rely on.
-    var all: [PeerConnection] { table.values }
+    var known: [NodeID] { table.sortedNodes }
     var connected: [NodeID] { order.filter { table[$0]?.isConnected == true } }
 
     subscript(node: NodeID) -> PeerConnection? { table[node] }
@@ -34,6 +38,7 @@ struct Peers {
     mutating func add(_ peer: PeerConnection, as node: NodeID) {
         peer.place = connections.count
         connections.append(peer)
+        all.append(peer)
         table[node] = peer
         order.append(node)
         order.sort()
@@ -47,6 +52,24 @@ struct Peers {
         peer.openSession(lastSession << Self.placeBits | UInt64(peer.place), with: member, now: now)
     }
 
+    mutating func connect(_ peer: PeerConnection, toGateway member: Member, now: Instant) {
+        peer.place = freePlaces.popLast() ?? connections.count
+        if peer.place < connections.count { connections[peer.place] = peer } else { connections.append(peer) }
+        table[member.node] = peer
+        gateways.insert(member.node, at: gateways.firstIndex { member.node < $0 } ?? gateways.endIndex)
+        lastSession += 1
+        peer.isGateway = true
+        peer.openSession(lastSession << Self.placeBits | UInt64(peer.place), with: member, now: now)
+    }
+
+    mutating func removeGateway(_ node: NodeID) {
+        guard let peer = table[node], peer.isGateway else { return }
+        peer.closeSession()
+        table[node] = nil
+        gateways.removeAll { $0 == node }
+        freePlaces.append(peer.place)
+    }
+
     mutating func disconnect(_ peer: PeerConnection) {
         peer.closeSession()
         connectedCount -= 1
@@ -55,7 +78,7 @@ struct Peers {
 
     /// Who of them is a reader has changed.
     mutating func note(_ readers: [Member]) {
-        for peer in connections { peer.isReader = peer.member.map(readers.contains) ?? false }
-        confirmingCount = connections.count { $0.isConnected && !$0.isReader }
+        for peer in all { peer.isReader = peer.member.map(readers.contains) ?? false }
+        confirmingCount = all.count { $0.isConnected && !$0.isReader }
     }
 }

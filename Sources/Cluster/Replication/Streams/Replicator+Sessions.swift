@@ -170,7 +170,7 @@ extension Replicator {
         case .waiter(let word): onWaiter(word, from: node)
         case .repair(let orders): onRepair(orders)
         case .keepAlive, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question, .answer,
-            .repairQuery, .repairReport, .foundingPlan, .relay,
+            .repairQuery, .repairReport, .foundingPlan, .relay, .gateway,
             .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .channels, .users:
             break
         }

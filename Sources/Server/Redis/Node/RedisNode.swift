@@ -67,7 +67,7 @@ final class RedisNode {
 
     func updateTakesPlain() { takesPlain = !redirects && pause == nil && cutOffReason == nil && !diagnosis.looksAtAll }
 
-    func nextClientID() -> Int64 { ids.next(in: ring?.nodes) }
+    func nextClientID() -> Int64 { ids.next(among: ring.map { $0.nodes.map(\.node) + $0.gateways }) }
 
     /// Of Redis clients, whether they are still there or not.
     var connections: Int64 { ids.count - idsBefore }

@@ -43,6 +43,8 @@ protocol RingView: AnyObject {
     /// Keys that this node has removed because their time was over.
     var expiredKeys: UInt64 { get }
     var linkedNodes: [NodeID] { get }
+    /// The gateways that this node has a link to.
+    var gateways: [NodeID] { get }
     /// The ring's time of day in this turn.
     var time: Timestamp { get }
     /// What it measures beside that, for Prometheus.

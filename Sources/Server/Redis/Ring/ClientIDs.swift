@@ -23,11 +23,11 @@ struct ClientIDs {
 
     private static func hash(of node: NodeID) -> Int64 { Int64(Slot(key: Array(node.text.utf8)).index) }
 
-    /// - Parameter ring: the nodes of the ring, or nil if there is no ring to share ids with.
-    mutating func next(in ring: [RingRecord]?) -> Int64 {
+    /// - Parameter ring: the nodes of the ring and its gateways, or nil if there is no ring to share ids with.
+    mutating func next(among ring: [NodeID]?) -> Int64 {
         count += 1
         guard let ring else { return count }
-        let rank: Int = ring.count { Self.hash(of: $0.node) == hash && $0.node < node }
+        let rank: Int = ring.count { Self.hash(of: $0) == hash && $0 < node }
         tag = hash << Self.rankBits | Int64(rank) & (1 << Self.rankBits - 1)
         return (start + count) << Self.tagBits | tag
     }

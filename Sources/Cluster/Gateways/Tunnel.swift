@@ -1,0 +1,169 @@
+import TorcBase
+import TorcModel
+import TorcWire
+
+/// One end of the link between two gateways. They cannot dial each other, so their messages travel through a node of the ring. Each
+/// end keeps what the other has not acknowledged, and sends it again through another node if the first one fails.
+///
+/// Invariant: within a generation, an end delivers the other end's messages in order, once and without gaps, whichever nodes
+/// lose, delay or repeat segments.
+final class Tunnel {
+    enum Arrival: Equatable {
+        /// In order; often none.
+        case messages([PeerMessage])
+        /// The other end has started a new generation, and this end must do the same.
+        case restarted
+        /// The stream does not decode.
+        case broken
+    }
+
+    /// A route that brings no acknowledgement for so long is replaced.
+    static let patience: Duration = .milliseconds(250)
+    /// Bytes that may be under way unacknowledged.
+    private static let window: UInt64 = 1024 * 1024
+    private static let lengthBytes: Int = 4
+
+    let peer: NodeID
+    private(set) var generation: UInt64
+    /// The nodes that have a link to both ends. The first one is in use.
+    private(set) var routes: [NodeID]
+    /// Whether it is on the router's list for the end of the turn.
+    var isDue: Bool = false
+
+    private let me: NodeID
+    /// The outgoing stream from `outputStart` on: for each message a length of 32 bits, then the message.
+    private var output: [UInt8] = []
+    private var outputStart: UInt64 = 0
+    private var sent: UInt64 = 0
+    private var acknowledged: UInt64 = 0
+    /// Since when an acknowledgement is awaited, and since when on the present route; nil if none is.
+    private var waiting: (since: Instant, onRouteSince: Instant)?
+    /// After a timeout only one segment is sent, since the peer itself may be paused.
+    private var isProbing: Bool = false
+
+    private var input: [UInt8] = []
+    private var received: UInt64 = 0
+    /// The node through which data has come that is not acknowledged yet.
+    private var acknowledgementRoute: NodeID?
+
+    init(from me: NodeID, to peer: NodeID, generation: UInt64, routes: [NodeID]) {
+        self.me = me
+        self.peer = peer
+        self.generation = generation
+        self.routes = routes
+    }
+
+    private var end: UInt64 { outputStart + UInt64(output.count) }
+
+    var unacknowledgedBytes: Int { Int(end - acknowledged) }
+
+    /// For how long the peer has owed an acknowledgement. An idle tunnel carries no keep-alives.
+    func silence(now: Instant) -> Duration { waiting.map { now.since($0.since) } ?? .zero }
+
+    // MARK: Routes
+
+    func addRoute(_ node: NodeID) {
+        if !routes.contains(node) { routes.append(node) }
+    }
+
+    /// - Parameter resends: false is a defect.
+    func removeRoute(_ node: NodeID, now: Instant, resends: Bool = true) {
+        if routes.first == node, resends { rewind(now: now) }
+        routes.removeAll { $0 == node }
+    }
+
+    /// Moves on to the next route, a quiet one last, if the present one has brought no acknowledgement in time.
+    /// - Returns: whether there is something to send again.
+    func replaceSilentRoute(now: Instant, isQuiet: (NodeID) -> Bool) -> Bool {
+        guard let waiting, now.since(waiting.onRouteSince) >= Self.patience, let first = routes.first else { return false }
+        let rotated: [NodeID] = routes.dropFirst() + [first]
+        routes = rotated.filter { !isQuiet($0) } + rotated.filter(isQuiet)
+        isProbing = true
+        rewind(now: now)
+        return true
+    }
+
+    private func rewind(now: Instant) {
+        sent = acknowledged
+        waiting?.onRouteSince = now
+    }
+
+    // MARK: Sending
+
+    func send(_ message: PeerMessage) {
+        var writer: ByteWriter = ByteWriter()
+        writer.write(UInt32(0))
+        writer.write(message)
+        writer.patch(UInt32(writer.count - Self.lengthBytes), at: 0)
+        output += writer.bytes
+    }
+
+    /// Hands out what the window allows, and the acknowledgement that is owed, each with the node to send it through.
+    func flush(now: Instant, _ transmit: (TunnelSegment, NodeID) -> Void) {
+        guard let route = routes.first else { return }
+        let limit: UInt64 = min(end, acknowledged + (isProbing ? UInt64(TunnelSegment.bytesMax) : Self.window))
+        while sent < limit {
+            let (start, count): (Int, Int) = (Int(sent - outputStart), min(Int(limit - sent), TunnelSegment.bytesMax))
+            transmit(segment(Array(output[start..<start + count])), route)
+            sent += UInt64(count)
+            if waiting == nil { waiting = (now, now) }
+            if acknowledgementRoute == route { acknowledgementRoute = nil }
+        }
+        // Back the way the data came: that route is known to work.
+        if let node = acknowledgementRoute.take() { transmit(segment([]), node) }
+    }
+
+    private func segment(_ bytes: [UInt8]) -> TunnelSegment {
+        TunnelSegment(from: me, to: peer, generation: generation, acknowledged: received, offset: sent, bytes: bytes)
+    }
+
+    // MARK: Receiving
+
+    func onSegment(_ segment: TunnelSegment, through node: NodeID, now: Instant) -> Arrival {
+        if segment.generation > generation {
+            // Both ends choose a generation when they open. An end that has heard nothing yet just takes the higher one.
+            guard received == 0, acknowledged == 0 else { return .restarted }
+            generation = segment.generation
+            rewind(now: now)
+        }
+        if !segment.bytes.isEmpty { acknowledgementRoute = node }
+        guard segment.generation == generation else { return .messages([]) }
+        guard segment.acknowledged <= end else { return .broken }
+        onAcknowledgement(segment.acknowledged, now: now)
+        guard segment.offset <= received, received - segment.offset < UInt64(segment.bytes.count) else { return .messages([]) }
+        let news: ArraySlice<UInt8> = segment.bytes[Int(received - segment.offset)...]
+        input += news
+        received += UInt64(news.count)
+        return takeMessages()
+    }
+
+    private func onAcknowledgement(_ count: UInt64, now: Instant) {
+        guard count > acknowledged else { return }
+        acknowledged = count
+        sent = max(sent, count)
+        isProbing = false
+        waiting = sent > count ? (now, now) : nil
+        // Only once half of the buffer is dead, so that a long backlog is not moved for every segment.
+        let dead: Int = Int(count - outputStart)
+        guard 2 * dead >= output.count else { return }
+        output = Array(output[dead...])
+        outputStart = count
+    }
+
+    private func takeMessages() -> Arrival {
+        var messages: [PeerMessage] = []
+        var start: Int = 0
+        while input.count - start >= Self.lengthBytes {
+            let length: Int = (0..<Self.lengthBytes).reduce(0) { $0 | Int(input[start + $1]) << (8 * $1) }
+            guard length <= Limits.frameBytesMax else { return .broken }
+            let body: Range<Int> = (start + Self.lengthBytes)..<(start + Self.lengthBytes + length)
+            guard body.upperBound <= input.count else { break }
+            var reader: ByteReader = ByteReader(input, in: body)
+            guard let message: PeerMessage = try? reader.read(), reader.isAtEnd else { return .broken }
+            messages.append(message)
+            start = body.upperBound
+        }
+        if start > 0 { input = Array(input[start...]) }
+        return .messages(messages)
+    }
+}

@@ -1,0 +1,93 @@
+import TorcModel
+import TorcWire
+import XCTest
+
+@testable import TorcCluster
+
+final class TunnelTests: XCTestCase {
+    private static let (left, right) = (NodeID("left")!, NodeID("right")!)
+    private static let routes = ["n1", "n2", "n3"].map { NodeID($0)! }
+
+    private func pair(generations: (UInt64, UInt64) = (1, 1)) -> [Tunnel] {
+        [
+            Tunnel(from: Self.left, to: Self.right, generation: generations.0, routes: Self.routes),
+            Tunnel(from: Self.right, to: Self.left, generation: generations.1, routes: Self.routes),
+        ]
+    }
+
+    private func flush(_ tunnel: Tunnel, now: Instant = .zero) -> [(segment: TunnelSegment, route: NodeID)] {
+        var sent: [(TunnelSegment, NodeID)] = []
+        tunnel.flush(now: now) { sent.append(($0, $1)) }
+        return sent
+    }
+
+    private func message(_ number: Int, size: Int = 0) -> PeerMessage {
+        .channels(.publication(Topic(.channel, Array("\(number)".utf8)), Array(repeating: 7, count: size)))
+    }
+
+    func test_segmentsThatAreLostRepeatedAndReordered_deliverEveryMessageOnceInOrder() {
+        for seed in UInt64(1)...8 {
+            var random = Random(seed: seed)
+            let ends = pair(generations: (1 + seed % 3, 2))
+            var (sent, delivered): ([[PeerMessage]], [[PeerMessage]]) = ([[], []], [[], []])
+            var underWay: [(to: Int, segment: TunnelSegment, route: NodeID)] = []
+            var now = Instant.zero
+            for step in 0..<5_000 where step < 100 || sent.map(\.count) != delivered.map(\.count) {
+                now = now + .milliseconds(20)
+                let side = step % 2
+                if step < 100 {
+                    sent[side].append(message(step, size: [0, 10, 10, 900, 900, 70_000].randomElement(using: &random)!))
+                    ends[side].send(sent[side].last!)
+                }
+                _ = ends[side].replaceSilentRoute(now: now) { _ in false }
+                underWay += flush(ends[side], now: now).map { (1 - side, $0, $1) }
+                for _ in 0..<min(underWay.count, 4) {
+                    let index = Int.random(in: 0..<min(underWay.count, 2), using: &random)
+                    let fate = Int.random(in: 0..<10, using: &random)
+                    let (to, segment, route) = fate == 0 ? underWay[index] : underWay.remove(at: index)
+                    guard fate != 1 else { continue }
+                    guard case .messages(let messages) = ends[to].onSegment(segment, through: route, now: now) else {
+                        return XCTFail("seed \(seed): the tunnel ended")
+                    }
+                    delivered[1 - to] += messages
+                }
+            }
+            XCTAssertTrue(sent == delivered, "seed \(seed)")
+        }
+    }
+
+    func test_removedRoute_hasWhatIsUnacknowledgedSentThroughTheNext() {
+        let tunnel = pair()[0]
+        tunnel.send(message(1))
+        let first = flush(tunnel)
+        tunnel.removeRoute(Self.routes[0], now: .zero)
+        let second = flush(tunnel)
+        XCTAssertEqual((first + second).map(\.route), Array(Self.routes[0...1]))
+        XCTAssertEqual(first.map(\.segment), second.map(\.segment))
+    }
+
+    func test_silentPeer_isSentOneSegmentAtATime_throughNodesThatAreNotQuiet() {
+        let tunnel = pair()[0]
+        tunnel.send(message(1, size: 3 << 20))
+        XCTAssertEqual(flush(tunnel).count, 16)
+        XCTAssertTrue(tunnel.replaceSilentRoute(now: .zero + Tunnel.patience) { $0 == Self.routes[1] })
+        XCTAssertEqual(flush(tunnel).map(\.route), [Self.routes[2]])
+        XCTAssertEqual(tunnel.silence(now: .zero + .seconds(1)), .seconds(1))
+    }
+
+    func test_higherGeneration_restartsAnEndThatHasHeardSomething() {
+        let (old, new) = (pair(), pair(generations: (2, 2))[0])
+        for (sender, expected) in [(old[0], Tunnel.Arrival.messages([.keepAlive])), (new, .restarted)] {
+            sender.send(.keepAlive)
+            XCTAssertEqual(old[1].onSegment(flush(sender)[0].segment, through: Self.routes[0], now: .zero), expected)
+        }
+    }
+
+    func test_nonsense_breaksTheTunnel() {
+        for (acknowledged, bytes) in [(UInt64(9), [UInt8]()), (0, [255, 255, 255, 255]), (0, [1, 0, 0, 0, 0])] {
+            let segment = TunnelSegment(
+                from: Self.right, to: Self.left, generation: 1, acknowledged: acknowledged, offset: 0, bytes: bytes)
+            XCTAssertEqual(pair()[0].onSegment(segment, through: Self.routes[0], now: .zero), .broken)
+        }
+    }
+}
