@@ -52,7 +52,7 @@ enum Command: Equatable {
         SET key value TTL n          one that lasts n seconds; KEEPTTL: as long as the one before would have
         SET key value ABSENT         only if there is none; PRESENT: only if there is one
         SET key value GET            says what was there before
-        MSET key value …             several keys in one step; in database 0 of one {tag}
+        MSET key value …             several keys in one step; in a sharded database 0 of one {tag}
         DELETE key [GET]             takes it away (DEL does the same)
         INCR key [n]                 adds n, or 1, to a number; a missing key counts as 0
         INCRBYFLOAT key n            adds a decimal number

@@ -7,11 +7,12 @@ enum RingLines {
 
     // MARK: Settings
 
-    /// As RING takes them.
+    /// As RING takes them, and the layout, which cannot be changed.
     static func all(of settings: TorcSettings) -> [String] {
         [
             "replicas=\(settings.replicas)", "\(KeyEventClasses.settingName)=\(settings.keyspaceEvents)",
             "\(RingSettings.readLeasesName)=\(settings.readLeases ? "yes" : "no")",
+            "\(DatabaseLayout.settingName)=\(settings.hasSingleDatabaseZero ? DatabaseLayout.single : .sharded)",
         ]
     }
 

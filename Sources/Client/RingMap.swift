@@ -26,6 +26,9 @@ struct RingMap {
     private let indices: [String: UInt16]
     /// By slot: an index in `nodes`. Empty: nothing is known of any.
     private var leaders: [UInt16] = []
+    /// The slot of all this client's keys, if it uses database 0 and the ring keeps that in one slot. Requests still go by the slots
+    /// that their keys hash to, so that their order holds while the client learns this.
+    private var onlySlot: Slot?
     /// Something of it has turned out to be wrong.
     private(set) var isOutdated = false
 
@@ -33,7 +36,8 @@ struct RingMap {
     init() { (ring, nodes, indices) = (nil, [], [:]) }
 
     /// Reads what a node answers to SLOTS, or to STATUS: then no slot has a leader yet. Nil when it is neither.
-    init?(json: [UInt8]) {
+    /// - Parameter database: the number of the client's database.
+    init?(json: [UInt8], database: Int = 0) {
         guard let tree = JSONReader.read(json), case .array(let members)? = tree["nodes"] else { return nil }
         let known = members.filter { $0["status"]?.text != "gone" }
         let alive = known.filter { $0["liveness"]?.text == "alive" }
@@ -55,10 +59,14 @@ struct RingMap {
         self.nodes = nodes
         self.indices = indices
         self.leaders = leaders
+        if database == 0, let layout = tree["ring"]?[DatabaseLayout.settingName]?.text {
+            onlySlot = DatabaseLayout(rawValue: layout)?.zero.slot
+        }
     }
 
     /// Nil: it is not known.
     func leader(of slot: Slot) -> Node? {
+        let slot: Slot = onlySlot ?? slot
         guard !leaders.isEmpty, leaders[slot.index] != RingMap.none else { return nil }
         return nodes[Int(leaders[slot.index])]
     }
@@ -71,7 +79,7 @@ struct RingMap {
     /// Takes up who answered a request that only the leader answers.
     mutating func learn(_ node: String, leads slot: Slot) {
         guard !leaders.isEmpty, leader(of: slot)?.id != node else { return }
-        leaders[slot.index] = indices[node] ?? RingMap.none
+        leaders[(onlySlot ?? slot).index] = indices[node] ?? RingMap.none
         isOutdated = true
     }
 

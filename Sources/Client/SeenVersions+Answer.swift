@@ -6,6 +6,11 @@ extension SeenVersions {
     mutating func take(_ answer: Answer, to exchange: Exchange) -> Answer {
         guard let slot = exchange.slot else { return answer }
         let response = answer.response
+        // Its keys hash to several slots.
+        guard exchange.database != .zeroInOneSlot else {
+            if response.isSuccess || answer.isConflict { seeUnknown() }
+            return answer
+        }
         if exchange.readsAnyCopy, let text = response.seen, let seen = SeenVersions(text: text) {
             see(seen.floor(of: slot), in: slot, askedAt: exchange.floor)
             return answer.withoutSeen

@@ -56,7 +56,7 @@ extension Session {
 
     func onName(_ answer: Answer, from connection: Connection) {
         guard !connection.isProven else { return }
-        let ring = answer.response.value.flatMap(RingMap.init(json:))?.ring
+        let ring = answer.response.value.flatMap({ RingMap(json: $0) })?.ring
         guard let node = answer.response.node, connection.node == nil || connection.node == node,
             ring == nil || map.ring == nil || ring == map.ring
         else {

@@ -48,7 +48,7 @@ extension Session {
             connection.node = node
             if case .open = routes[node] {} else { routes[node] = .open(connection) }
         }
-        guard let news = answer.response.value.flatMap(RingMap.init(json:)) else {
+        guard let news = answer.response.value.flatMap({ RingMap(json: $0, database: options.database) }) else {
             guard answer.error?.code == .refused, !answer.isTurnedAway, connection.tellsSlots else { return }
             connection.tellsSlots = false
             return learn()

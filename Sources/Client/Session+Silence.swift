@@ -46,7 +46,9 @@ extension Session {
     }
 
     func onLeader(_ answer: Answer, of slot: Slot, insteadOf node: String) {
-        guard let leader = answer.response.value.flatMap(RingMap.init(json:))?.leader(of: slot), leader.id != node else { return }
+        guard let leader = answer.response.value.flatMap({ RingMap(json: $0, database: options.database) })?.leader(of: slot),
+            leader.id != node
+        else { return }
         map.learn(leader.id, leads: slot)
         guard case .open(let connection) = routes[node], isSilent(connection, now) else { return }
         onBroken(connection, "no word, and node \(leader.id) has taken its place")

@@ -7,8 +7,8 @@ import TorcRedis
 extension TorcClient {
     private static let lastTicket = Atomic<UInt64>(0)
 
-    /// Runs any command of Redis on keys: `command(["ZUNIONSTORE", "{a}all", 2, "{a}x", "{a}y"])`. In database 0 they are of one `{tag}`.
-    /// `ACL` is taken too.
+    /// Runs any command of Redis on keys: `command(["ZUNIONSTORE", "{a}all", 2, "{a}x", "{a}y"])`. In a sharded database 0 they are of
+    /// one `{tag}`. `ACL` is taken too.
     ///
     /// One that waits does so for as long as it says, or until the task is cancelled.
     /// - Parameter consistency: `one` counts as `quorum`.
@@ -58,7 +58,7 @@ extension TorcClient {
             return
         }
         do throws(RedisFault) {
-            submit(try LoneCommand(words, in: database), consistency, ticket, finish: finish)
+            submit(try loneCommand(words), consistency, ticket, finish: finish)
         } catch {
             finish(.failure(TorcError(.invalidRequest, String(decoding: error.bytes, as: UTF8.self))))
         }
@@ -69,11 +69,12 @@ extension TorcClient {
         finish: @escaping @Sendable (Exchange.Outcome) -> Void
     ) {
         let request = JSONRequest(
-            kind: .command(command.words), key: command.key ?? [], consistency: consistency, database: database)
+            kind: .command(command.words), key: command.key ?? [], consistency: consistency, database: command.database)
         // One of too many words is refused on the usual way.
         guard command.mayWait, command.words.count <= RESPCommand.jsonWordsMax else {
             return submit(request, as: command, finish: finish)
         }
+        let finish: Finish = Self.reportingCrossSlot(of: request, to: finish)
         let isTaken = engine.run { $0.sideLines.add(WaitingCommand(request, command, in: $0, finish: finish), as: ticket) }
         if !isTaken { finish(.failure(TorcError(.closed, "the client was closed"))) }
     }

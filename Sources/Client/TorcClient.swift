@@ -125,7 +125,8 @@ extension TorcClient {
     /// - Parameter command: that the request is, if any.
     func submit(_ request: JSONRequest, as command: LoneCommand? = nil, finish: @escaping @Sendable (Exchange.Outcome) -> Void) {
         var request = request
-        if case .operation = request.kind { request.database = database }
+        if case .operation(let operation) = request.kind { request.database = database(for: operation) }
+        let finish: Finish = Self.reportingCrossSlot(of: request, to: finish)
         let isWrite = if case .operation(let operation) = request.kind { operation.isWrite } else { command?.isWrite == true }
         if isWrite, request.name == nil {
             let sequence = lastSequence.add(1, ordering: .relaxed).newValue

@@ -1,3 +1,4 @@
+import TorcModel
 import TorcProtocol
 
 /// What all nodes of a ring go by.
@@ -18,6 +19,8 @@ public struct TorcSettings: Equatable, Sendable {
     public let keyspaceEvents: String
     /// Whether leaders answer reads under a lease, without asking another member.
     public let readLeases: Bool
+    /// True if the ring was founded with `-db0 single`: all keys of database 0 are in one slot.
+    public let hasSingleDatabaseZero: Bool
     /// All of it, as the node sent it: one JSON object.
     public let json: String
 }
@@ -32,6 +35,7 @@ extension TorcSettings: RingAnswer {
         self.init(
             change: tree["change"]?.count, replicas: Int(clamping: replicas), pins: pins.elements.compactMap { Pin($0) },
             keyspaceEvents: tree["notify_keyspace_events"]?.text ?? "", readLeases: tree["read_leases"] == .boolean(true),
+            hasSingleDatabaseZero: tree[DatabaseLayout.settingName]?.text == DatabaseLayout.single.rawValue,
             json: String(decoding: json, as: UTF8.self))
     }
 }

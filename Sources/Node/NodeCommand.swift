@@ -24,6 +24,9 @@ enum NodeCommand {
                 .value(
                     "replicas", "N", \.replicas, .integer(in: 1...7), "copies of each key in a new ring; torc REPLICAS changes it"
                 ),
+                .value(
+                    "db0", "sharded|single", \.layout, .name,
+                    "where a new ring keeps database 0: spread over all nodes, or in one slot, as a single Redis"),
                 .value("fsync", "always|everysec|never", \.fsync, .name, "when a write counts as durable"),
                 .value("zone", "NAME", \.zone, .zone, "copies of a key are spread over zones"),
                 .value("weight", "N", \.weight, .integer(in: 1...64), "how many times an ordinary share to take"),

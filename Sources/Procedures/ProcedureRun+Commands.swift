@@ -17,7 +17,7 @@ extension ProcedureRun {
         case .session(.ping), .session(.echo): context.reply.bulk(words[1])
         case .session(.time): context.reply.time(now)
         case .session(.select):
-            guard try context.command.database(1) == database else { throw .otherDatabase }
+            guard try context.command.database(1).number == database.number else { throw .otherDatabase }
             context.reply.ok()
         case .session, .node, .script: throw .notForScripts
         }

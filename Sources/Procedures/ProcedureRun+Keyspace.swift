@@ -87,7 +87,8 @@ extension ProcedureRun {
         guard let slot = database.slot ?? Self.slot(ofKeysFrom: prefix) else {
             throw RedisFault(
                 "CROSSSLOT The keys of database 0 are in all slots, and a script sees one: "
-                    + "give SCAN or KEYS a pattern that starts with a {tag}, or use one of the databases 1 to 255")
+                    + "give SCAN or KEYS a pattern that starts with a {tag}, use one of the databases 1 to 255, "
+                    + "or found the ring with -db0 single")
         }
         if view == nil { neededSlot = slot } else if slot != draft.slot { throw .crossSlot }
         return view

@@ -68,6 +68,8 @@ package final class DataFolder {
     package var disk: DiskID { record.disk }
     /// The ring that the node is of; nil until `remember`.
     package var ring: RingID? { record.ring }
+    /// The layout of that ring.
+    package var layout: DatabaseLayout { record.layout }
     /// How often the node has started or refuted its death; 0 at first.
     package var incarnation: UInt64 { record.incarnation }
     /// The version of the program that created the folder.
@@ -76,7 +78,7 @@ package final class DataFolder {
     /// Remembers which ring the node is of, for ever, and what incarnation it has come to; durable when it
     /// returns.
     /// - Parameter incarnation: above every earlier one.
-    package func remember(ring: RingID, incarnation: UInt64) throws(DataFolderError) {
+    package func remember(ring: RingID, layout: DatabaseLayout = .sharded, incarnation: UInt64) throws(DataFolderError) {
         guard record.ring == nil || record.ring == ring else {
             throw DataFolderError("data folder \(path) is of another ring; give another -data")
         }
@@ -85,6 +87,7 @@ package final class DataFolder {
         }
         var next = record
         next.ring = ring
+        next.layout = layout
         next.incarnation = incarnation
         try save(next)
     }

@@ -6,10 +6,13 @@ import TorcModel
 ///     node server1
 ///     disk 9f86d081884c7d65
 ///     ring 60303ae22b998861        (once known)
+///     db0 single                   (format 10 only)
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
     static let format = 9
+    /// Format 9 with database 0 in one slot. The number keeps earlier releases out, which would not find those keys.
+    static let singleFormat: Int = 10
     /// The six before are read too (`DiskStore.format`).
     static let oldestFormat = 3
     static let bytesMax = 4_096
@@ -17,6 +20,7 @@ struct DataFolderRecord: Equatable, Sendable {
     var node: NodeID
     var disk: DiskID
     var ring: RingID?
+    var layout: DatabaseLayout = .sharded
     var incarnation: UInt64
     var createdBy: String
     /// Whether it was read in an older format.
@@ -28,9 +32,12 @@ struct DataFolderRecord: Equatable, Sendable {
         case damaged(String)
     }
 
+    private var format: Int { layout == .single ? Self.singleFormat : Self.format }
+
     var bytes: [UInt8] {
-        var lines = ["format \(Self.format)", "node \(node)", "disk \(Self.hex(disk.rawValue))"]
+        var lines = ["format \(format)", "node \(node)", "disk \(Self.hex(disk.rawValue))"]
         if let ring { lines.append("ring \(Self.hex(ring.rawValue))") }
+        if layout == .single { lines.append("db0 single") }
         lines += ["incarnation \(incarnation)", "created-by \(createdBy)"]
         return Array(lines.map { $0 + "\n" }.joined().utf8)
     }
@@ -50,7 +57,12 @@ struct DataFolderRecord: Equatable, Sendable {
             guard let value = values.removeValue(forKey: name) else { throw .damaged("no \(name)") }
             return value
         }
-        wasOlder = try take("format") != "\(Self.format)"
+        let format: Int = Int(try take("format")) ?? 0
+        wasOlder = format < Self.format
+        if format == Self.singleFormat {
+            guard try take("db0") == DatabaseLayout.single.rawValue else { throw .damaged("bad db0") }
+            layout = .single
+        }
         guard let node = NodeID(try take("node")) else { throw .damaged("bad node") }
         guard let disk = UInt64(try take("disk"), radix: 16), disk != 0 else { throw .damaged("bad disk") }
         guard let incarnation = UInt64(try take("incarnation")) else { throw .damaged("bad incarnation") }
@@ -84,7 +96,7 @@ struct DataFolderRecord: Equatable, Sendable {
 
     private static func check(format text: String?) throws(Problem) {
         guard let text, let number = Int(text), number >= 1 else { throw .damaged("no format") }
-        guard number <= format else { throw .newerFormat(number) }
+        guard number <= singleFormat else { throw .newerFormat(number) }
         guard number >= oldestFormat else { throw .olderFormat(number) }
     }
 

@@ -27,6 +27,8 @@ package struct Hello: Equatable, Sendable {
     package let start: NodeStart?
     /// The number of the ring's settings that it knows, behind `start`; 0: none, its `replicas` are those of its flag.
     package let settings: UInt64
+    /// The layout that the sender would found a ring with. It stands behind `settings`, and only if it is `single`.
+    package let layout: DatabaseLayout
 
     /// Stands in the features, whose highest bits older programs say nothing in, and ignore.
     package let purpose: Purpose
@@ -45,7 +47,8 @@ package struct Hello: Equatable, Sendable {
 
     package init(
         version: UInt16 = Hello.protocolVersion, features: PeerFeatures = .own, ring: RingID?, replicas: UInt8,
-        record: RingRecord, dialled: NodeID?, start: NodeStart? = nil, settings: UInt64 = 0, purpose: Purpose = .link
+        record: RingRecord, dialled: NodeID?, start: NodeStart? = nil, settings: UInt64 = 0, purpose: Purpose = .link,
+        layout: DatabaseLayout = .sharded
     ) {
         self.version = version
         self.features = features
@@ -56,6 +59,7 @@ package struct Hello: Equatable, Sendable {
         self.start = start
         self.settings = settings
         self.purpose = purpose
+        self.layout = layout
     }
 }
 
@@ -66,7 +70,7 @@ extension Hello {
     package var looking: Hello {
         Hello(
             version: version, features: features, ring: ring, replicas: replicas, record: record, dialled: dialled,
-            start: start, settings: settings, purpose: .look)
+            start: start, settings: settings, purpose: .look, layout: layout)
     }
 }
 
@@ -81,6 +85,7 @@ extension Hello: WireFormat {
         guard let start else { return }
         writer.write(start)
         writer.write(settings)
+        if layout == .single { writer.write(UInt8(1)) }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let version = try reader.readUInt16()
@@ -96,11 +101,13 @@ extension Hello: WireFormat {
         let replicas = try reader.readUInt8()
         let record: RingRecord = try reader.read()
         let dialled: NodeID? = try reader.readOptional()
+        let start: NodeStart? = reader.isAtEnd ? nil : try reader.read()
+        let settings: UInt64 = reader.isAtEnd ? 0 : try reader.readUInt64()
+        let layout: UInt8 = reader.isAtEnd ? 0 : try reader.readUInt8()
         self.init(
             features: features, ring: ring == 0 ? nil : RingID(rawValue: ring),
             replicas: replicas, record: record, dialled: dialled,
-            start: reader.isAtEnd ? nil : try reader.read(), settings: reader.isAtEnd ? 0 : try reader.readUInt64(),
-            purpose: purpose)
+            start: start, settings: settings, purpose: purpose, layout: layout == 1 ? .single : .sharded)
     }
 }
 

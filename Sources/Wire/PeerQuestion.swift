@@ -80,7 +80,8 @@ extension PeerQuestion: WireFormat {
         case .copy: self = .copy(key: try reader.readBytes(max: Limits.nameBytesMax))
         case .copyInDatabase:
             let key = try reader.readBytes(max: Limits.keyBytesMax)
-            self = .copy(key: key, database: Database(number: try reader.readUInt8()))
+            // A sharded database 0 is asked with `copy`.
+            self = .copy(key: key, database: DatabaseLayout.single.resolve(Database(number: try reader.readUInt8())))
         case .leave: self = .leave
         case .stay: self = .stay
         case .mayLeave: self = .mayLeave(try reader.read())

@@ -60,7 +60,7 @@ package struct RequestRun: Equatable, Sendable {
         case .add(let number): withUnsafeBytes(of: number.littleEndian) { append(.add, request, address, value: $0) }
         case .command(let command):
             let number: UInt16 = command.script.map { self.number(of: $0.takeUnretainedValue()) } ?? 0
-            let head: UInt32 = UInt32(command.database.number) | UInt32(command.flags.rawValue) << 8 | UInt32(number) << 16
+            let head: UInt32 = UInt32(command.database.code) | UInt32(command.flags.rawValue) << 8 | UInt32(number) << 16
             append(.command, request, address, value: command.resp, after: head)
         case .other: preconditionFailure("what is only to be expected is not sent")
         }
@@ -158,10 +158,12 @@ package struct RequestRun: Equatable, Sendable {
         case .command:
             guard valueCount > commandHeadBytes else { return nil }
             let number: Int = Int(value.littleEndian(at: 2) as UInt16)
+            let isZeroInOneSlot: Bool = (value.littleEndian(at: 0) as UInt16) & Database.oneSlotBit != 0
             asked = .command(
                 CommandView(
                     UnsafeRawBufferPointer(rebasing: value[commandHeadBytes...]), script: number > 0 ? script(number) : nil,
-                    in: Database(number: value[0]), CommandView.Flags(rawValue: value[1])))
+                    in: isZeroInOneSlot ? .zeroInOneSlot : Database(number: value[0]),
+                    CommandView.Flags(rawValue: value[1] & 0x7F)))
         }
         let address = Address(number: bytes.littleEndian(at: offset + 8), epoch: bytes.littleEndian(at: offset + 4))
         offset = key + keyCount + valueCount

@@ -56,7 +56,7 @@ final class CollectionWriterTests: XCTestCase {
         var census = PageCensus()
         for item in items { try census.add(item, in: slot, isWanted: item.key.last != UInt8(ascii: "7")) }
         let ring = Ring()
-        var writer = CollectionWriter(slot, census, to: ring)
+        var writer = CollectionWriter(slot, pageCounts: census.counts(in: slot), to: ring)
         for (index, item) in items.enumerated() {
             _ = try writer.add(item, of: try XCTUnwrap(item.pagesID(in: slot)))
             guard index == 1_000 else { continue }

@@ -1,5 +1,6 @@
 import Synchronization
 import TorcModel
+import TorcProtocol
 import XCTest
 
 @testable import TorcClient
@@ -305,6 +306,10 @@ final class TorcClientTests: XCTestCase {
                 #"{"type":"BATCH","value":"{\"type\":\"SET\",\"key\":\"{k}1\",\"value\":\"a\"}\n"#
                     + #"{\"type\":\"SET\",\"key\":\"{k}2\",\"value\":\"b\"}\n","seq":5}"#,
             ])
+    }
+
+    func test_batchOfSeveralSlots_thatAShardedRingRefuses_isAnInvalidRequest() async throws {
+        let client = try client([try serve { _ in Canned.error(JSONRequest.batchSpansSlots) }])
         await assertFails(.invalidRequest, saying: "one slot") { () async throws(TorcError) in
             try await client.setAll([("a", []), ("b", [])])
         }

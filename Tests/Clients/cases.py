@@ -316,11 +316,12 @@ FROM_DATABASE_0 = ('slots', 'connection', 'databases', 'watched')
 WHOLE = ('database', 'databases', 'watched')
 
 
-def make(seed, length=60, theme=None):
-    """The case of a seed: always the same one."""
+def make(seed, length=60, theme=None, single=False):
+    """The case of a seed: always the same one. With `single` it is for a ring that has database 0 in one slot."""
     maker = Maker(seed, length)
     drawn = maker.pool.random.choices(list(THEMES), list(THEMES.values()))[0]
     theme = theme or drawn
-    if theme not in FROM_DATABASE_0 and maker.pool.chance(0.5): maker.pool.leave_database_0()
+    if single: maker.pool.drop_common_tag()
+    elif theme not in FROM_DATABASE_0 and maker.pool.chance(0.5): maker.pool.leave_database_0()
     getattr(maker, theme)()
     return Case(seed, theme, maker.steps, 'cluster' if theme == 'slots' else 'alone', theme in WHOLE, maker.pool.database)

@@ -56,6 +56,9 @@ class Pool:
     def leave_database_0(self):
         """For another one, where keys need no tag in common."""
         self.database = self.one([1, 1, 255, self.random.randint(2, 254)])
+        self.drop_common_tag()
+
+    def drop_common_tag(self):
         self.names = [name.replace(b'#', b'#x%d' % at) if at % 3 else name for at, name in enumerate(self.names)]
 
     def chance(self, probability): return self.random.random() < probability

@@ -87,11 +87,20 @@ final class DataFolderTests: XCTestCase {
 
     func test_open_newerFormat_isRefusedWhateverElseItSays() throws {
         let base = try TemporaryFolder()
-        try "format 10\nnovelty x\nnode server1\n".write(
+        try "format 11\nnovelty x\nnode server1\n".write(
             toFile: base.file("torc"), atomically: true, encoding: .utf8)
         XCTAssertEqual(
             refusal(base.path),
-            "data folder \(base.path) has format 10; this torc-node reads 9: use a newer torc-node")
+            "data folder \(base.path) has format 11; this torc-node reads 10: use a newer torc-node")
+    }
+
+    func test_remember_layout_raisesTheFormatOnlyForSingle() throws {
+        for (layout, format) in [(DatabaseLayout.sharded, 9), (.single, 10)] {
+            let base = try TemporaryFolder()
+            try open(base.path).remember(ring: RingID(rawValue: 77), layout: layout, incarnation: 1)
+            XCTAssertEqual(try open(base.path).layout, layout)
+            XCTAssertTrue(try String(contentsOfFile: base.file("torc"), encoding: .utf8).hasPrefix("format \(format)\n"))
+        }
     }
 
     func test_open_olderFormat_isRefused() throws {

@@ -35,10 +35,11 @@ struct CollectionWriter {
     private var whole: [KeyedEntry] = []
     private var renewed = ContinuousClock.now
 
-    init(_ slot: Slot, _ census: PageCensus, to ring: any PageSink) {
+    /// - Parameter pageCounts: by the ids in the backup.
+    init(_ slot: Slot, pageCounts: [CollectionID: Int], to ring: any PageSink) {
         self.slot = slot
         self.ring = ring
-        arrivals = census.counts(in: slot).mapValues { Arrival(missingPages: $0) }
+        arrivals = pageCounts.mapValues { Arrival(missingPages: $0) }
         unreserved = arrivals.count
     }
 

@@ -26,8 +26,9 @@ struct RestoreCommand {
         }
         let ring = KeyWriter(place.connect())
         if prefix.isEmpty { try checkIsEmpty(ring) }
+        let layout: DatabaseLayout = try ring.layout()
         do throws(BackupError) {
-            return try write(chain, census, to: ring)
+            return try write(chain, census, to: ring, layout)
         } catch {
             let emptying = database.map { "empty database \($0.number) with FLUSHDB" } ?? "empty it with FLUSHALL"
             let advice = prefix.isEmpty ? "\(emptying) and restore again" : "restore again"
@@ -50,7 +51,8 @@ struct RestoreCommand {
     private func isWanted(_ item: KeyedEntry, in slot: Slot) -> Bool {
         guard item.entry.expiry.map({ $0 > BackupCommand.now }) ?? true else { return false }
         guard let owner = Database(of: item.key, in: slot) else { return true }
-        return owner == database ?? owner && (prefix.isEmpty || owner.key(of: item.key).starts(with: prefix))
+        return owner.number == (database ?? owner).number
+            && (prefix.isEmpty || owner.key(of: item.key).starts(with: prefix))
     }
 
     private func countPages(of chain: BackupChain) throws(BackupError) -> PageCensus {
@@ -63,24 +65,27 @@ struct RestoreCommand {
         return census
     }
 
-    private func write(_ chain: BackupChain, _ census: PageCensus, to ring: KeyWriter) throws(BackupError) -> TransferReport {
+    private func write(_ chain: BackupChain, _ census: PageCensus, to ring: KeyWriter, _ layout: DatabaseLayout)
+        throws(BackupError) -> TransferReport
+    {
         var pace = Pace(bytesPerSecond: question.bytesPerSecond)
         var progress = ProgressLine()
         defer { progress.end() }
         var sum = BackupSum()
         var (keys, scripts): (UInt64, UInt64) = (0, 0)
-        var collections: CollectionWriter?
+        var collections: CollectionRouter?
         try chain.forEachEntry { item, slot throws(BackupError) in
             if collections?.slot != slot {
                 try collections?.finish()
-                collections = CollectionWriter(slot, census, to: ring)
+                collections = CollectionRouter(slot, census, to: ring, layout)
             }
             try collections?.keepReservations()
             if let id = item.pagesID(in: slot) {
                 guard try collections?.add(item, of: id) == true else { return }
             } else {
                 guard isWanted(item, in: slot) else { return }
-                try ring.add(item, in: slot)
+                let (name, destination): ([UInt8], Slot) = layout.place(item.key, in: slot)
+                try ring.add(KeyedEntry(key: name, entry: item.entry), in: destination)
             }
             if Database(of: item.key, in: slot) != nil { keys += 1 }
             if Space(of: item.key, in: slot) == .scripts { scripts += 1 }

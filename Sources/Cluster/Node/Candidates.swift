@@ -6,6 +6,7 @@ struct Candidates {
     struct Candidate {
         let record: RingRecord
         let replicas: Int
+        let layout: DatabaseLayout
         /// True for a release that would found a ring alone and let the others join later.
         let isOlder: Bool
         let heardAt: Instant
@@ -17,7 +18,8 @@ struct Candidates {
     mutating func onHello(_ hello: Hello, now: Instant) -> Bool {
         known = known.filter { now.since($0.value.heardAt) < Founding.answerTime }
         let candidate = Candidate(
-            record: hello.record, replicas: Int(hello.replicas), isOlder: !hello.features.contains(.foundingPlans), heardAt: now)
+            record: hello.record, replicas: Int(hello.replicas), layout: hello.layout,
+            isOlder: !hello.features.contains(.foundingPlans), heardAt: now)
         return known.updateValue(candidate, forKey: hello.record.member) == nil
     }
 

@@ -25,11 +25,15 @@ struct FoundingWatch {
     /// - Parameters:
     ///   - place: where the node's data is.
     ///   - replicas: this node's `-replicas`.
-    mutating func news(of founding: Founding, now: Instant, place: String, replicas: Int) -> News? {
+    ///   - layout: this node's `-db0`.
+    mutating func news(
+        of founding: Founding, now: Instant, place: String, replicas: Int, layout: DatabaseLayout = .sharded
+    ) -> News? {
         let state = founding.state(now: now)
         if state != present?.state { present = (state, now + (state == .isAlone ? .zero : Self.patience)) }
         guard let present, now >= present.dueAt,
             let words = Self.words(for: state, of: founding, now: now, place) ?? Self.mismatch(in: founding, now: now, replicas)
+                ?? Self.mismatch(in: founding, now: now, layout)
         else { return nil }
         if state == .isAlone, founding.list.allSatisfy(\.isFixed) { return .isHopeless(words) }
         self.present?.dueAt = now + Self.reminder
@@ -40,6 +44,12 @@ struct FoundingWatch {
         guard let other = founding.cofounders(now: now)?.first(where: { $0.replicas != replicas }) else { return nil }
         return "cannot found the ring: this node has -replicas \(replicas) and \(other.record.node) has -replicas "
             + "\(other.replicas). Start all nodes of the -join list with the same number"
+    }
+
+    private static func mismatch(in founding: Founding, now: Instant, _ layout: DatabaseLayout) -> String? {
+        guard let other = founding.cofounders(now: now)?.first(where: { $0.layout != layout }) else { return nil }
+        return "cannot found the ring: this node has -db0 \(layout.rawValue) and \(other.record.node) has -db0 "
+            + "\(other.layout.rawValue). Start all nodes of the -join list with the same -db0"
     }
 
     private static func words(for state: Founding.State, of founding: Founding, now: Instant, _ place: String) -> String? {

@@ -9,6 +9,12 @@ package struct NodeSettings: Sendable {
     package var weight: UInt16 = 1
     /// How many copies the ring keeps of each slot.
     package var replicas = 3
+    /// The layout of a ring that this node founds.
+    package var layout: DatabaseLayout = .sharded
+    /// The layout that the data folder records for its ring.
+    package var storedLayout: DatabaseLayout = .sharded
+    /// True if the node answers clients as a Redis Cluster, which needs a sharded database 0.
+    package var redirectsClients: Bool = false
     /// After how long a dead node's slots go to others.
     package var evictAfter = Duration.seconds(60)
     /// How long a departure may take before it is given up.

@@ -19,7 +19,9 @@ extension RingNode {
         switch (words.first?.uppercased(), words.dropFirst().map { $0.lowercased() }) {
         case ("FORGET", let rest) where rest.count == 1 || rest.dropFirst() == ["-even-if-alive"]:
             onAdministered(token, forget(named: words[1], evenIfAlive: rest.count == 2))
-        case ("REPLICAS", []), ("PINS", []), ("RING", []): onAdministered(token, tellSettings())
+        case ("REPLICAS", []), ("PINS", []), ("RING", []):
+            // Until then this node has only its flags to go by.
+            onAdministered(token, knowsUsers ? tellSettings() : .refused("this node is in no ring yet"))
         case ("HISTORY", []): tellHistory { [unowned self] in onAdministered(token, $0) }
         case ("QUERY", let rest) where rest.count == 1 && Int(rest[0]) != nil:
             tellPast(after: Int(rest[0]) ?? -1) { [unowned self] in onAdministered(token, $0) }

@@ -14,6 +14,7 @@ extension RingNode {
     /// The first half of `found`: the slots, and the records of the other founding nodes. They must be durable before the data
     /// folder names the ring.
     package func foundSlots(_ slots: some Sequence<Slot> = Slot.all) {
+        chooseLayout()
         let epoch: FirstEpoch? = planFirstEpoch()
         foundingPlan = epoch?.plan
         if let epoch { replicator.found(slots, as: epoch) } else { replicator.found(slots) }
@@ -35,7 +36,7 @@ extension RingNode {
         guard ringID != nil else { return }
         let memory = try RingMemory.load(from: store)
         if let memory { try checkMayResume(memory) }
-        sharedSettings = memory?.settings
+        try restoreSettings(from: memory)
         knownUsers.latest = memory?.users
         onUsers(true)
         rememberedReplicas = memory?.replicas
@@ -141,6 +142,7 @@ extension RingNode {
         carryOutEffects()
         beginClock()
         expectGateways()
+        noteIgnoredLayoutFlag()
         onUsers(true)
         host.note(.info("node \(me) is in ring \(ringID) with \(ring.nodeCount - 1) other nodes"))
     }

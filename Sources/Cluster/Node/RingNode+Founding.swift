@@ -33,7 +33,8 @@ extension RingNode {
 
     /// True if all others leave it to this node to found the ring. The host then calls `foundSlots` and `begin`.
     package var mayFound: Bool {
-        phase == .joining && founding?.cofounders(now: now)?.allSatisfy { $0.replicas == replicas } == true
+        phase == .joining
+            && founding?.cofounders(now: now)?.allSatisfy { $0.replicas == replicas && $0.layout == settings.layout } == true
     }
 
     /// Why an address on the list is dialled.
@@ -49,7 +50,9 @@ extension RingNode {
         // The sender has just started, or has a ring to join: do not wait for the next retry.
         if hello.ring != nil || founding?.candidates.onHello(hello, now: now) == true { host.redialSeeds() }
         guard hello.ring == nil else { return Respondent(member: me, stand: .waits) }
-        return founding?.answer(to: hello.record.member, wantsPromise: hello.purpose == .found, now: now)
+        // An earlier release would not notice this node's -db0, and would found a sharded ring.
+        let mayPromise: Bool = settings.layout == .sharded || hello.features.contains(.layouts)
+        return founding?.answer(to: hello.record.member, wantsPromise: hello.purpose == .found && mayPromise, now: now)
             ?? Respondent(member: me, stand: .waits)
     }
 
@@ -57,7 +60,7 @@ extension RingNode {
     func watchFounding() {
         guard let founding else { return }
         if founding.state(now: now) != foundingWatch.state { host.redialSeeds() }
-        switch foundingWatch.news(of: founding, now: now, place: settings.place, replicas: replicas) {
+        switch foundingWatch.news(of: founding, now: now, place: settings.place, replicas: replicas, layout: settings.layout) {
         case nil: break
         case .waits(let words): host.note(.warning(words))
         case .isHopeless(let words): end(failing: words)

@@ -12,7 +12,7 @@ extension RingNode {
             features: settings.isGateway ? .ofGateway : .own, ring: ringID, replicas: UInt8(clamping: replicas),
             record: presentRecord, dialled: node,
             start: NodeStart(life: ownDisk.life, takesPart: membership != nil), settings: sharedSettings?.number ?? 0,
-            purpose: node == nil ? purposeOfDialling() : .link)
+            purpose: node == nil ? purposeOfDialling() : .link, layout: ringID == nil ? settings.layout : .sharded)
     }
 
     /// What this node answers to an introduction.
@@ -77,6 +77,7 @@ extension RingNode {
             foundingPlan = nil
             // They were those of a ring that did not take this node in after all.
             knownUsers = KnownUsers()
+            sharedSettings = nil
         }
         if users != nil, !features.contains(.users) {
             return "\(record.node) is of an earlier release, which does not know this ring's users"
@@ -105,6 +106,7 @@ extension RingNode {
         links.open(to: record.node, features)
         introduceUsers(to: record.node)
         introduceGateways(to: record.node)
+        introduceLayout(to: record.node)
         introduceClock(to: record.node)
         askAboutDisk(record, features)
         // Nobody has ever heard of a disk that came to the ring with this start.

@@ -25,6 +25,10 @@ extension RingNode {
     @discardableResult
     func adopt(_ new: RingSettings) -> Bool {
         guard new.number > sharedSettings?.number ?? 0 else { return false }
+        if let obstacle = obstacle(to: new.layout) {
+            end(failing: obstacle)
+            return false
+        }
         let old = replicas
         sharedSettings = new
         if membership != nil { isRingDirty = true }
@@ -42,7 +46,7 @@ extension RingNode {
     /// What there is too little of for as many copies as the ring is to keep.
     var settingsWarnings: [String] {
         let nodes = ring.records.count(where: \.takesPlaces)
-        guard let number = sharedSettings?.number, number > 1, nodes < replicas, let lack = lack(for: replicas) else { return [] }
+        guard sharedSettings?.areChanged == true, nodes < replicas, let lack = lack(for: replicas) else { return [] }
         return ["each key is to have \(replicas) copies, but \(lack)"]
     }
 

@@ -74,7 +74,8 @@ extension Draft {
     fileprivate func unstage(_ name: [UInt8], by lock: SlotLock) {
         let staged = copy(of: entry(name))
         remove(entry(name))
-        guard lock.state == .committed, let place = Relocation.Place(stagedAs: name, in: slot) else { return }
+        guard lock.state == .committed, let place = Relocation.Place(stagedAs: name, in: slot, layout: lock.relocation.layout)
+        else { return }
         let target = place.name.withUnsafeBytes(unread)
         // It has expired on its way.
         guard let staged else { return remove(target) }

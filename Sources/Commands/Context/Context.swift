@@ -76,7 +76,7 @@ package final class Context {
 
     private func entry(of key: Bytes, isRead: Bool) throws(RedisFault) -> DraftEntry {
         guard key.count <= Limits.keyBytesMax else { throw .keyTooLong }
-        guard database.number != 0 else {
+        guard database != .zero else {
             guard Slot(key: key) == draft.slot else { throw .crossSlot }
             return isRead ? draft.entry(key) : draft.unread(key)
         }

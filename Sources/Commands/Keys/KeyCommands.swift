@@ -48,7 +48,7 @@ enum KeyCommands {
 
     private static func copy(_ context: Context) throws(RedisFault) {
         let options: CopyOptions = try CopyOptions(context.command)
-        guard options.database ?? context.database == context.database else { throw .otherDatabase }
+        guard (options.database ?? context.database).number == context.database.number else { throw .otherDatabase }
         let (source, target): (DraftEntry, DraftEntry) = try (context.key(1), context.key(2))
         guard source != target else { throw .sameObject }
         guard let original = context.draft.copy(of: source), options.replaces || !target.isThere else {

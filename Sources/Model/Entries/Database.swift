@@ -2,33 +2,44 @@ import TorcBase
 
 /// What SELECT chooses. Database 0 is spread over all slots; each of the others lives in one, that of the text `db<n>`, so that any of
 /// its keys can be in one transaction or script. No two of them share a slot.
+///
+/// A ring may keep database 0 in one slot too (`DatabaseLayout`). That is a value of its own, with the same number as `zero`.
 package struct Database: Hashable, Sendable {
     package static let count = 256
+    /// Database 0, spread over all slots.
     package static var zero: Database { Database(number: 0) }
-    /// Those that live in one slot.
+    package static var zeroInOneSlot: Database { Database(code: oneSlotBit) }
+    /// The bit of `code` that marks `zeroInOneSlot`. It is on the wire: do not change it.
+    package static var oneSlotBit: UInt16 { 0x8000 }
+    /// Databases 1 to 255.
     package static let others = (1...UInt8.max).map(Database.init(number:))
 
     private static let slots = (0..<count).map { Slot(key: Array("db\($0)".utf8)) }
-    private static let bySlot: [UInt8] = {
-        var numbers = [UInt8](repeating: 0, count: Slot.count)
-        for number in 1..<count { numbers[slots[number].index] = UInt8(number) }
-        return numbers
+    private static let codesBySlot: [UInt16] = {
+        var codes = [UInt16](repeating: 0, count: Slot.count)
+        for database in [zeroInOneSlot] + others { codes[slots[Int(database.number)].index] = database.code }
+        return codes
     }()
 
-    package let number: UInt8
+    /// The number, or `oneSlotBit`.
+    package let code: UInt16
 
-    package init(number: UInt8) { self.number = number }
+    package var number: UInt8 { UInt8(truncatingIfNeeded: code) }
+
+    package init(number: UInt8) { code = UInt16(number) }
+
+    private init(code: UInt16) { self.code = code }
 
     /// Nil: there is none of that number.
     package init?(_ number: some BinaryInteger) {
         guard let number = UInt8(exactly: number) else { return nil }
-        self.number = number
+        self.init(number: number)
     }
 
     /// The one that lives in the slot; nil: none does.
     package init?(in slot: Slot) {
-        number = Self.bySlot[slot.index]
-        if number == 0 { return nil }
+        code = Self.codesBySlot[slot.index]
+        if code == 0 { return nil }
     }
 
     /// Whose key an entry of the slot is; nil: the ring keeps it for itself.
@@ -45,9 +56,9 @@ package struct Database: Hashable, Sendable {
         self = database
     }
 
-    /// Nil: database 0.
+    /// Nil: database 0, spread over all slots.
     @inline(__always)
-    package var slot: Slot? { number == 0 ? nil : Self.slots[Int(number)] }
+    package var slot: Slot? { code == 0 ? nil : Self.slots[Int(number)] }
 
     /// - Parameter key: or its name.
     package func slot(of key: [UInt8]) -> Slot { slot ?? Slot(key: key) }
@@ -55,7 +66,7 @@ package struct Database: Hashable, Sendable {
     /// What the key is called in its slot (`Space`).
     package func name(of key: [UInt8]) -> [UInt8] { slot.map { Space.database.name(of: key, in: $0) } ?? key }
 
-    package func key(of name: [UInt8]) -> [UInt8] { number == 0 ? name : Array(name.dropFirst(Space.prefixBytes)) }
+    package func key(of name: [UInt8]) -> [UInt8] { code == 0 ? name : Array(name.dropFirst(Space.prefixBytes)) }
 
     /// With names in the place of its keys.
     package func named(_ item: KeyedWrite) -> KeyedWrite {

@@ -11,7 +11,7 @@ package struct CommandView {
     package let database: Database
     package let flags: Flags
 
-    /// They are on the wire: do not change them.
+    /// They are on the wire: do not change them. Bit 7 is taken by `Database.oneSlotBit`.
     package struct Flags: OptionSet, Sendable {
         package let rawValue: UInt8
 

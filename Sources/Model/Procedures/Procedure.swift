@@ -79,13 +79,16 @@ package struct Procedure: Equatable, Sendable {
 extension Procedure: WireFormat {
     /// Set in the byte of `need`, where a node that knows no users refuses it.
     private static let rightsFollow: UInt8 = 0x80
+    /// Set in the same byte for `Database.zeroInOneSlot`.
+    private static let zeroInOneSlot: UInt8 = 0x40
 
     package func write(to writer: inout ByteWriter) {
         writer.write(commands)
         writer.write(database.number)
         writer.write(version == .three)
         writer.write(isWrite)
-        writer.write(need.rawValue | (rights == nil ? 0 : Self.rightsFollow))
+        writer.write(
+            need.rawValue | (rights == nil ? 0 : Self.rightsFollow) | (database == .zeroInOneSlot ? Self.zeroInOneSlot : 0))
         if let rights { writer.write(rights) }
         writer.write(expectations)
         writer.write(watchedAt)
@@ -102,12 +105,13 @@ extension Procedure: WireFormat {
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         commands = try reader.readArray(elementBytesMin: 8)
-        database = Database(number: try reader.readUInt8())
+        let numbered: Database = Database(number: try reader.readUInt8())
         version = try reader.readBool() ? .three : .two
         isWrite = try reader.readBool()
         let flags = try reader.readUInt8()
+        database = flags & Self.zeroInOneSlot == 0 ? numbered : DatabaseLayout.single.resolve(numbered)
         if flags & Self.rightsFollow != 0 { rights = try reader.readBytes(max: Self.rightsBytesMax) }
-        guard let need = Need(rawValue: flags & ~Self.rightsFollow) else { throw .invalid("procedure") }
+        guard let need = Need(rawValue: flags & ~(Self.rightsFollow | Self.zeroInOneSlot)) else { throw .invalid("procedure") }
         self.need = need
         expectations = try reader.readArray(elementBytesMin: 9)
         watchedAt = try reader.readArray(elementBytesMin: 8)

@@ -14,26 +14,32 @@ extension Relocation.Place: WireFormat {
 }
 
 extension Relocation: WireFormat {
+    /// Set in the kind if the number 0 stands for `Database.zeroInOneSlot`.
+    private static let singleBit: UInt8 = 0x10
+
     package func write(to writer: inout ByteWriter) {
+        let layoutBit: UInt8 = layout == .single ? Self.singleBit : 0
         switch self {
         case .move(let source, let target):
-            writer.write(kind: 1, source)
+            writer.write(kind: 1 | layoutBit, source)
             writer.write(target)
         case .copy(let source, let target, let replaces):
-            writer.write(kind: 2, source)
+            writer.write(kind: 2 | layoutBit, source)
             writer.write(target)
             writer.write(replaces)
-        case .swap(let one, let other): writer.writeRaw([3, one.number, other.number])
+        case .swap(let one, let other): writer.writeRaw([3 | layoutBit, one.number, other.number])
         }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        switch try reader.readUInt8() {
+        let kind: UInt8 = try reader.readUInt8()
+        switch kind & ~Self.singleBit {
         case 1: self = try .move(reader.read(), to: reader.read())
         case 2: self = try .copy(reader.read(), to: reader.read(), replaces: reader.readBool())
         case 3: self = try .swap(Database(number: reader.readUInt8()), Database(number: reader.readUInt8()))
         default: throw .invalid("relocation")
         }
+        if kind & Self.singleBit != 0 { self = resolved(in: .single) }
     }
 }
 

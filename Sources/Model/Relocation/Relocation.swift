@@ -20,6 +20,25 @@ package enum Relocation: Equatable, Sendable {
     case copy(Place, to: Place, replaces: Bool)
     case swap(Database, Database)
 
+    /// `single` if it names `Database.zeroInOneSlot`.
+    package var layout: DatabaseLayout {
+        switch self {
+        case .move(let source, let target), .copy(let source, let target, _):
+            [source.database, target.database].contains(.zeroInOneSlot) ? .single : .sharded
+        case .swap(let one, let other): [one, other].contains(.zeroInOneSlot) ? .single : .sharded
+        }
+    }
+
+    /// The same relocation with database 0 as `layout` has it.
+    package func resolved(in layout: DatabaseLayout) -> Relocation {
+        func resolve(_ place: Place) -> Place { Place(place.key, in: layout.resolve(place.database)) }
+        return switch self {
+        case .move(let source, let target): .move(resolve(source), to: resolve(target))
+        case .copy(let source, let target, let replaces): .copy(resolve(source), to: resolve(target), replaces: replaces)
+        case .swap(let one, let other): .swap(layout.resolve(one), layout.resolve(other))
+        }
+    }
+
     /// Whether it needs every slot.
     package var isWide: Bool { if case .swap(let one, let other) = self { one == .zero || other == .zero } else { false } }
 
@@ -62,9 +81,9 @@ extension Relocation.Place {
     package var stagedName: [UInt8] { Space.staged.name(of: [database.number] + key, in: slot) }
 
     /// Nil: no key of that slot is staged so.
-    package init?(stagedAs name: [UInt8], in slot: Slot) {
+    package init?(stagedAs name: [UInt8], in slot: Slot, layout: DatabaseLayout = .sharded) {
         guard Space(of: name, in: slot) == .staged, let number = name.dropFirst(Space.prefixBytes).first else { return nil }
-        self.init(Array(name.dropFirst(Space.prefixBytes + 1)), in: Database(number: number))
+        self.init(Array(name.dropFirst(Space.prefixBytes + 1)), in: layout.resolve(Database(number: number)))
         guard self.slot == slot, key.count <= Limits.keyBytesMax else { return nil }
     }
 }

@@ -9,6 +9,8 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
     package static let two: FeatureLevel = FeatureLevel(rawValue: 2)
     /// 0.2.0: read leases.
     package static let three: FeatureLevel = FeatureLevel(rawValue: 3)
+    /// Database 0 in one slot.
+    package static let four: FeatureLevel = FeatureLevel(rawValue: 4)
 
     package let rawValue: UInt8
 
@@ -20,7 +22,7 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
             self = .one
             return
         }
-        self = features.contains(.leases) ? .three : .two
+        self = features.isSuperset(of: [.leases, .layouts]) ? .four : features.contains(.leases) ? .three : .two
     }
 
     package static func < (left: FeatureLevel, right: FeatureLevel) -> Bool { left.rawValue < right.rawValue }

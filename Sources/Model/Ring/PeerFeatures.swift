@@ -82,6 +82,9 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// `PeerMessage.leaseRequest`, and `RingSettings.readLeases` with its changes in the ring's history.
     package static let leases: PeerFeatures = PeerFeatures(rawValue: 1 << 28)
 
+    /// `RingSettings.layout`, `Hello.layout`, and `Database.zeroInOneSlot` in requests.
+    package static let layouts: PeerFeatures = PeerFeatures(rawValue: 1 << 29)
+
     /// `PeerMessage.gateway`, and links from gateways.
     package static let gateways: PeerFeatures = PeerFeatures(rawValue: 1 << 30)
     /// A role, not a capability: the sender is a gateway.
@@ -92,7 +95,7 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
 
     /// All that this program understands.
     package static let own: PeerFeatures = [
-        .scriptReferences, .ringCommands, .gateways,
+        .scriptReferences, .ringCommands, .layouts, .gateways,
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
         .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .users, .secrets, .relocations,
         .foundingPlans, .relays, .secretProofs, .commandsOnCopies, .commandRuns, .leases,

@@ -94,14 +94,18 @@ package struct RingHistory: Equatable, Sendable {
         add(Item(number: number + 1, time: time, change: change, words: words.prefixOfBytes(Item.wordsBytesMax)))
     }
 
-    /// Goes on from later settings than it knows, where it was set back. Numbers behind them were never given.
+    /// Goes on from later settings than it knows, where it was set back or the founding made them. Numbers behind them were never given.
     package mutating func takeOver(_ later: RingSettings, at time: Timestamp) {
         let old = state
         guard later.number > number || later.number == old.settings?.number && later != old.settings else { return }
         let number = max(number, later.number)
         beginning = old
         beginning.keep(later)
-        let words = "the history was set back; its settings are those of change \(later.number)"
+        let isFounding: Bool = items.isEmpty && later == .foundingSingle(replicas: later.replicas)
+        let words: String =
+            isFounding
+            ? "database 0 is in one slot, and each key has \(later.replicas) \(later.replicas == 1 ? "copy" : "copies")"
+            : "the history was set back; its settings are those of change \(later.number)"
         items = [Item(number: number + 1, time: time, change: .replicas(later.replicas), words: words)]
     }
 

@@ -34,6 +34,18 @@ package struct RingSettings: Equatable, Sendable {
     package internal(set) var level: FeatureLevel = .two
     /// Whether leaders answer reads under a lease, without asking another member.
     package internal(set) var readLeases: Bool = false
+    /// Chosen when the ring was founded; no change touches it.
+    package private(set) var layout: DatabaseLayout = .sharded
+
+    /// The first settings of a ring with database 0 in one slot. A sharded ring has none until its history begins.
+    package static func foundingSingle(replicas: Int) -> RingSettings {
+        var settings: RingSettings = RingSettings(number: 1, replicas: replicas)
+        (settings.level, settings.layout) = (.four, .single)
+        return settings
+    }
+
+    /// True if an operator has changed something. The founding takes change 1, and change 2 where it made settings itself.
+    package var areChanged: Bool { number > (layout == .single ? 2 : 1) }
 
     package init(number: UInt64, replicas: Int, pins: [Pin] = [], keyEvents: KeyEventClasses = []) {
         self.number = number
@@ -53,6 +65,7 @@ package struct RingSettings: Equatable, Sendable {
             level = max(.two, FeatureLevel(rawValue: try reader.readUInt8()))
             readLeases = try reader.readUInt8() != 0 && level >= .three
         }
+        if level >= .four, !reader.isAtEnd { layout = try reader.readUInt8() != 0 ? .single : .sharded }
         // Later releases may write more behind it.
         guard number > 0, (1...Self.replicasMax).contains(replicas), zip(pins, pins.dropFirst()).allSatisfy({ $0.slot < $1.slot })
         else { throw .invalid("settings of the ring") }
@@ -68,6 +81,7 @@ package struct RingSettings: Equatable, Sendable {
             writer.write(level.rawValue)
             writer.write(UInt8(readLeases ? 1 : 0))
         }
+        if level >= .four { writer.write(UInt8(layout == .single ? 1 : 0)) }
         return writer.bytes
     }
 }

@@ -123,6 +123,8 @@ extension HTTPNodeRequest {
         run.forEach { entry in
             if let slot, !SlotPiece.carries(entry.key, in: slot) || !slot.mayHold(Array(entry.key)) {
                 objection = "an entry is none that a backup has of slot \(slot)"
+            } else if let slot, !query.layout.admits(Array(entry.key), in: slot) {
+                objection = query.layout.refusalOfOtherLayout
             } else if slot == nil && entry.key.count > Limits.keyBytesMax || entry.value.count > Limits.valueBytesMax {
                 objection = "a key or a value is over its limit"
             } else if let slot, Space(of: entry.key, in: slot) == .pages {
@@ -189,6 +191,12 @@ extension HTTPNodeRequest {
         case (nil, _?): return "REPAIR -take \(try query.node("take"))"
         default: throw HTTPFault(.badRequest, "accept is loss or incomplete; take, which stands alone, is a node's id")
         }
+    }
+}
+
+extension DatabaseLayout {
+    var refusalOfOtherLayout: String {
+        "an entry is a key of database 0 in another layout than this ring's -db0 \(rawValue): restore it with a current torc"
     }
 }
 

@@ -39,10 +39,10 @@ package struct HTTPPagesRequest: Equatable, Sendable {
         lease = if case .milliseconds(let given) = try query.lifetime(or: .kept) { given } else { Self.standardLease }
         let count = try query.integer("count", or: 1)
         guard (1...Self.countMax).contains(count) else { throw HTTPFault(.badRequest, "count is from 1 to \(Self.countMax)") }
-        step = path == Self.idsPath ? .reserve(count: count) : .write(try Self.parts(of: message.body, in: slot))
+        step = path == Self.idsPath ? .reserve(count: count) : .write(try Self.parts(of: message.body, in: slot, target.layout))
     }
 
-    private static func parts(of body: [UInt8], in slot: Slot) throws(HTTPFault) -> [Part] {
+    private static func parts(of body: [UInt8], in slot: Slot, _ layout: DatabaseLayout) throws(HTTPFault) -> [Part] {
         var reader = ByteReader(body)
         guard let run = try? reader.read() as EntryRun, reader.isAtEnd, run.count <= countMax else {
             throw HTTPFault(.badRequest, "the body is no list of up to \(countMax) entries as a backup has them")
@@ -53,6 +53,7 @@ package struct HTTPPagesRequest: Equatable, Sendable {
             guard let id = owner(of: item, in: slot) else {
                 throw HTTPFault(.badRequest, "an entry is no page, no head with pages and no reservation of slot \(slot)")
             }
+            guard layout.admits(item.key, in: slot) else { throw HTTPFault(.badRequest, layout.refusalOfOtherLayout) }
             let place = places[id] ?? parts.count
             if places.updateValue(place, forKey: id) == nil { parts.append(Part(id: id)) }
             guard parts[place].head == nil else { throw HTTPFault(.badRequest, "nothing of a collection comes behind its head") }

@@ -5,10 +5,12 @@ import TorcModel
 /// left out it could cost a value its ttl.
 struct HTTPQuery {
     private let parameters: [(name: String, value: [UInt8])]
+    let layout: DatabaseLayout
 
     /// - Parameter known: the names that mean something here.
     init(_ target: HTTPTarget, known: [String]) throws(HTTPFault) {
         parameters = target.parameters
+        layout = target.layout
         for (index, parameter) in parameters.enumerated() {
             guard known.contains(parameter.name) else {
                 let names = known.isEmpty ? "none is taken" : "those taken here: \(known.joined(separator: ", "))"
@@ -33,11 +35,11 @@ struct HTTPQuery {
     }
 
     func database() throws(HTTPFault) -> Database {
-        guard let text = text("database") else { return .zero }
+        guard let text = text("database") else { return layout.zero }
         guard let number = UInt8(text) else {
             throw HTTPFault(.badRequest, "database must be a whole number from 0 to \(Database.count - 1), not \"\(text)\"")
         }
-        return Database(number: number)
+        return layout.resolve(Database(number: number))
     }
 
     /// - Parameter standard: how long the value lasts where nothing is said.

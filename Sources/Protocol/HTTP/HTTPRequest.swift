@@ -1,3 +1,5 @@
+import TorcModel
+
 /// What a client asks for over HTTP.
 package struct HTTPRequest: Equatable, Sendable {
     package enum Kind: Equatable, Sendable {
@@ -22,14 +24,14 @@ package struct HTTPRequest: Equatable, Sendable {
     /// The server that the client means to speak to, with the port where it named one.
     package let host: String?
 
-    package init(_ message: HTTPMessage) throws(HTTPFault) {
+    package init(_ message: HTTPMessage, layout: DatabaseLayout = .sharded) throws(HTTPFault) {
         guard message.method != "OPTIONS" else {
             kind = .options
             isChange = false
             host = message[.host]
             return
         }
-        let target = try HTTPTarget(message.target)
+        let target = try HTTPTarget(message.target, layout: layout)
         host = target.authority ?? message[.host]
         kind = try Self.kind(of: message, target)
         isChange = kind.isChange

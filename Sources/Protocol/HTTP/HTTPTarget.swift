@@ -1,3 +1,5 @@
+import TorcModel
+
 /// What a request is about: the path, still escaped, and what stands behind `?`.
 struct HTTPTarget {
     let path: ArraySlice<UInt8>
@@ -5,8 +7,11 @@ struct HTTPTarget {
     let parameters: [(name: String, value: [UInt8])]
     /// Where the target names the server itself, as it does for a proxy: with its port.
     let authority: String?
+    /// Decides what database 0 stands for.
+    let layout: DatabaseLayout
 
-    init(_ text: [UInt8]) throws(HTTPFault) {
+    init(_ text: [UInt8], layout: DatabaseLayout = .sharded) throws(HTTPFault) {
+        self.layout = layout
         let (authority, relative) = Self.split(text)
         self.authority = authority
         // A fragment is for the browser alone.

@@ -11,7 +11,7 @@ extension JSONRequest {
             throw JSONRequestError(error, id: id)
         }
         writeType(to: &output)
-        if database != .zero { writeDatabase(to: &output) }
+        if database.number != 0 { writeDatabase(to: &output) }
         if let id {
             JSONText.append(literal: ",\"id\":", to: &output)
             output.append(contentsOf: id)
@@ -101,7 +101,7 @@ extension JSONRequest {
             guard item.isRequired else { throw JSONFault("this operation has no form in JSON") }
             try JSONRequest(kind: .operation(.write(item.write)), key: item.key).check()
             guard database.slot(of: item.key) == database.slot(of: items[0].key) else {
-                throw JSONFault("keys of a batch must be of one slot: give them one {tag}")
+                throw JSONFault(Self.batchSpansSlots)
             }
         }
         try JSONRequestDraft.checkValue(text(of: items))

@@ -17,6 +17,8 @@ package struct JSONRequest: Equatable, Sendable {
         indirect case auth(user: [UInt8]?, password: [UInt8])
     }
 
+    package static let batchSpansSlots: String = "keys of a batch must be of one slot: give them one {tag}"
+
     package let kind: Kind
     /// 1 to `Limits.keyBytesMax` bytes of UTF-8; empty where there is none.
     package var key: [UInt8]
@@ -45,6 +47,17 @@ package struct JSONRequest: Equatable, Sendable {
 
     /// Of its key.
     package var slot: Slot { database.slot(of: key) }
+
+    /// `seen`, as the slot of the request is to be asked with it.
+    package var seenInSlot: SeenVersions? {
+        guard var seen, let hashSlot else { return seen }
+        seen.see(seen.floor(of: hashSlot), in: slot)
+        return seen
+    }
+
+    /// The slot that the key hashes to, if database 0 is in one slot. `TorcClient` reads before it knows the layout, so it keeps what
+    /// it has seen under this slot in either one.
+    var hashSlot: Slot? { database == .zeroInOneSlot ? Slot(key: key) : nil }
 
     /// Whether it is an operator's command that may change the ring, and no question.
     package var isOrder: Bool {

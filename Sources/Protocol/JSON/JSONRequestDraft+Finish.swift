@@ -15,7 +15,7 @@ extension JSONRequestDraft {
             let kind = items.isEmpty ? try kind() : .operation(.batch(items))
             return JSONRequest(
                 kind: kind, key: items.first?.key ?? key ?? [], consistency: consistency, id: id, name: try requestName(),
-                seen: seen, database: database ?? .zero)
+                seen: seen, database: parser?.layout.resolve(database ?? .zero) ?? .zero)
         } catch {
             throw JSONRequestError(error, id: id, key: key)
         }
@@ -82,8 +82,8 @@ extension JSONRequestDraft {
         guard reader.pendingBytes == 0 else { throw JSONFault("write \(items.count) of the batch has no end") }
         guard let first = items.first else { throw JSONFault("a batch without writes") }
         let slot = Slot(key: first.key)
-        guard database?.slot != nil || items.allSatisfy({ Slot(key: $0.key) == slot }) else {
-            throw JSONFault("keys of a batch must be of one slot: give them one {tag}")
+        guard parser.layout.resolve(database ?? .zero).slot != nil || items.allSatisfy({ Slot(key: $0.key) == slot }) else {
+            throw JSONFault(JSONRequest.batchSpansSlots)
         }
         return items
     }

@@ -1,8 +1,12 @@
+import TorcModel
+
 /// Reads one request from the text of one object. It keeps memory from request to request; share one among
 /// the connections of a thread.
 package struct JSONRequestParser {
     private let scanner = JSONScanner()
     private var allowsBatches = true
+    /// Decides what database 0 stands for.
+    package var layout: DatabaseLayout = .sharded
 
     package init() {}
 

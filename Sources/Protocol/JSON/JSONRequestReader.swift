@@ -11,12 +11,17 @@ import TorcModel
 /// ```
 package final class JSONRequestReader {
     private var framer: JSONFramer
-    private let parser: JSONRequestParser
+    private var parser: JSONRequestParser
 
     /// - Parameter parser: shared by the connections of a thread.
     package init(parser: JSONRequestParser, objectBytesMax: Int = Limits.jsonObjectBytesMax) {
         self.parser = parser
         framer = JSONFramer(objectBytesMax: objectBytesMax)
+    }
+
+    package var layout: DatabaseLayout {
+        get { parser.layout }
+        set { parser.layout = newValue }
     }
 
     /// After an error that closes.

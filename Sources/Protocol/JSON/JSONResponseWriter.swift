@@ -9,6 +9,7 @@ package enum JSONResponseWriter {
     ) {
         begin(id: request.id, key: request.kind.isCommand ? [] : request.key, &output)
         var seen = request.seen
+        if seen != nil, let hashSlot = request.hashSlot { _ = seen?.take(outcome, in: hashSlot) }
         let outcome = seen?.take(outcome, in: request.slot) ?? outcome
         switch outcome {
         case .found(let entry) where entry.isCollection:

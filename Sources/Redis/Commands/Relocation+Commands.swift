@@ -1,7 +1,8 @@
 import TorcModel
 
 extension Relocation {
-    /// What a MOVE, COPY or SWAPDB asks for, or nil if it stays within one database.
+    /// What a MOVE, COPY or SWAPDB asks for, or nil if it stays within one database. The command only has numbers, so the
+    /// caller resolves the result in the ring's layout.
     package init?(_ command: RESPCommand, in database: Database) throws(RedisFault) {
         if command.slice(0).means("swapdb") {
             for (index, which) in [(1, "first"), (2, "second")]
@@ -13,11 +14,11 @@ extension Relocation {
             self = .swap(one, other)
         } else if command.slice(0).means("move") {
             let (key, target): ([UInt8], Database) = try (command.key(1), command.database(2))
-            guard target != database else { return nil }
+            guard target.number != database.number else { return nil }
             self = .move(Place(key, in: database), to: Place(key, in: target))
         } else {
             let options: CopyOptions = try CopyOptions(command)
-            guard let target = options.database, target != database else { return nil }
+            guard let target = options.database, target.number != database.number else { return nil }
             self = try .copy(
                 Place(command.key(1), in: database), to: Place(command.key(2), in: target), replaces: options.replaces)
         }

@@ -10,7 +10,7 @@ package struct LoneCommand: Sendable {
     package let isWrite: Bool
     /// Its first; nil: it publishes.
     package let key: [UInt8]?
-    private let database: Database
+    package let database: Database
 
     package init(_ words: RESPCommand, in database: Database) throws(RedisFault) {
         guard let info = CommandTable.find(words.slice(0)) else { throw CommandTable.unknown(words) }

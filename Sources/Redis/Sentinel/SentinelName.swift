@@ -7,8 +7,8 @@ package struct SentinelName: Equatable, Sendable, CustomStringConvertible {
     package let name: String
     package let database: Database
 
-    /// The slot whose leader is named. Database 0 has no leader, so it goes by one fixed slot too: all nodes then agree on a
-    /// living node, which changes only when it fails.
+    /// The slot whose leader is named. A sharded database 0 has no leader, so it goes by the slot that it would have in the
+    /// other layout: all nodes then agree on a living node, which changes only when it fails.
     package var slot: Slot { Slot(key: Array("db\(database.number)".utf8)) }
 
     package var description: String { database == .zero ? name : "\(name)=\(database.number)" }

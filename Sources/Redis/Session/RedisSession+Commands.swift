@@ -21,7 +21,7 @@ extension RedisSession {
             reset(&writer)
             return .reset
         case .select:
-            try select(command.database(1))
+            try select(layout.resolve(command.database(1)))
             writer.ok()
         case .time: writer.time(now)
         case .command: try CommandCommand.write(command, to: &writer)
@@ -66,7 +66,7 @@ extension RedisSession {
     private mutating func reset(_ writer: inout RESPWriter) {
         endTransaction()
         muting = .none
-        database = .zero
+        database = layout.zero
         version = .two
         name = []
         consistency = .quorum

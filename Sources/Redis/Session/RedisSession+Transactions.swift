@@ -3,7 +3,7 @@ import TorcProtocol
 extension RedisSession {
     mutating func takeMulti(_ writer: inout RESPWriter) {
         guard queue == nil else { return writer.error("ERR MULTI calls can not be nested") }
-        queue = TransactionQueue(in: database)
+        queue = TransactionQueue(in: database, layout: layout)
         writer.ok()
     }
 

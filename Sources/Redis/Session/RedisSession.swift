@@ -59,6 +59,8 @@ package struct RedisSession: ~Copyable {
     package var library: [UInt8] = []
     package var libraryVersion: [UInt8] = []
     package internal(set) var database = Database.zero
+    /// The ring's layout. It can change only while the node is in no ring, when nothing is queued or watched.
+    package var layout: DatabaseLayout = .sharded { didSet { database = layout.resolve(database) } }
     package var consistency = Consistency.quorum
     package internal(set) var isReadOnly = false
     /// Whether its node tells clients where to go, as Redis Cluster does: HELLO says so.
@@ -185,7 +187,7 @@ package struct RedisSession: ~Copyable {
             guard !isOfCluster else {
                 throw RedisFault("ERR \(info.name.uppercased()) to another database is not allowed in cluster mode")
             }
-            return .relocation(relocation)
+            return .relocation(relocation.resolved(in: layout))
         }
         if let split = try SplitCommand(command, info, in: database) { return .split(split) }
         // If the keys cannot be told, any primary says what is wrong.

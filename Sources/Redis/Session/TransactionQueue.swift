@@ -6,6 +6,7 @@ package struct TransactionQueue: Equatable {
     private(set) var transaction: QueuedTransaction = QueuedTransaction()
     /// The database of the next command, which a queued SELECT changes.
     private(set) var database: Database
+    private let layout: DatabaseLayout
     /// True if a command was refused, so that EXEC will be.
     var isBroken: Bool = false
     /// True if the user's ACL changed after MULTI.
@@ -17,7 +18,7 @@ package struct TransactionQueue: Equatable {
     private static let bytesMax: Int = 2 * Limits.valueBytesMax
     private static let bytesPerCommand: Int = 128
 
-    init(in database: Database) { self.database = database }
+    init(in database: Database, layout: DatabaseLayout) { (self.database, self.layout) = (database, layout) }
 
     var count: Int { transaction.items.count }
 
@@ -31,7 +32,7 @@ package struct TransactionQueue: Equatable {
         switch info.kind {
         case .data, .script: break
         case .session(.ping): guard command.count <= 2 else { throw .arity("ping") }
-        case .session(.select): database = (try? command.database(1)) ?? database
+        case .session(.select): database = (try? layout.resolve(command.database(1))) ?? database
         case .session(.echo), .session(.time), .session(.unwatch), .session(.wait), .session(.command): break
         case .node(let kind) where item.runsInSlot || kind.isKnownAtOnce(command): break
         case .session, .node: throw RedisFault("ERR Command not allowed inside a transaction")

@@ -61,7 +61,7 @@ package enum Demand: Equatable, Sendable {
     }
 
     private static func all(in database: Database) -> [Demand] {
-        database == .zero ? [] : [Demand("select", Array("\(database.number)".utf8))]
+        database.number == 0 ? [] : [Demand("select", Array("\(database.number)".utf8))]
     }
 
     private static func all(of operation: Operation, on key: [UInt8]) -> [Demand] {

@@ -18,6 +18,16 @@ final class Clients {
     /// Called before requests are handed over: who takes them is to know what time it is.
     var willHandOver: () -> Void = {}
     let loop: Loop
+    /// The ring's layout. It is settled before `access` lets any request at a key, but connections may be older than that.
+    var layout: DatabaseLayout = .sharded {
+        didSet {
+            guard layout != oldValue else { return }
+            for connection in connections {
+                (connection.conversation as? RedisConversation)?.followLayout()
+                (connection.conversation as? JSONConversation)?.followLayout()
+            }
+        }
+    }
     /// What Redis clients have in common.
     let redis: RedisNode
     /// What HTTP clients have in common.

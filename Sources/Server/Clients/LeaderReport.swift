@@ -13,10 +13,13 @@ struct LeaderReport {
     let nodes: [Node]
     /// Whether the node that answers is cut off, so that what it knows may be old.
     var isCutOff: Bool = false
+    var layout: DatabaseLayout = .sharded
 
     /// One JSON object without white space, its fields always in this order (docs/json.md).
     var jsonText: [UInt8] {
-        var text = Array("{\"ring\":{\"id\":\"\(ring)\"},\"nodes\":[".utf8)
+        var text = Array("{\"ring\":{\"id\":\"\(ring)\"".utf8)
+        if layout == .single { text += ",\"db0\":\"single\"".utf8 }
+        text += "},\"nodes\":[".utf8
         for (index, node) in nodes.enumerated() {
             text += (index > 0 ? ",{\"id\":" : "{\"id\":").utf8
             JSONText.append(node.record.node.text, to: &text)

@@ -13,6 +13,7 @@ extension RingReport {
             text.addObjects("pins", settings.pins) { $0.write(to: &$1) }
             text.add("notify_keyspace_events", settings.keyEvents.text)
             text.add("read_leases", settings.readLeases)
+            text.add("db0", settings.layout.rawValue)
         case .history(let changes): text.addObjects("changes", changes) { $0.write(to: &$1) }
         case .past(let past): past.write(to: &text)
         }

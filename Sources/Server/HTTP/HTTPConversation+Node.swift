@@ -11,7 +11,7 @@ extension HTTPConversation {
         case .events: begin(HTTPWatchJob(exchange))
         case .explain(let key, let database): begin(HTTPExplainJob(key, in: database, exchange))
         case .slots(let request): begin(HTTPSlotsJob(request, exchange))
-        case .entries(let entries, let slot): begin(HTTPEntriesJob(entries, in: slot, exchange))
+        case .entries(let entries, let slot): begin(HTTPEntriesJob(entries, in: slot, clients.layout, exchange))
         case .pages(let request):
             switch request.step {
             case .reserve(let count): begin(HTTPIDsJob(request, count: count, exchange))

@@ -143,7 +143,7 @@ final class HTTPConversation: Conversation {
         let http: HTTPNode = clients.http
         let exchange = HTTPExchange(message, reader: http.rules.reader(of: message))
         do throws(HTTPFault) {
-            let request = try HTTPRequest(message)
+            let request = try HTTPRequest(message, layout: clients.layout)
             try http.rules.check(request, of: message, isKnown: http.isNode)
             try gate.check(request, failure: failure)
             carryOut(request, message, exchange)

@@ -18,15 +18,18 @@ final class HTTPEntriesJob: HTTPJob {
     private var isAsking = false
     private weak var conversation: HTTPConversation?
 
-    /// - Parameter slot: nil: each in that of its key.
-    init(_ entries: EntryRun, in slot: Slot?, _ exchange: HTTPExchange) {
+    /// - Parameter slot: nil: the entries are keys of database 0, and `layout` says where they go.
+    init(_ entries: EntryRun, in slot: Slot?, _ layout: DatabaseLayout, _ exchange: HTTPExchange) {
         self.exchange = exchange
-        entries.forEach { add($0, in: slot ?? Slot(key: $0.key)) }
+        entries.forEach { entry in
+            let key: [UInt8] = Array(entry.key)
+            add(entry, named: slot == nil ? layout.zero.name(of: key) : key, in: slot ?? layout.zero.slot(of: key))
+        }
     }
 
-    private func add(_ entry: EntryView, in slot: Slot) {
+    private func add(_ entry: EntryView, named name: [UInt8], in slot: Slot) {
         let write = Write(.set(entry.content), for: entry.expiry.map { .until($0) } ?? .forever)
-        let item = KeyedWrite(key: Array(entry.key), write: write)
+        let item = KeyedWrite(key: name, write: write)
         if let last = batches.last, last.slot == slot, last.items.count < Limits.batchWritesMax {
             batches[batches.count - 1].items.append(item)
         } else {

@@ -44,7 +44,7 @@ final class HTTPExplainJob: HTTPJob {
         let configuration = ring.configuration(of: slot)
         var text = JSONObject()
         text.add("key", key)
-        if database != .zero { text.add("database", Int(database.number)) }
+        if database.number != 0 { text.add("database", Int(database.number)) }
         text.add("slot", slot.index)
         text.add("epoch", configuration.map { Int($0.epoch) })
         text.add("leader", configuration?.primary.node.text)

@@ -12,7 +12,10 @@ extension TorcNode {
         }
         ringNode.answerCommand = { [unowned self] in $0 == ClientAddressBook.question ? clientAddresses.rows : redis.answer($0) }
         redis.runner.subscriberCount = { [unowned redis] in redis.subscriberCount(of: $0, isSharded: $1) }
-        ringNode.onSettings = { [unowned self] in followKeyEvents() }
+        ringNode.onSettings = { [unowned self] in
+            clients.layout = ringNode.layout
+            followKeyEvents()
+        }
     }
 
     /// While none are published writes note none.

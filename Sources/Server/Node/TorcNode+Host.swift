@@ -27,7 +27,7 @@ extension TorcNode: NodeHost {
 
     func remember(ring: RingID, incarnation: UInt64) throws(StoreError) {
         do throws(DataFolderError) {
-            try identity.folder?.remember(ring: ring, incarnation: incarnation)
+            try identity.folder?.remember(ring: ring, layout: ringNode.layout, incarnation: incarnation)
         } catch {
             throw StoreError(error.message)
         }

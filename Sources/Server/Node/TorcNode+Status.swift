@@ -53,7 +53,7 @@ extension TorcNode: NodeDesk {
         let nodes = nodes.filter { slot == nil || ranges[$0.member] != nil }.map { record in
             LeaderReport.Node(record: record, liveness: liveness(of: record.node), slots: ranges[record.member] ?? [])
         }
-        let text = LeaderReport(ring: ringID, nodes: nodes, isCutOff: ringNode.isolation != nil).jsonText
+        let text = LeaderReport(ring: ringID, nodes: nodes, isCutOff: ringNode.isolation != nil, layout: ringNode.layout).jsonText
         if slot == nil { latestLeaders = (text, now) }
         clients.completeStatus(token, text: text)
     }

@@ -93,6 +93,9 @@ final class TorcNode {
         if options.role == .reader { settings.becomeReader(lagMax: options.maxLag) }
         if options.role == .gateway { settings.becomeGateway() }
         settings.replicas = options.replicas
+        settings.layout = options.layout
+        settings.storedLayout = identity.folder?.layout ?? .sharded
+        settings.redirectsClients = options.redisCluster
         settings.evictAfter = options.evictAfter
         settings.leaveTimeout = options.leaveTimeout
         settings.replication.failoverAfter = options.failoverAfter

@@ -78,6 +78,13 @@ final class RedisConversation: Conversation {
         session = RedisSession(id: clients.redis.nextClientID())
         session.obstacle = { [unowned clients] in clients.redis.obstacle() }
         begin = clients.redis.ring?.time ?? Timestamp(milliseconds: clients.loop.walltime)
+        followLayout()
+    }
+
+    func followLayout() {
+        session.layout = clients.layout
+        ahead.removeAll()
+        ahead.database = session.database
     }
 
     var speaks: ProtocolKind { .resp }

@@ -1,5 +1,6 @@
 import CTorcCommit
 import TorcBase
+import TorcModel
 import TorcStorage
 
 /// What the command line of `torc-node` decides.
@@ -34,6 +35,8 @@ package struct NodeOptions {
     /// What the entries may take of memory, in bytes; 0: by the machine's.
     package var memoryBytes = 0
     package var replicas = 3
+    /// Where a new ring keeps database 0.
+    package var layout: DatabaseLayout = .sharded
     package var fsync = SyncPolicy.always
     package var zone = ""
     package var weight = 1

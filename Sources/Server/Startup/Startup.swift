@@ -46,6 +46,7 @@ struct Startup {
     /// - Parameter next: the options of a further start in this process, which finds the same folder and takes the same port.
     private func run(_ next: inout NodeOptions) throws(StartError) -> Int32 {
         try checkOutputBuffer()
+        try checkLayout()
         try checkRole()
         try checkDescriptors()
         let seeds = try options.join.map { text throws(StartError) in try Startup.address(text, of: "-join") }

@@ -11,7 +11,8 @@ final class LevelTests: XCTestCase {
     private let nodes = TestNodes()
 
     func test_level_ofEachRelease() {
-        XCTAssertEqual([[], Self.lastRelease, .own].map(FeatureLevel.init(of:)), [.one, .two, .three])
+        let releases: [PeerFeatures] = [[], Self.lastRelease, PeerFeatures.own.subtracting(.layouts), .own]
+        XCTAssertEqual(releases.map(FeatureLevel.init(of:)), [.one, .two, .three, .four])
     }
 
     func test_setting_aboveTheLevelOfSomeMembers_isRefusedWithTheirNames() {

@@ -95,7 +95,7 @@ final class CommandTests: XCTestCase {
             (
                 "COPY a b",
                 "-CROSSSLOT Keys in request don't hash to the same slot: give them the same {tag}, as in {tag}a and {tag}b"
-                    + ", or use one of the databases 1 to 255"
+                    + ", use one of the databases 1 to 255, or found the ring with -db0 single"
             ),
             ("RENAME none {none}b", "-ERR no such key"), ("RENAMENX none {none}b", "-ERR no such key"), ("RENAMENX a {a}b", ":0"),
             ("RENAMENX a {a}c", ":1"), ("EXISTS a", ":0"), ("RENAME {a}c a", "+OK"), ("RENAME a a", "+OK"),
@@ -104,7 +104,7 @@ final class CommandTests: XCTestCase {
             (
                 "RENAME a b",
                 "-CROSSSLOT Keys in request don't hash to the same slot: give them the same {tag}, as in {tag}a and {tag}b"
-                    + ", or use one of the databases 1 to 255"
+                    + ", use one of the databases 1 to 255, or found the ring with -db0 single"
             ),
         ])
     }

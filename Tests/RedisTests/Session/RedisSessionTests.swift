@@ -69,7 +69,7 @@ final class SessionTests: XCTestCase {
 
     private let crossSlot =
         "-CROSSSLOT Keys in request don't hash to the same slot: give them the same {tag}, as in {tag}a and {tag}b"
-        + ", or use one of the databases 1 to 255"
+        + ", use one of the databases 1 to 255, or found the ring with -db0 single"
 
     func test_transaction_ofSeveralSlots_isRefusedWhole() throws {
         try client.check([

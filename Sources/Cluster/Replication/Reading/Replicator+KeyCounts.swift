@@ -37,7 +37,7 @@ extension Replicator {
 
     /// Those that this node leads and that have entries.
     private var filledDatabases: [(database: Database, replica: Replica)] {
-        Database.others.compactMap { database in
+        ([.zeroInOneSlot] + Database.others).compactMap { database in
             guard let replica = database.slot.flatMap({ replicasBySlot[$0.index] }), replica.tally.spaces.keys > 0,
                 replica.leadership != nil
             else { return nil }
@@ -49,7 +49,7 @@ extension Replicator {
         filledDatabases.reduce(census.counts.keysLed) { $0.less(UInt64($1.replica.tally.spaces.keys)) }
     }
 
-    /// Of the databases from 1 on that this node leads.
+    /// Of the databases in one slot that this node leads.
     package func databasesLed() -> [(database: Database, counts: KeyCounts)] {
         filledDatabases.map { ($0.database, keyCounts(of: $0.replica).database) }
     }

@@ -26,6 +26,14 @@ final class JSONConversation: Conversation {
         reader = JSONRequestReader(parser: parser)
         writer = JSONPlainWriter(node: clients.node)
         answers = AnswerQueue(first: firstSequence)
+        followLayout()
+    }
+
+    func followLayout() {
+        reader.layout = clients.layout
+        ahead.resolve(in: clients.layout)
+        plain.removeAll()
+        plain.database = clients.layout.zero
     }
 
     var speaks: ProtocolKind { .json }
@@ -52,12 +60,13 @@ final class JSONConversation: Conversation {
     }
 
     func lookAhead(_ see: (RequestView) -> Void) {
-        if ahead.isEmpty { plain.showOnly(in: reader, see) }
+        if ahead.isEmpty, plain.database == .zero { plain.showOnly(in: reader, see) }
     }
 
     func takeNext(openMax: Int) -> ConversationStep {
         guard !isBlocked else { return .blocked }
-        if ahead.isEmpty, plain.look(into: reader), takePlain(openMax: openMax) {
+        // The plain route echoes the name of an entry as its key, which is right in a sharded database 0 only.
+        if ahead.isEmpty, plain.database == .zero, plain.look(into: reader), takePlain(openMax: openMax) {
             return reader.pendingBytes == 0 ? .takenAll : .taken
         }
         do throws(JSONRequestError) {
@@ -84,6 +93,7 @@ final class JSONConversation: Conversation {
     func dropInput(_ reason: String) {
         hurry()
         reader = JSONRequestReader(parser: parser)
+        reader.layout = clients.layout
         plain.removeAll()
         ahead = JSONLookAhead()
         refuse(JSONRequestError(JSONFault(reason, closes: true)))
@@ -140,7 +150,7 @@ final class JSONConversation: Conversation {
         case .operation(let operation):
             let name = request.database.name(of: request.key)
             clients.submit(
-                operation.question(about: name, of: request.database, in: slot, seen: request.seen), key: name, slot: slot,
+                operation.question(about: name, of: request.database, in: slot, seen: request.seenInSlot), key: name, slot: slot,
                 consistency: request.consistency, name: request.name.map(ownName), token: token)
         case .status: clients.ask(token) { $0.requestStatus(token: token) }
         case .slots: clients.ask(token) { $0.requestLeaders(of: request.key.isEmpty ? nil : slot, token: token) }

@@ -51,6 +51,15 @@ struct JSONLookAhead {
         return items[next]
     }
 
+    /// Corrects the requests that were read before the node knew its ring's layout.
+    mutating func resolve(in layout: DatabaseLayout) {
+        items = items.map { item in
+            var request: JSONRequest = item.request
+            request.database = layout.resolve(request.database)
+            return Item(request: request, slot: request.slot)
+        }
+    }
+
     private mutating func removeAll() {
         items.removeAll(keepingCapacity: true)
         next = 0

@@ -16,7 +16,7 @@ enum WalkScope {
     func includes(_ slot: Slot, for asker: any SlotAsker) -> Bool {
         switch self {
         case .databaseZero: asker.walksOver(slot)
-        case .otherDatabases: Database(in: slot) != nil && asker.walksOver(slot)
+        case .otherDatabases: Database(in: slot)?.number ?? 0 > 0 && asker.walksOver(slot)
         case .space: true
         }
     }

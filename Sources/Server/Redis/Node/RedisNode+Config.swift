@@ -167,6 +167,7 @@ extension RedisNode {
         switch name {
         case "cluster-redirect":
             guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
+            guard value.means("no") || clients?.layout != .single else { throw .setting(name, "database 0 is in one slot") }
             return { self.redirects = value.means("yes") }
         case "slowlog-log-slower-than": return try number(from: -1) { $0.slowLog.threshold = $1 }
         case "acllog-max-len": return try number(from: 0) { self.clients?.access.log.length = Int($1) }

@@ -56,7 +56,7 @@ final class RedisNode {
     var isTurnLong: () -> Bool = { false }
     /// Why the ring has no databases but 0 yet; nil: it has.
     var obstacle: () -> String? = { nil }
-    /// Those from 1 on that this node leads.
+    /// The databases in one slot that this node leads.
     var databases: () -> [(database: Database, counts: KeyCounts)] = { [] }
 
     init(_ node: NodeID) {
@@ -81,6 +81,7 @@ final class RedisNode {
     func take(
         _ kind: NodeCommand, _ command: RESPCommand, of conversation: RedisConversation, _ writer: inout RESPWriter
     ) throws(RedisFault) -> Taken {
+        if case .cluster = kind, conversation.session.layout == .single { throw .noCluster }
         if kind.hasOthersBeneath, Help.isAsked(command) {
             writer.simples(Help.text(of: command.nameText.uppercased()))
             return .answered
@@ -96,7 +97,11 @@ final class RedisNode {
         case .flush, .flushAll:
             guard NodeCommand.isFlush(command) else { throw .syntax }
             let isOfAll = kind == .flushAll && obstacle() == nil
-            return .job(FlushJob(isOfAll ? [.databaseZero, .otherDatabases] : [WalkScope(conversation.session.database)]))
+            return .job(
+                FlushJob(
+                    isOfAll
+                        ? [WalkScope(conversation.session.layout.zero), .otherDatabases]
+                        : [WalkScope(conversation.session.database)]))
         case .script: return .job(try takeScript(command))
         case .client: return try takeClient(command, of: conversation, &writer)
         case .acl: return try takeACL(command, of: conversation, &writer)

@@ -1,0 +1,89 @@
+import TorcModel
+import TorcWire
+import XCTest
+
+@testable import TorcCluster
+
+/// How nodes come to agree on where database 0 is.
+final class LayoutTests: XCTestCase {
+    private static let earlierRelease: PeerFeatures = PeerFeatures.own.subtracting(.layouts)
+    private let nodes = TestNodes()
+
+    private func settings(_ number: Int, _ layout: DatabaseLayout) -> NodeSettings {
+        var settings: NodeSettings = TestNodes.settings(number)
+        settings.layout = layout
+        return settings
+    }
+
+    private func start(_ layouts: [DatabaseLayout]) -> [TestHost] {
+        let all: [NodeSettings] = layouts.enumerated().map { settings($0 + 1, $1) }
+        return all.map { nodes.start($0, list: all.map(\.address)) }
+    }
+
+    func test_joiner_takesTheRingsLayoutBeforeItServes_andSaysSo() {
+        for (ring, flag) in [(DatabaseLayout.single, DatabaseLayout.sharded), (.sharded, .single)] {
+            let nodes = TestNodes()
+            let joiner: TestHost = nodes.join(settings(2, flag), through: nodes.found(settings(1, ring)))
+            var served: Set<DatabaseLayout> = []
+            joiner.node?.onUsers = { [weak node = joiner.node] _ in if let node, node.knowsUsers { served.insert(node.layout) } }
+            XCTAssertTrue(nodes.run(until: { joiner.readyIn != nil }))
+            XCTAssertEqual(served, [ring])
+            XCTAssertTrue(joiner.notices.contains { $0.contains("founded with -db0 \(ring)") }, "\(joiner.notices)")
+        }
+    }
+
+    func test_list_withOneLayout_foundsIt() {
+        let hosts: [TestHost] = start([.single, .single, .single])
+        XCTAssertTrue(nodes.run(until: { hosts.allSatisfy { $0.readyIn != nil } }))
+        XCTAssertEqual(hosts.map { $0.node?.layout }, [.single, .single, .single])
+    }
+
+    func test_list_withDifferentLayouts_foundsNothingAndSaysWhy() {
+        let hosts: [TestHost] = start([.sharded, .single])
+        nodes.run(for: .seconds(10))
+        XCTAssertEqual(hosts.compactMap { $0.node?.ringID }, [])
+        XCTAssertTrue(hosts[0].notices.contains { $0.contains("node2 has -db0 single") }, "\(hosts[0].notices)")
+    }
+
+    func test_restart_withAnotherFlag_keepsTheLayout() throws {
+        let first: TestHost = nodes.found(settings(1, .single))
+        nodes.run(for: .seconds(1))
+        nodes.kill(first)
+        XCTAssertEqual(try nodes.restart(first, settings(1, .sharded)).node?.layout, .single)
+    }
+
+    func test_restart_beforeTheStoreHadTheSettings_goesByTheDataFolder() throws {
+        var stored: NodeSettings = settings(1, .sharded)
+        stored.storedLayout = .single
+        XCTAssertEqual(try nodes.start(stored, with: TestStore(), (TestNodes.ring, 1)).node?.layout, .single)
+    }
+
+    func test_nodeThatRedirectsClients_endsBeforeItJoins() {
+        var redirecting: NodeSettings = settings(2, .sharded)
+        redirecting.redirectsClients = true
+        let joiner: TestHost = nodes.join(redirecting, through: nodes.found(settings(1, .single)))
+        XCTAssertTrue(nodes.run(until: { joiner.exitCode == 1 }))
+        XCTAssertNil(joiner.remembered)
+    }
+
+    func test_earlierRelease_isRefusedFromTheFounding() throws {
+        let node: RingNode = try XCTUnwrap(nodes.found(settings(1, .single)).node)
+        let record: RingRecord = RingRecord.sample("node2", disk: 2, port: 7002)
+        let hello = Hello(features: Self.earlierRelease, ring: nil, replicas: 3, record: record, dialled: nil)
+        guard case .refused(let reason, true, _) = node.judge(hello) else { return XCTFail("let in") }
+        XCTAssertTrue(reason.contains("feature level 4"), reason)
+    }
+
+    func test_earlierRelease_getsNoPromiseFromANodeThatWantsSingle() throws {
+        let hosts: [TestHost] = start([.sharded, .single])
+        nodes.run(for: .seconds(2))
+        let (asker, node) = (try XCTUnwrap(hosts[0].node), try XCTUnwrap(hosts[1].node))
+        let stands: [Respondent.Stand] = [.own, Self.earlierRelease].map { features in
+            let record: RingRecord = asker.record(status: .joining)
+            return node.respondent(
+                to: Hello(features: features, ring: nil, replicas: 3, record: record, dialled: nil, purpose: .found)
+            ).stand
+        }
+        XCTAssertEqual(stands, [.promised, .waits])
+    }
+}
