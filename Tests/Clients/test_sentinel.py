@@ -8,10 +8,10 @@ import processes
 import settings
 from certificates import Authority
 from guarded import GuardedCase, talk
-from processes import HOST, until
+from processes import HOST, run, until
 from queues.sentinel_store import Configured
 from sentinel_clients import rings
-from wire import Errand, Link, exchange, tree
+from wire import CLOSED, Errand, Link, exchange, tree
 
 # Their replies are equal to the byte.
 SAME = """
@@ -134,6 +134,51 @@ class GuardedSentinelTests(GuardedCase):
         self.assertEqual([line.split()[0] for line in replies.splitlines()],
                          [b'-NOAUTH'] * 3 + [b'-WRONGPASS'] * 2 + [b'+OK', b'-NOGOODSLAVE', b'+OK'])
         self.assertRegex(talk(node.address, b'AUTH %s\r\nQUIT\r\n' % own), b'^-WRONGPASS')
+
+    def test_failover_from_another_machine_needs_a_password(self):
+        """Each node has its own network namespace, where 192.0.2.1 stands for another machine."""
+        isolated = ['unshare', '-n', 'sh', '-c', 'ip link set lo up && ip addr add 192.0.2.1/32 dev lo && exec "$@"', 'sh']
+        if run([*isolated, 'true'], 20)[0]: self.skipTest('needs the right to make network namespaces')
+
+        def start(*flags):
+            return self.node(8081).start('-storage', 'memory', '-replicas', '1', '-sentinel-addr', '0.0.0.0:26379', *flags,
+                                         starter=isolated).await_ready()
+
+        def ask(node, host, subcommand, *login):
+            client = ['nsenter', '-n', '-t', str(node.pid), 'redis-cli', '-h', host, '-p', '26379', *login]
+            return run([*client, 'SENTINEL', subcommand, 'mymaster'], 60)[1]
+
+        # A single node has no successor, so NOGOODSLAVE shows that the command got past the guard.
+        node = start()
+        self.assertRegex(ask(node, '192.0.2.1', 'FAILOVER'), '^DENIED .* -sentinel-password-file')
+        self.assertRegex(ask(node, '192.0.2.1', 'CKQUORUM'), '^OK')
+        self.assertRegex(ask(node, HOST, 'FAILOVER'), '^NOGOODSLAVE')
+        self.assertRegex(ask(start('-insecure'), '192.0.2.1', 'FAILOVER'), '^NOGOODSLAVE')
+        password = self.secret('sentinel')
+        node = start('-sentinel-password-file', password)
+        self.assertRegex(ask(node, '192.0.2.1', 'FAILOVER'), '^NOAUTH')
+        self.assertRegex(ask(node, '192.0.2.1', 'FAILOVER', '-a', password.read_text().strip()), '^NOGOODSLAVE')
+
+    def test_clients_get_a_quarter_of_the_descriptors(self):
+        # Of that quarter, one in eleven is kept for connections that have not sent anything yet.
+        descriptors, limit = 440, 100
+        node, links = self.node(), []
+        self.addCleanup(lambda: [link.close() for link in links])
+        address = (HOST, node.port + 10000)
+        node.start('-storage', 'memory', '-replicas', '1', '-sentinel-addr', f'{HOST}:{address[1]}',
+                   starter=['prlimit', f'--nofile={descriptors}']).await_ready()
+
+        def ping():
+            links.append(Link(address))
+            return links[-1].ask(b'PING')
+
+        self.assertEqual({ping() for _ in range(limit)}, {b'+PONG\r\n'})
+        self.assertEqual(ping(), b'-ERR max number of clients reached\r\n')
+        self.assertEqual(links[-1].ask(b'PING'), CLOSED)
+        self.assertEqual(links[0].ask(b'PING'), b'+PONG\r\n')
+        self.assertEqual(node.ask('SET', 'key', 'value'), ('+', b'OK'))
+        links[0].close()
+        until(lambda: ping() == b'+PONG\r\n', 20, 'a new client replaces the one that left')
 
     def test_bad_flags_get_one_line(self):
         address = ['-sentinel-addr', f'{HOST}:0']
