@@ -11,6 +11,7 @@ from guarded import GuardedCase, talk
 from processes import HOST, run, until
 from queues.sentinel_store import Configured
 from sentinel_clients import rings
+from sentinel_clients.transcribed import stackexchange
 from wire import CLOSED, Errand, Link, exchange, tree
 
 # Their replies are equal to the byte.
@@ -86,6 +87,10 @@ class SentinelTests(unittest.TestCase):
         self.assertEqual(others, {(node.sentinel.port, node.sentinel.ask('SENTINEL', 'MYID')[1]) for node in self.ring.nodes[1:]})
         self.assertNotIn(b'sentinel', self.master.ask('INFO', 'everything')[1].lower())
         self.assertIn(b'-sentinel-addr', self.master.ask('SENTINEL', 'MASTERS')[1])
+
+    def test_stackexchange_takes_a_ring_for_a_cluster_by_default(self):
+        """This is why docs/sentinel.md asks for `$cluster=`."""
+        self.assertEqual(stackexchange.default_server_type(self.master.address), 'cluster')
 
     def test_no_key_no_publication_and_no_change_of_its_setup(self):
         for line, reason in [('SET k v', 'the Sentinel port'), ('EVAL return 0', 'the Sentinel port'), ('PUBLISH +switch-master x', 'only'),

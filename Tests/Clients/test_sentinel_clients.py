@@ -1,67 +1,84 @@
-"""Real Sentinel clients go on writing, and lose nothing that was acknowledged, when their master is killed, paused or cut off."""
-import os
-import signal
+"""Sentinel clients go on writing, and lose nothing that was acknowledged, when their master is killed, paused or cut off."""
+import time
 import unittest
 
-import redis
-
 import settings
-from cuts import CuttableRing
-from processes import until
-from sentinel_clients import PROGRAMS, Writer, rings
+from processes import HOST, until
+from queues.sentinel_store import Configured
+from sentinel_clients import TRANSCRIPTIONS, Writer, haproxy, rings
+from sentinel_clients.failover import REAL_CLIENTS, Failover
+from sentinel_clients.transcribed import stackexchange
 from wire import CLOSED, Errand, Link, exchange
+
+CLIENTS = [*REAL_CLIENTS, *TRANSCRIPTIONS]
+# These do not get past a node that is cut off and comes first in their list. docs/sentinel.md says so.
+STOP_AT_CUT_OFF_NODE = ['lettuce', 'lettuce-master-replica']
+
+
+class FailoverCases:
+    def prepare(self, fault): return self.enterContext(Failover(fault, self.database))
+
+    def check(self, failover, names=CLIENTS):
+        failover.start(names)
+        failover.run()
+        self.assertEqual(failover.lost(), [])
+
+    def test_master_is_killed(self): self.check(self.prepare(Failover.kill))
+
+    def test_master_is_paused(self): self.check(self.prepare(Failover.pause))
+
+    def test_master_is_cut_off(self):
+        failover = self.prepare(Failover.cut)
+        master = failover.master
+        subscriber = Link(master.sentinel.address)
+        self.addCleanup(subscriber.close)
+        subscriber.ask(b'SUBSCRIBE', b'nothing')
+        failover.start(STOP_AT_CUT_OFF_NODE, nodes=[*failover.others, master])
+        self.check(failover, [name for name in CLIENTS if name not in STOP_AT_CUT_OFF_NODE])
+        self.assertEqual(exchange([Errand(subscriber, [], 1)], 30)[0], [CLOSED])
+        self.assertIsNone(rings.named(master))
+        self.assertEqual(master.sentinel.ask('SENTINEL', 'MASTERS'), ('*', []))
+        self.assertRegex(master.sentinel.ask('SENTINEL', 'CKQUORUM', 'mymaster')[1], b'^NOQUORUM')
 
 
 @unittest.skipUnless(settings.target == 'torc', 'it is about a ring')
-class SentinelClientTests(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.ring = rings.start(kind=CuttableRing)
-        cls.addClassCleanup(cls.ring.close)
-        rings.await_whole(cls.ring)
+class Database1Tests(FailoverCases, unittest.TestCase):
+    database = 1
 
-    def setUp(self):
-        self.master = rings.await_whole(self.ring)
-        self.others = [node for node in self.ring.nodes if node is not self.master]
-        self.client = redis.Redis(*self.others[0].address, db=1, socket_timeout=20)
-        self.addCleanup(self.client.close)
-        self.client.flushdb()
-        # The master's own Sentinel comes first, so that every client has to get past it.
-        self.writers = [Writer(name, [node.sentinel.port for node in (self.master, *self.others)]) for name in PROGRAMS]
-        for writer in self.writers: self.addCleanup(writer.end)
-        self.await_writes()
 
-    def await_writes(self):
-        """More than a worker can have fetched ahead."""
-        for writer, wanted in [(writer, len(writer.acknowledged()) + 8) for writer in self.writers]:
-            until(lambda writer=writer, wanted=wanted: len(writer.acknowledged()) >= wanted, 90,
-                  lambda writer=writer: f'{writer.name} writes: {writer.log()}')
+@unittest.skipUnless(settings.target == 'torc', 'it is about a ring')
+class Database0Tests(FailoverCases, unittest.TestCase):
+    database = 0
 
-    def check_failover(self):
-        rings.await_master(self.others)
-        self.await_writes()
-        for writer in self.writers:
-            acknowledged = set(writer.acknowledged())
-            self.assertEqual(acknowledged - set(map(int, self.client.smembers(f'done:{writer.name}'))), set(), writer.name)
+    @unittest.skipIf(settings.short, 'the slowest fault: database 1 has it')
+    def test_master_is_paused(self): super().test_master_is_paused()
+
+
+class RealSentinelTests(unittest.TestCase):
+    """The transcriptions and HAProxy's configuration work with Redis and its Sentinel too."""
+
+    def start(self, lines, *options):
+        server = Configured(lines, *options)
+        self.addCleanup(server.end)
+        return server
 
     def test_master_is_killed(self):
-        self.master.end()
-        self.addCleanup(lambda: self.master.start(*self.others).await_ready())
-        self.check_failover()
+        master = self.start(['repl-diskless-sync-delay 0'])
+        replica = self.start([f'replicaof {HOST} {master.port}'])
+        until(lambda: b'state=online' in master.info(), 60, 'the replica is online')
+        sentinels = [self.start([f'sentinel monitor mymaster {HOST} {master.port} 1'], '--sentinel') for _ in range(3)]
+        proxy = haproxy.HAProxy(haproxy.QUICK, [master, replica], sentinels)
+        self.addCleanup(proxy.end)
+        until(lambda: all(b'slaves=1,sentinels=3' in sentinel.info() for sentinel in sentinels), 60, 'the sentinels know each other')
+        proxy.await_route(master)
+        self.assertEqual(stackexchange.default_server_type(master.address), 'standalone')
+        writers = [Writer(name, commands, sentinels, 1) for name, commands in (TRANSCRIPTIONS | {proxy.name: proxy.client}).items()]
+        for writer in writers: self.addCleanup(writer.end)
+        for writer in writers: writer.await_writes(since=0)
 
-    def test_master_is_paused(self):
-        os.kill(self.master.pid, signal.SIGSTOP)
-        self.addCleanup(os.kill, self.master.pid, signal.SIGCONT)
-        self.check_failover()
-
-    def test_master_is_cut_off(self):
-        subscriber = Link(self.master.sentinel.address)
-        self.addCleanup(subscriber.close)
-        subscriber.ask(b'SUBSCRIBE', b'nothing')
-        self.addCleanup(self.ring.heal)
-        for other in self.others: self.ring.cut(self.master, other)
-        self.check_failover()
-        self.assertEqual(exchange([Errand(subscriber, [], 1)], 30)[0], [CLOSED])
-        self.assertIsNone(rings.named(self.master))
-        self.assertEqual(self.master.sentinel.ask('SENTINEL', 'MASTERS'), ('*', []))
-        self.assertRegex(self.master.sentinel.ask('SENTINEL', 'CKQUORUM', 'mymaster')[1], b'^NOQUORUM')
+        master.end()
+        killed_at = time.time()
+        # Only one sentinel notices, and only now: no vote is split, and a busy machine causes no early failover.
+        sentinels[0].ask('SENTINEL', 'SET', 'mymaster', 'down-after-milliseconds', 1000, 'failover-timeout', 10_000)
+        for writer in writers: writer.await_writes(since=killed_at)
+        proxy.await_route(replica)

@@ -1,6 +1,17 @@
 """Rings whose nodes answer as Sentinels."""
 import settings
-from processes import HOST, Ring, Server, until
+from cuts import CuttableRing, NodeBehindDoor
+from processes import HOST, Ring, Server, free_ports, until
+
+
+class QuickCuttableRing(CuttableRing):
+    """Its nodes start from one list. Joining one by one would move slots, which is slow with `-fsync always`."""
+
+    def found(self, count):
+        ports, self.made = free_ports(2 * count), count
+        self.nodes = [NodeBehindDoor(self, index + 1, ports[index], ports[count + index]) for index in range(count)]
+        for node in self.nodes: node.start(*self.nodes)
+        for node in self.nodes: node.await_ready()
 
 
 def environment(node):
@@ -10,9 +21,10 @@ def environment(node):
     return {'TORC_SENTINEL_ADDR': f'{HOST}:{node.sentinel.port}', 'TORC_CLIENT_ADDR': f'{HOST}:{node.port}'}
 
 
-def start(*flags, kind=Ring):
-    return kind(settings.binaries, 3, '-fsync', 'always', '-sentinel-name', 'mymaster=1,whole', *flags, storage='rocksdb',
-                environment=environment)
+def start(*flags, kind=Ring, database=1):
+    """`mymaster` stands for that database. For database 0 this takes no flag."""
+    names = ['-sentinel-name', f'mymaster={database},whole'] if database else []
+    return kind(settings.binaries, 3, '-fsync', 'always', *names, *flags, storage='rocksdb', environment=environment)
 
 
 def named(node, name='mymaster'):

@@ -9,19 +9,22 @@ import redis
 from celery import Celery
 
 PORTS = [int(port) for port in os.environ['SENTINELS'].split()]
-app = Celery(broker=';'.join(f'sentinel://127.0.0.1:{port}/1' for port in PORTS))
+DATABASE = int(os.environ['DATABASE'])
+app = Celery(broker=';'.join(f'sentinel://127.0.0.1:{port}/{DATABASE}' for port in PORTS))
 # Without it a worker ends at an error reply, which a node that is cut off gives to what was under way.
 app.conf.broker_channel_error_retry = True
 app.conf.broker_transport_options = {
     'master_name': 'mymaster', 'socket_timeout': 2, 'socket_connect_timeout': 2, 'health_check_interval': 1,
     'sentinel_kwargs': {'socket_timeout': 0.5}}
-master = redis.Sentinel([('127.0.0.1', port) for port in PORTS], socket_timeout=0.5).master_for('mymaster', db=1)
+# A worker waits on several lists at once, which database 0 allows only for keys with one tag.
+if DATABASE == 0: app.conf.broker_transport_options['global_keyprefix'] = '{celery}'
+master = redis.Sentinel([('127.0.0.1', port) for port in PORTS], socket_timeout=0.5).master_for('mymaster', db=DATABASE)
 
 
 @app.task(name='add')
 def add(number):
-    master.sadd('done:celery', number)
-    os.write(1, b'%d\n' % number)
+    master.set(f'done:celery:{number}', 1)
+    os.write(1, b'%d %f\n' % (number, time.time()))
 
 
 if sys.argv[1] == 'work': app.worker_main(['worker', '--pool', 'solo', '--without-gossip', '--without-mingle'])

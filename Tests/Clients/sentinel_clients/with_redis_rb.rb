@@ -3,12 +3,12 @@ require 'redis'
 
 $stdout.sync = true
 sentinels = ENV['SENTINELS'].split.map { |port| { host: '127.0.0.1', port: port.to_i } }
-redis = Redis.new(url: 'redis://mymaster/1', sentinels: sentinels, role: :master, timeout: 0.5)
+redis = Redis.new(url: "redis://mymaster/#{ENV['DATABASE']}", sentinels: sentinels, role: :master, timeout: 0.5)
 (0..).each do |number|
   begin
-    redis.sadd('done:redis-rb', [number])
-    puts number
-  rescue Redis::BaseError
+    redis.set("done:redis-rb:#{number}", 1)
+    puts "#{number} #{Time.now.to_f}"
+  rescue Redis::BaseError, SystemCallError # redis 4.8 does not wrap a reset during connect.
   end
   sleep 0.02
 end

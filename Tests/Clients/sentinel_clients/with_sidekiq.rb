@@ -4,7 +4,7 @@ require 'sidekiq'
 $stdout.sync = true
 Redis.silence_deprecations = true
 sentinels = ENV['SENTINELS'].split.map { |port| { host: '127.0.0.1', port: port.to_i } }
-options = { url: 'redis://mymaster/1', sentinels: sentinels, role: :master, network_timeout: 2 }
+options = { url: "redis://mymaster/#{ENV['DATABASE']}", sentinels: sentinels, role: :master, network_timeout: 2 }
 Sidekiq.configure_server { |config| config.redis = options }
 Sidekiq.configure_client { |config| config.redis = options }
 Sidekiq.logger.level = Logger::WARN
@@ -20,8 +20,8 @@ class Add
   include Sidekiq::Worker
 
   def perform(number)
-    Sidekiq.redis { |redis| redis.sadd('done:sidekiq', [number]) }
-    puts number
+    Sidekiq.redis { |redis| redis.set("done:sidekiq:#{number}", 1) }
+    puts "#{number} #{Time.now.to_f}"
   end
 end
 
@@ -29,7 +29,7 @@ if ARGV == ['produce']
   (0..).each do |number|
     begin
       Add.perform_async(number)
-    rescue Redis::BaseError
+    rescue Redis::BaseError, SystemCallError # redis 4.8 does not wrap a reset during connect.
     end
     sleep 0.05
   end
