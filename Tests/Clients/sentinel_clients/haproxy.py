@@ -11,11 +11,12 @@ from processes import HOST, Server, folder, free_ports, until
 
 PROGRAM = shutil.which('haproxy', path=os.environ['PATH'] + ':/usr/sbin') or 'haproxy'
 QUICK = 'haproxy-votes-100ms'
-# Whether the sentinels vote, the interval of the checks, and their timeout.
+# Whether the sentinels vote, the interval of the checks, their timeout, and `retries`.
+# A retry goes to the same server a second later, so it holds up a client whose server is dead.
 VARIANTS = {
-    'haproxy-votes': (True, '1s', '2s'),
-    QUICK: (True, '100ms', '500ms'),
-    'haproxy-role': (False, '1s', '2s'),
+    'haproxy-votes': (True, '1s', '2s', 3),
+    QUICK: (True, '100ms', '500ms', 0),
+    'haproxy-role': (False, '1s', '2s', 3),
 }
 DEFAULTS = """
 global
@@ -24,6 +25,7 @@ global
     stats socket unix@{socket}
 defaults
     mode tcp
+    retries {retries}
     timeout connect 4s
     timeout client 6m
     timeout server 6m
@@ -60,8 +62,8 @@ class HAProxy(Server):
     def __init__(self, name, servers, sentinels):
         super().__init__(free_ports(1)[0])
         self.name, self.folder = name, Path(folder('torc-haproxy.'))
-        self.counts_votes, interval, timeout = VARIANTS[name]
-        lines = [DEFAULTS.format(socket=self.folder / 'stats', interval=interval, timeout=timeout)]
+        self.counts_votes, interval, timeout, retries = VARIANTS[name]
+        lines = [DEFAULTS.format(socket=self.folder / 'stats', interval=interval, timeout=timeout, retries=retries)]
         for server in servers if self.counts_votes else []:
             lines.append(VOTES.format(port=server.port))
             lines += [f'    server s{sentinel.port} {HOST}:{sentinel.port}' for sentinel in sentinels]
