@@ -11,6 +11,11 @@ import settings
 from .failover import REAL_CLIENTS, Failover
 
 FAULTS = (Failover.kill, Failover.pause, Failover.cut)
+LABELS = {
+    'redis-py': 'redis-py 8.2', 'celery': 'Celery 5.6', 'redis-rb': "Ruby's redis 4.8", 'sidekiq': 'Sidekiq 6.4',
+    'predis': 'Predis 1.1', 'phpredis': 'phpredis 5.3', 'haproxy-votes': 'HAProxy 2.6, votes',
+    'haproxy-votes-100ms': 'HAProxy 2.6, votes, tuned', 'haproxy-role': 'HAProxy 2.6, `role:master`',
+}
 
 
 def measure(database, runs):
@@ -36,7 +41,7 @@ def main():
     gaps = measure(asked.database, asked.runs)
     print(f'Database {asked.database}, the longest gap in {asked.runs} runs of each fault. No acknowledged write is missing.\n')
     print('| client | kill | pause | cut |\n|---|---|---|---|')
-    for name in REAL_CLIENTS: print(f'| {name} |', *(f'{max(gaps[name, fault]):.2f} s |' for fault in FAULTS))
+    for name in REAL_CLIENTS: print(f'| {LABELS[name]} |', *(f'{max(gaps[name, fault]):.2f} s |' for fault in FAULTS))
 
 
 if __name__ == '__main__': main()
