@@ -11,8 +11,6 @@ from sentinel_clients.transcribed import stackexchange
 from wire import CLOSED, Errand, Link, exchange
 
 CLIENTS = [*REAL_CLIENTS, *TRANSCRIPTIONS]
-# These do not get past a node that is cut off and comes first in their list. docs/sentinel.md says so.
-STOP_AT_CUT_OFF_NODE = ['lettuce', 'lettuce-master-replica']
 
 
 class FailoverCases:
@@ -33,8 +31,7 @@ class FailoverCases:
         subscriber = Link(master.sentinel.address)
         self.addCleanup(subscriber.close)
         subscriber.ask(b'SUBSCRIBE', b'nothing')
-        failover.start(STOP_AT_CUT_OFF_NODE, nodes=[*failover.others, master])
-        self.check(failover, [name for name in CLIENTS if name not in STOP_AT_CUT_OFF_NODE])
+        self.check(failover)
         self.assertEqual(exchange([Errand(subscriber, [], 1)], 30)[0], [CLOSED])
         self.assertIsNone(rings.named(master))
         self.assertEqual(master.sentinel.ask('SENTINEL', 'MASTERS'), ('*', []))
@@ -52,6 +49,18 @@ class Database0Tests(FailoverCases, unittest.TestCase):
 
     @unittest.skipIf(settings.short, 'the slowest fault: database 1 has it')
     def test_master_is_paused(self): super().test_master_is_paused()
+
+
+@unittest.skipUnless(settings.target == 'torc', 'it is about a ring')
+class SingleDatabase0Tests(unittest.TestCase):
+    def test_clients_that_need_a_single_redis_run_unchanged(self):
+        failover = self.enterContext(Failover(Failover.kill, 0, layout='single'))
+        self.assertEqual(stackexchange.default_server_type(failover.master.address), 'standalone')
+        failover.start(['celery', 'sidekiq'])
+        failover.run()
+        self.assertEqual(failover.lost(), [])
+        for writer in failover.writers: self.assertNotIn('CROSSSLOT', writer.log())
+        until(lambda: failover.others[0].ask('SCARD', 'processes') == (':', b'1'), 30, "Sidekiq's heartbeat is stored")
 
 
 class RealSentinelTests(unittest.TestCase):

@@ -63,7 +63,10 @@ package struct SentinelSession {
             writer.bulks(view().names.map(\.name))
         case .ping where isOnlySubscriber: writer.bulks([Array("pong".utf8), command.count == 2 ? command[1] : []])
         case .ping: if command.count == 2 { writer.bulk(command.slice(1)) } else { writer.simple("PONG") }
-        case .hello: try hello(command, &writer)
+        case .hello:
+            // Lettuce asks only the first sentinel that accepts its handshake.
+            guard view().outage == nil else { return .closing }
+            try hello(command, &writer)
         case .auth:
             guard command.count <= 3 else { throw .syntax }
             try logIn(as: command.count == 3 ? command[1] : nil, with: command[command.count - 1])

@@ -28,10 +28,10 @@ TRANSCRIPTIONS = {
 class Writer:
     """The running processes of one client."""
 
-    def __init__(self, name, commands, sentinels, database):
+    def __init__(self, name, commands, sentinels, database, is_sharded=False):
         self.name, self.processes = name, [Server(0) for _ in commands]
         environment = {'SENTINELS': ' '.join(str(sentinel.port) for sentinel in sentinels), 'DATABASE': str(database),
-                       'PYTHONDONTWRITEBYTECODE': '1'}
+                       'SHARDED': 'yes' if is_sharded else '', 'PYTHONDONTWRITEBYTECODE': '1'}
         for process, command in zip(self.processes, commands):
             process.launch(['env', '-C', HERE, *command], folder(f'torc-{name}.'), environment)
 

@@ -17,18 +17,19 @@ REAL_CLIENTS = [*PROGRAMS, *haproxy.VARIANTS]
 class Failover(contextlib.ExitStack):
     """Has a ring of its own, which starts sooner than a used one recovers. Leaving the context ends the ring and the clients."""
 
-    def __init__(self, fault, database):
+    def __init__(self, fault, database, layout='sharded'):
         super().__init__()
         self.fault, self.database, self.writers, self.proxies = fault, database, [], []
         # The proxies that cut links accept connections for a dead node, so the others would notice a kill a second late.
-        self.ring = rings.start(kind=rings.QuickCuttableRing if fault is Failover.cut else Ring, database=database)
+        self.ring = rings.start('-db0', layout, kind=rings.QuickCuttableRing if fault is Failover.cut else Ring, database=database)
         self.callback(self.ring.close)
+        self.is_sharded = database == 0 and layout == 'sharded'
         self.master = rings.await_whole(self.ring)
         self.others = [node for node in self.ring.nodes if node is not self.master]
 
-    def start(self, names, nodes=None):
-        """By default the master comes first in each client's list, so that the client has to get past it."""
-        nodes = nodes or [self.master, *self.others]
+    def start(self, names):
+        """The master comes first in each client's list, so that the client has to get past it."""
+        nodes = [self.master, *self.others]
         sentinels = [node.sentinel for node in nodes]
         for name in names:
             if name in haproxy.VARIANTS:
@@ -37,7 +38,7 @@ class Failover(contextlib.ExitStack):
             else: self.add_writer(name, (PROGRAMS | TRANSCRIPTIONS)[name], sentinels)
 
     def add_writer(self, name, commands, sentinels=()):
-        self.writers.append(Writer(name, commands, sentinels, self.database))
+        self.writers.append(Writer(name, commands, sentinels, self.database, self.is_sharded))
         self.callback(self.writers[-1].end)
 
     def run(self):
