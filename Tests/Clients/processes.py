@@ -195,8 +195,8 @@ class Node(Server):
 class Gateway(Node):
     """Runs in a folder of its own under `parent`."""
 
-    def __init__(self, program, parent, *flags):
-        Server.__init__(self, free_ports(1)[0])
+    def __init__(self, program, parent, *flags, port=None):
+        Server.__init__(self, port or free_ports(1)[0])
         self.name = f'gateway-{self.port}'
         self.folder = tempfile.mkdtemp(prefix=self.name, dir=parent)
         self.launch([program, '-role', 'gateway', '-addr', f'{HOST}:{self.port}', *map(str, flags)], self.folder)

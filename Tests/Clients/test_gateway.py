@@ -15,9 +15,9 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 import settings
-from cuts import CuttableRing
 from guarded import GuardedCase
 from processes import HOST, Gateway, free_ports, until
+from sentinel_clients.rings import QuickCuttableRing
 from wire import Link
 
 OK = ('+', b'OK')
@@ -78,7 +78,8 @@ class Application:
 class GatewayTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.ring = CuttableRing(settings.binaries, 3, '-fsync', 'always', storage='rocksdb')
+        unpaced = ['-transfer-rate', '0'] if settings.short else []
+        cls.ring = QuickCuttableRing(settings.binaries, 3, '-fsync', 'always', *unpaced, storage='rocksdb')
         cls.addClassCleanup(cls.ring.close)
 
     def gateway(self, *flags):
@@ -189,15 +190,21 @@ class GatewayTests(unittest.TestCase):
 
 
 class GatewaySetupTests(GuardedCase):
+    def setUp(self):
+        super().setUp()
+        self.ports = free_ports(4)
+
+    def node(self): return super().node(self.ports.pop())
+
     def gateway(self, *flags):
-        gateway = Gateway(os.path.join(settings.binaries, 'torc-node'), self.folder, *flags)
+        gateway = Gateway(os.path.join(settings.binaries, 'torc-node'), self.folder, *flags, port=self.ports.pop())
         self.addCleanup(gateway.end)
         return gateway
 
     def test_flags_that_make_no_sense_are_refused(self):
         self.assert_no_start(['-role', 'gateway'], 'name its nodes with -join')
         for flags in (['-redis-cluster'], ['-sentinel-addr', f'{HOST}:0']):
-            self.assert_no_start(['-role', 'gateway', '-join', f'{HOST}:{free_ports(1)[0]}', *flags], f'leave {flags[0]}')
+            self.assert_no_start(['-role', 'gateway', '-join', f'{HOST}:{self.ports[0]}', *flags], f'leave {flags[0]}')
 
     def test_waits_for_its_ring_and_serves_again_after_the_ring_was_away(self):
         node = self.node()

@@ -17,9 +17,9 @@ final class GatewayTests: XCTestCase {
         { (.crash($0, afterEffects: nil), [.wipe($0), .restart($0)]) },
     ]
 
-    private func ring(gateways: Int = 2, seed: UInt64 = 1, _ change: Change = { _ in }) -> SettledRing {
+    private func ring(gateways: Int, _ change: Change = { _ in }) -> SettledRing {
         let ring = SettledRing(
-            .small(seed: seed) {
+            .small {
                 $0.unheardBreakPermille = 0
                 change(&$0)
             })
@@ -97,7 +97,7 @@ final class GatewayTests: XCTestCase {
     /// Everybody publishes all the time, except a member during its mishap. Both gateways subscribe.
     /// - Returns: how a gateway's messages differ from what was published; nil if they do not.
     private func missedMessages(mishap: (Fault, [Fault]), victim: Int, _ change: Change = { _ in }) -> String? {
-        let ring = ring(seed: UInt64(victim + 1), change)
+        let ring = ring(gateways: 2, change)
         let (world, topic) = (ring.world!, Topic(.channel, [1]))
         var published = [[Int]](repeating: [], count: 5)
         var heard = [3: published, 4: published]
