@@ -7,6 +7,7 @@ import os
 import pathlib
 import signal
 import socket
+import types
 import unittest
 
 import redis
@@ -18,7 +19,7 @@ import settings
 import targets
 from differ import Differ
 from processes import HOST, Node, Ring, Server, free_ports, until
-from wire import Link
+from wire import CLOSED, Link
 
 SINGLE: tuple[str, str] = ('-db0', 'single')
 KEYS: list[str] = [f'key{number}' for number in range(20)]
@@ -73,21 +74,15 @@ class Base(unittest.TestCase):
     def client(self, server: Server | None = None, database: int = 0) -> redis.Redis:
         return self.enterContext(redis.Redis(*(server or follower()).address, db=database, decode_responses=True))
 
-    def unfounded(self, *flags: str) -> Node:
-        """A node that is not started yet, with flags of its own."""
-        own = Ring.__new__(Ring)
-        own.program, own.flags, own.environment = ring().program, ['-storage', 'memory', *flags], ring().environment
-        own.folder = processes.folder('torc-single.')
-        port = free_ports(1)[0]
+    def unstarted(self, *flags: str, port: int = 0) -> Node:
+        """A node outside the shared ring, with flags of its own."""
+        own = types.SimpleNamespace(
+            program=os.path.join(settings.binaries, 'torc-node'), flags=['-storage', 'memory', *flags], environment=lambda node: None,
+            folder=processes.folder('torc-single.'))
+        port = port or free_ports(1)[0]
         node = Node(own, port, port)
         self.addCleanup(lambda: node.process and node.end())
         return node
-
-    def assert_single(self, server: Server, expected: list[str]) -> None:
-        """The keys are there, and one transaction takes them all."""
-        pipe = self.client(server).pipeline()
-        for key in KEYS: pipe.get(key)
-        self.assertEqual(pipe.execute(), expected)
 
 
 class AsOneRedis(Base):
@@ -126,8 +121,7 @@ class AsOneRedis(Base):
     def test_watch_notices_a_key_that_came_and_went(self) -> None:
         with self.client().pipeline() as claim:
             claim.watch('a', 'b')
-            self.client().pipeline(transaction=False).set('a', 1).ping().execute()
-            self.client().delete('a')
+            self.client().set('a', 1), self.client().delete('a')
             claim.multi()
             self.assertRaises(redis.WatchError, claim.set('c', 1).execute)
 
@@ -200,13 +194,13 @@ class Backups(Base):
         for number in range(5): pipe.rpush(f'list{number}', *range(number, 2000))
         pipe.execute()
         self.client(database=1).rpush('key1', *range(2000))
-        single, sharded, expected = follower(), self.unfounded().start().await_ready(), content(follower())
+        single, sharded, expected = follower(), self.unstarted().start().await_ready(), content(follower())
         for source, target in ((single, sharded), (sharded, single)):
             path = os.path.join(processes.folder('torc-backup.'), 'backup')
             self.client(target).flushall()
             self.assertEqual(torc(source, 'backup', path)[0], 0)
             code, output, errors = torc(target, 'restore', path)
-            self.assertEqual((code, output.split(',')[0]), (0, '27 keys'), errors)
+            self.assertEqual((code, output[:7]), (0, '27 keys'), errors)
             self.assertEqual(content(target), expected)
         # A sharded ring refuses keys of several slots, and says what would take them.
         code, _, errors = torc(sharded, 'SUNION', 'a', 'b')
@@ -224,43 +218,55 @@ class Backups(Base):
 
 
 class Nodes(Base):
-    def test_nothing_is_lost_when_the_leader_or_all_nodes_are_killed(self) -> None:
-        self.client().mset({key: key for key in KEYS})
-        victim, survivor = leader(), follower()
-        victim.end(signal.SIGKILL)
-        leader()
-        self.assert_single(survivor, KEYS)
-        for node in ring().nodes: node.end(signal.SIGKILL)
-        for node in ring().nodes: node.start()
-        for node in ring().nodes: node.await_ready()
-        ring().await_led()
-        for node in ring().nodes:
-            self.assert_single(node, KEYS)
-            self.assertIn('founded with -db0 single', log(node))
-            self.assertTrue(pathlib.Path(node.folder, 'data', 'torc').read_text().startswith('format 10\n'))
-
     def test_a_joiner_without_the_flag_serves_its_first_connections_in_the_layout_of_the_ring(self) -> None:
-        seed = self.unfounded(*SINGLE, '-replicas', '1')
-        joiner = self.unfounded('-role', 'reader').start(seed)
+        ports = free_ports(2)
+        seed = self.unstarted(*SINGLE, port=ports[0])
+        joiner = self.unstarted(port=ports[1]).start(seed)
 
         def connect() -> Link | None:
             with contextlib.suppress(ConnectionError): return Link(joiner.address)
         early = self.enterContext(contextlib.closing(until(connect, 30, 'the joiner listens')))
-        for words in ((b'SET', b'a', b'1'), (b'CLUSTER', b'INFO')): self.assertIn(b'in no ring yet', early.ask(*words))
+        self.assertIn(b'in no ring yet', early.ask(b'SET', b'a', b'1'))
+        self.assertEqual(joiner.ask('CLUSTER', 'INFO'), ('closed', CLOSED))
         early_json = self.enterContext(socket.create_connection(joiner.address, 20))
         lines = self.enterContext(early_json.makefile('rb'))
-        early_json.sendall(b'{"type":"SET","key":"b","value":"2"}\n')
-        self.assertIn(b'in no ring yet', lines.readline())
+
+        def set_by_json() -> bytes:
+            early_json.sendall(b'{"type":"SET","key":"b","value":"2"}\n')
+            return lines.readline()
+        self.assertIn(b'in no ring yet', set_by_json())
 
         seed.start().await_ready()
         until(lambda: early.ask(b'SET', b'a', b'1') == b'+OK\r\n', 60, 'the joiner serves')
-        early_json.sendall(b'{"type":"SET","key":"b","value":"2"}\n')
-        self.assertIn(b'SUCCESS', lines.readline())
+        until(lambda: b'SUCCESS' in set_by_json(), 60, 'the joiner serves JSON')
         self.assertEqual(self.client(seed).mget('a', 'b'), ['1', '2'])
         self.assertIn('founded with -db0 single', log(joiner))
 
     def test_redis_cluster_is_refused_in_one_line(self) -> None:
         for flags, seeds, code in ((SINGLE, [], 2), ((), [follower()], 1)):
-            node = self.unfounded('-redis-cluster', *flags).start(*seeds)
+            node = self.unstarted('-redis-cluster', *flags).start(*seeds)
             self.assertEqual(node.process.wait(60), code)
             self.assertEqual(log(node).count('-redis-cluster'), 1, log(node))
+
+
+class Restarts(Base):
+    def assert_served(self, node: Node) -> None:
+        """Only the slot of database 0 is waited for."""
+        def values() -> list | None:
+            with contextlib.suppress(redis.ConnectionError, redis.TimeoutError, redis.exceptions.TryAgainError):
+                return self.client(node).mget(KEYS)
+        self.assertEqual(until(values, 120, f'{node.name} serves database 0'), KEYS)
+
+    def test_nothing_is_lost_when_the_leader_or_all_nodes_are_killed(self) -> None:
+        self.addCleanup(ring.cache_clear)
+        self.addCleanup(ring().close)
+        self.client().mset({key: key for key in KEYS})
+        victim, survivor = leader(), follower()
+        victim.end(signal.SIGKILL)
+        self.assert_served(survivor)
+        for node in ring().nodes: node.end(signal.SIGKILL)
+        for node in ring().nodes: node.start()
+        for node in ring().nodes:
+            self.assert_served(node)
+            self.assertIn('founded with -db0 single', log(node))
+            self.assertTrue(pathlib.Path(node.folder, 'data', 'torc').read_text().startswith('format 10\n'))

@@ -51,6 +51,8 @@ extension RedisConversation {
         case .relocation(let relocation): schedule(RelocationJob(relocation))
         case .watch(let keys): schedule(WatchJob(keys, in: session.database))
         case .wait(let replicas, let patience): schedule(WaitJob(replicas, patience))
+        // Clients probe with CLUSTER once, and the reply depends on the ring's layout.
+        case .node(.cluster) where !clients.access.isKnown: awaitRing { [unowned self] in _ = take(.cluster, command) }
         case .node(let kind): return take(kind, command)
         }
         return .taken

@@ -7,8 +7,6 @@ import TorcRedis
 extension RedisNode {
     func takeCluster(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> Taken {
         guard let ring else { throw RedisFault(.unavailable("this node stops")) }
-        // Clients take any reply for a sign of a cluster, and the ring that this node is about to join may be none.
-        guard clients?.access.isKnown != false else { throw Denial(.tooEarly).fault }
         let name = command.slice(1).text.lowercased()
         switch (name, command.count) {
         case ("slots", 2): writeSlots(ring, &writer)
