@@ -21,11 +21,13 @@ def produce(application, rate):
     enqueue, choice = finish(application.producer()), random.Random(application.__name__)
     for number in itertools.count():
         if os.path.exists('stop'): return
-        due = time.monotonic() + choice.uniform(0, 2 / rate)
+        began = time.monotonic()
         try: finish(enqueue(number))
-        except Exception as error: print(f'job {number}: {error!r}', file=sys.stderr)
-        else: job.note('told', number)
-        time.sleep(max(0, due - time.monotonic()))
+        except Exception as error:
+            print(f'job {number}: {error!r}', file=sys.stderr)
+            job.note('failed', number)
+        else: job.note('told', number, time.monotonic() - began)
+        time.sleep(max(0, began + choice.uniform(0, 2 / rate) - time.monotonic()))
 
 
 if __name__ == '__main__':

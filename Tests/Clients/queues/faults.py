@@ -3,31 +3,48 @@ import itertools
 import random
 import signal
 import time
+from collections.abc import Callable
+from dataclasses import dataclass
 
 
-def kill_leader(store, seconds): store.restart(_killed(store.leader(), seconds))
+@dataclass(frozen=True)
+class Fault:
+    name: str
+    apply: Callable  # to the store, the victim and the seconds
+    hits_master: bool = True
+
+    def victim(self, store): return store.master() if self.hits_master else store.follower()
 
 
-def kill_follower(store, seconds): store.restart(_killed(store.follower(), seconds))
-
-
-def replace_leader(store, seconds): store.replace(_killed(store.leader(), seconds))
-
-
-def pause_leader(store, seconds):
-    process = store.leader().process
-    process.send_signal(signal.SIGSTOP)
-    time.sleep(seconds)
-    process.send_signal(signal.SIGCONT)
-
-
-def _killed(server, seconds):
+def _kill(store, server, seconds):
     server.end()
     time.sleep(seconds)
-    return server
+    store.restart(server)
 
 
-def plan(count, seed, seconds=(3, 6)):
-    """Faults with their lengths: by default long enough for a failover, and on both sides of redis-py's timeout of five seconds."""
-    choice, kinds = random.Random(seed), [kill_leader, pause_leader, replace_leader, kill_follower]
+def _pause(store, server, seconds):
+    server.process.send_signal(signal.SIGSTOP)
+    time.sleep(seconds)
+    server.process.send_signal(signal.SIGCONT)
+
+
+def _cut_off(store, server, seconds):
+    with store.network.isolating(server.machine): time.sleep(seconds)
+
+
+def _replace(store, server, seconds):
+    """The server is lost with its disk, and with the packets that had not yet reached the others."""
+    with store.network.isolating(server.machine):
+        server.end()
+        time.sleep(seconds)
+    store.replace(server)
+
+
+KILL, PAUSE, CUT, REPLACE = Fault('killed', _kill), Fault('paused', _pause), Fault('cut off', _cut_off), Fault('replaced', _replace)
+KILL_FOLLOWER = Fault('follower killed', _kill, hits_master=False)
+
+
+def plan(kinds, count, seed, seconds):
+    """So many faults, of these kinds in turn, each with a length from the range `seconds`."""
+    choice = random.Random(seed)
     return [(fault, choice.uniform(*seconds)) for fault in itertools.islice(itertools.cycle(kinds), count)]

@@ -20,6 +20,7 @@ class Library:
     package: str
     delivery: Delivery
     workers: int = 2  # one, where two would run a job twice on any store
+    rate: float | None = None  # jobs a second, where it is not the trial's
 
     @property
     def own_packages(self):
@@ -37,7 +38,7 @@ ALL = [
     Library('BullMQ', 'with_bullmq', 'bullmq', Delivery.KEPT),
     Library('Dramatiq', 'with_dramatiq', 'dramatiq', Delivery.KEPT),
     Library('stream group', 'with_stream', 'redis', Delivery.KEPT),
-    Library('RQ', 'with_rq', 'rq', Delivery.POPPED),
+    Library('RQ', 'with_rq', 'rq', Delivery.POPPED, rate=2),  # it forks and connects anew for each job
     Library('Celery', 'with_celery', 'celery', Delivery.POPPED),
     Library('Huey', 'with_huey', 'huey', Delivery.POPPED),
     Library('Sidekiq-like list', 'with_list', 'redis', Delivery.POPPED),
@@ -45,3 +46,4 @@ ALL = [
     Library('Socket.IO', 'with_socketio', 'python-socketio', Delivery.PUBLISHED, workers=1),
     Library('unread list', 'with_backlog', 'redis', Delivery.READ_AT_THE_END, workers=1),
 ]
+PROBE = Library('probe', 'with_probe', 'redis', Delivery.READ_AT_THE_END, workers=1, rate=50)

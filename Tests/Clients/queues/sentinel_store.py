@@ -5,6 +5,9 @@ import shutil
 import processes
 from processes import HOST, until
 
+from .network import Loopback, joined
+from .routes import MASTER_NAME, named_master
+
 USUAL = ['appendonly yes', 'appendfsync everysec']
 # The most that a configuration can do against loss; WAIT would have to be sent by the libraries.
 STRICT = ['appendonly yes', 'appendfsync always', 'min-replicas-to-write 1', 'min-replicas-max-lag 2']
@@ -13,19 +16,23 @@ STRICT = ['appendonly yes', 'appendfsync always', 'min-replicas-to-write 1', 'mi
 class Configured(processes.Server):
     """A redis-server with a file, in which it keeps its role through a restart."""
 
-    def __init__(self, lines, *options):
-        super().__init__(processes.free_ports(1)[0])
-        self.folder, self.options = processes.folder('torc-queues-redis.'), options
+    def __init__(self, lines, *options, machine=None, program='redis-server'):
+        if machine: address = machine.sentinel_address if '--sentinel' in options else machine.data_address
+        else: address = HOST, processes.free_ports(1)[0]
+        super().__init__(address[1])
+        self.address, self.machine, self.folder = address, machine, processes.folder('torc-queues-redis.')
+        self.file = os.path.join(self.folder, 'conf')
+        self.command = [*(machine.prefix if machine else ()), program, self.file, *options]
         self.start_empty(lines)
 
     def start_empty(self, lines):
         shutil.rmtree(self.folder)
         os.mkdir(self.folder)
-        with open(os.path.join(self.folder, 'conf'), 'w') as file: print(f'port {self.port}', f'bind {HOST}', *lines, sep='\n', file=file)
-        self.start()
+        self.start([f'port {self.port}', f'bind {self.address[0]}', *lines])
 
-    def start(self):
-        self.launch(['redis-server', os.path.join(self.folder, 'conf'), *self.options], self.folder)
+    def start(self, more_lines=()):
+        with open(self.file, 'a') as file: print(*more_lines, sep='\n', file=file)
+        self.launch(self.command, self.folder)
         until(self.info, 30, 'redis-server answers')
 
     def info(self):
@@ -34,43 +41,52 @@ class Configured(processes.Server):
 
 
 class SentinelStore:
-    """A primary, two replicas, and three sentinels that no fault hits. They wait for a silent server as long as Torc does."""
+    """A master and two replicas, each with a sentinel on its machine. They wait for a silent server as long as Torc does.
+    Sentinels are never killed or paused: one that wakes from a pause does nothing for 30 s, which would spoil the next failover."""
 
-    def __init__(self, lines):
-        self.lines = [*lines, 'save ""', 'repl-diskless-sync-delay 0']
-        first = Configured(self.lines)
-        self.servers = [first, *(Configured(self._replica_of(first)) for _ in range(2))]
-        until(lambda: first.info().count(b'state=online') == 2, 60, 'the replicas are online')
-        self.sentinels = [Configured([f'sentinel monitor jobs {HOST} {first.port} 2', 'sentinel down-after-milliseconds jobs 1000',
-                                      'sentinel failover-timeout jobs 5000'], '--sentinel') for _ in range(3)]
+    def __init__(self, lines, network=None, program='redis-server'):
+        self.network = network or Loopback()
+        self.lines = [*lines, 'protected-mode no', 'save ""', 'repl-diskless-sync-delay 0']
+        first, *others = self.network.machines
+        master = Configured(self.lines, machine=first, program=program)
+        self.servers = [master, *(Configured([*self.lines, _replica_of(master)], machine=other, program=program) for other in others)]
+        until(lambda: master.info().count(b'state=online') == 2, 60, 'the replicas are online')
+        watch = ['protected-mode no', f'sentinel monitor {MASTER_NAME} {master.address[0]} {master.port} 2',
+                 f'sentinel down-after-milliseconds {MASTER_NAME} 1000', f'sentinel failover-timeout {MASTER_NAME} 5000']
+        self.sentinels = [Configured(watch, '--sentinel', machine=machine, program=program) for machine in self.network.machines]
         self.await_whole()
 
-    def _replica_of(self, primary): return [*self.lines, f'replicaof {HOST} {primary.port}']
+    def address(self, role): return self.master().address
 
-    def address(self):
-        kind, named = self.sentinels[0].ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'jobs')
-        if kind != '*': raise ConnectionError(named)
-        return HOST, int(named[1][1])
+    def master(self): return named_master(self.servers, self.sentinels)
 
-    def leader(self): return {server.address: server for server in self.servers}[self.address()]
-
-    def follower(self):
-        leader = self.leader()
-        return next(server for server in self.servers if server is not leader)
-
-    def restart(self, server): server.start()
+    def restart(self, server):
+        """As a replica if it was failed over. Left to the sentinels, it would take writes for another eight seconds."""
+        master = self.master()
+        server.start([] if master is server else [_replica_of(master)])
 
     def replace(self, server):
-        # Not before: an empty server that is taken for the primary empties its replicas.
-        until(lambda: self.leader() is not server, 120, 'another server is the primary')
-        server.start_empty(self._replica_of(self.leader()))
+        # Not before: an empty server that is taken for the master empties its replicas.
+        until(lambda: self.master() is not server, 60, 'another server is the master')
+        server.start_empty([*self.lines, _replica_of(self.master())])
 
     def await_whole(self):
         def is_whole():
-            leader = self.leader()
-            agreed = f'status=ok,address={HOST}:{leader.port},slaves=2,sentinels=3'.encode()
-            return leader.info().count(b'state=online') == 2 and all(agreed in sentinel.info() for sentinel in self.sentinels)
-        until(is_whole, 180, 'the primary has two replicas, and all sentinels know')
+            master = self.master()
+            agreed = f'status=ok,address={joined(master.address)},slaves=2,sentinels=3'.encode()
+            return master.info().count(b'state=online') == 2 and all(
+                agreed in sentinel.info() and _sees_two_replicas(sentinel) for sentinel in self.sentinels)
+        until(is_whole, 90, 'the master has two replicas, and all sentinels know')
 
     def close(self):
         for server in self.sentinels + self.servers: server.end()
+        self.network.close()
+
+
+def _replica_of(master): return f'replicaof {master.address[0]} {master.port}'
+
+
+def _sees_two_replicas(sentinel):
+    """Neither is flagged as down or disconnected, so either can be promoted."""
+    replicas = [dict(zip(fields[::2], fields[1::2])) for _, fields in sentinel.ask('SENTINEL', 'REPLICAS', MASTER_NAME)[1]]
+    return [replica['$', b'flags'][1] for replica in replicas] == [b'slave'] * 2

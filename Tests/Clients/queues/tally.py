@@ -13,6 +13,7 @@ class Tally:
     twice: list   # numbers that ran more than once, told or not
     breaks: collections.Counter
     restarts: int  # of workers
+    failed: int   # calls to queue a job that raised an error
 
     @property
     def ran(self): return self.told - len(self.lost)
@@ -28,4 +29,4 @@ class Tally:
 
     def __str__(self):
         return (f'{self.library.name}: {self.told} told, {self.ran} ran, {len(self.lost)} lost, {len(self.twice)} ran twice; '
-                f'{self.restarts} restarts' + ''.join(f', {count} {kind}' for kind, count in sorted(self.breaks.items())))
+                f'{self.failed} failed, {self.restarts} restarts' + ''.join(f', {count} {kind}' for kind, count in sorted(self.breaks.items())))

@@ -1,4 +1,5 @@
 """APScheduler: a paused scheduler adds jobs to the store, and another one runs them."""
+import redis
 from apscheduler.jobstores.redis import RedisJobStore
 from apscheduler.schedulers.background import BackgroundScheduler
 from apscheduler.schedulers.blocking import BlockingScheduler
@@ -7,7 +8,9 @@ from redis.connection import parse_url
 from . import job
 
 
-def made(kind): return kind(jobstores={'jobs': RedisJobStore(**parse_url(job.URL))}, timezone='UTC')
+def made(kind):
+    options = parse_url(job.URL) if job.URL else {'connection_pool': job.client(redis).connection_pool}
+    return kind(jobstores={'jobs': RedisJobStore(**options)}, timezone='UTC')
 
 
 def producer():

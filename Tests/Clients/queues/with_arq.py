@@ -4,7 +4,8 @@ from arq.connections import RedisSettings
 
 from . import job
 
-SETTINGS = RedisSettings.from_dsn(job.URL)
+if job.URL: SETTINGS = RedisSettings.from_dsn(job.URL)
+else: SETTINGS = RedisSettings(job.SENTINELS, database=job.DATABASE, sentinel=True, sentinel_master=job.MASTER_NAME)
 
 
 async def task(context, number): job.run(number)

@@ -6,17 +6,17 @@ import redis
 
 from . import job
 
-client = redis.from_url(job.URL)
+client = job.client(redis)
 
 
 def producer(): return lambda number: client.rpush('backlog', number)
 
 
-def work():
+def work(key='backlog'):
     read = 0
     while True:
         if os.path.exists('stop'):
-            for number in client.lrange('backlog', read, -1):
+            for number in client.lrange(key, read, -1):
                 job.run(number)
                 read += 1
         time.sleep(0.2)

@@ -4,8 +4,10 @@ from channels_redis.core import RedisChannelLayer
 
 from . import job
 
+if job.URL: server = {'address': job.URL}
+else: server = {'sentinels': job.SENTINELS, 'master_name': job.MASTER_NAME, 'sentinel_kwargs': job.SENTINEL_OPTIONS, 'db': job.DATABASE}
 # It waits for five seconds, which is also redis-py's own timeout.
-layer = RedisChannelLayer([{'address': job.URL, 'socket_timeout': 10}], expiry=3600, capacity=100_000)
+layer = RedisChannelLayer([{**server, 'socket_timeout': 10}], expiry=3600, capacity=100_000)
 
 
 async def producer():

@@ -2,12 +2,13 @@
 import signal
 
 import dramatiq
+import redis
 from dramatiq.brokers.redis import RedisBroker
 
 from . import job
 
 # One call in ten looks for workers that are gone.
-broker = RedisBroker(url=job.URL, heartbeat_timeout=1000 * job.REDELIVERY_SECONDS, maintenance_chance=100_000)
+broker = RedisBroker(client=job.client(redis), heartbeat_timeout=1000 * job.REDELIVERY_SECONDS, maintenance_chance=100_000)
 task = dramatiq.actor(job.run, broker=broker)
 
 

@@ -1,9 +1,10 @@
 """Huey."""
+import redis
 from huey import RedisHuey
 
 from . import job
 
-huey = RedisHuey(url=job.URL)
+huey = RedisHuey(connection_pool=job.client(redis).connection_pool)
 task = huey.task()(job.run)
 
 

@@ -4,7 +4,7 @@ import redis
 from . import job
 
 QUEUES = ['queue:critical', 'queue:default']
-client = redis.from_url(job.URL)
+client = job.client(redis)
 
 
 def producer():

@@ -6,10 +6,10 @@ from . import job
 
 
 def producer():
-    queue = Queue(connection=redis.from_url(job.URL))
+    queue = Queue(connection=job.client(redis))
     return lambda number: queue.enqueue(job.run, number, retry=Retry(10), job_timeout=job.REDELIVERY_SECONDS)
 
 
 def work():
     # An idle worker looks for stranded jobs only between two waits, which take `worker_ttl` less 15 seconds.
-    Worker('default', connection=redis.from_url(job.URL), maintenance_interval=5, worker_ttl=20).work(logging_level='WARNING')
+    Worker('default', connection=job.client(redis), maintenance_interval=5, worker_ttl=20).work(logging_level='WARNING')

@@ -11,13 +11,20 @@ from . import job
 PING, PONG, CONNECT, EVENT, SEPARATOR = '2', '3', '40', '42', '\x1e'
 
 
+def manager(**options):
+    if job.URL: return socketio.RedisManager(job.URL, **options)
+    sentinels = ','.join(f'{host}:{port}' for host, port in job.SENTINELS)
+    return socketio.RedisManager(f'redis+sentinel://{sentinels}/{job.DATABASE}/{job.MASTER_NAME}',
+                                 redis_options={'sentinel_kwargs': job.SENTINEL_OPTIONS}, **options)
+
+
 def producer():
-    manager = socketio.RedisManager(job.URL, write_only=True)
-    return lambda number: manager.emit('job', number)
+    emitter = manager(write_only=True)
+    return lambda number: emitter.emit('job', number)
 
 
 def work():
-    application = socketio.WSGIApp(socketio.Server(client_manager=socketio.RedisManager(job.URL), async_mode='threading'))
+    application = socketio.WSGIApp(socketio.Server(client_manager=manager(), async_mode='threading'))
     server = make_server('127.0.0.1', 0, application, threaded=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     client, url = httpx.Client(timeout=None, trust_env=False), f'http://127.0.0.1:{server.port}/socket.io/?EIO=4&transport=polling'

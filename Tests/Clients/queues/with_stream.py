@@ -5,7 +5,7 @@ import redis
 
 from . import job
 
-client = redis.from_url(job.URL, protocol=2)
+client = job.client(redis, protocol=2)
 
 
 def producer(): return lambda number: client.xadd('stream', {'number': number})
