@@ -1,5 +1,5 @@
 """Runs job queues on Redis with Sentinel and on Torc under the same faults, and prints the tables of docs/queues.md and the README.
-The exit code is 1 if a run failed, if Torc lost what a library keeps in the store, or if anything was lost or doubled through gateways."""
+The exit code is 1 if a run failed, if Torc lost what a library keeps in the store, or if gateways lost or doubled anything."""
 import argparse
 import datetime
 import json
@@ -41,7 +41,8 @@ def arguments():
                                      formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument('-help', '-h', action='help', help='shows this')
     parser.add_argument('-bin', type=os.path.abspath, default='.build/release', help='folder of torc-node and torc')
-    parser.add_argument('-redis', type=os.path.abspath, default='.build/redis/bin/redis-server', help='the program; scripts/setup bench installs it')
+    parser.add_argument('-redis', type=os.path.abspath, default='.build/redis/bin/redis-server',
+                        help='the program; scripts/setup bench installs it')
     parser.add_argument('-sides', **some_of(TITLES))
     parser.add_argument('-only', **some_of(LIBRARIES))
     parser.add_argument('-rounds', type=int, default=8, help='at most; a round is one run of each side')
@@ -103,7 +104,9 @@ class Measurement:
             if done and self._expected_end(done) > 60 * options.minutes: break
             # Each round begins with another kind of fault.
             plan = faults.plan(rotated(KINDS, done), options.faults, f'{options.seed} {done}', FAULT_SECONDS)
-            for side in options.sides: self._run({'side': side, 'round': done + 1}, plan)
+            for side in options.sides:
+                if done and time.monotonic() - self.began > 60 * (options.minutes - 1): break
+                self._run({'side': side, 'round': done + 1}, plan)
         for thread in self.draining: thread.join()
 
     def _expected_end(self, rounds_done):
@@ -157,7 +160,8 @@ class Measurement:
     def _save(self):
         """A line for each run."""
         runs = ',\n'.join(map(json.dumps, self.results['runs']))
-        with open(self.options.json, 'w') as file: file.write(f'{{"setup": {json.dumps(self.results["setup"])},\n"runs": [\n{runs}\n]}}\n')
+        with open(self.options.json, 'w') as file:
+            file.write(f'{{"setup": {json.dumps(self.results["setup"])},\n"runs": [\n{runs}\n]}}\n')
 
     def _say(self, run, text):
         print(f'{time.monotonic() - self.began:4.0f} s, {run["side"]} {run["round"]}: {text}', file=sys.stderr, flush=True)

@@ -70,7 +70,7 @@ class Report:
 
     def conditions(self):
         setup, delays = self.setup, [run['mean_delay_ms'] for run in self.runs]
-        return (f'Measured on {setup["date"]} on {setup["cores"]} cores of an {setup["processor"]} (load average {setup["load"]:.1f} '
+        return (f'Measured on {setup["date"]} on {setup["cores"]} cores ({setup["processor"]}, load average {setup["load"]:.1f} '
                 f'before the start), with {setup["torc"]} and Redis {setup["redis"]}. '
                 f'Packets between servers took {min(delays):.1f} to {max(delays):.1f} ms each way (means of the runs). Runs and faults: '
                 + '; '.join(f'{column.title}, {len(column.runs)} and {len(column.faults)}' for column in self.columns) + '.')
@@ -117,7 +117,8 @@ class Report:
             (f'jobs of {len(self.queues)} queues: lost / ran twice / acknowledged', lambda column: column.counts(self.queues)),
             ('faults that lost a write or a job', lambda column: column.lossy_faults(self.queues + self.lists)),
             ('seconds without an acknowledged write: median / longest', lambda column: column.gaps('acknowledged_gap', [PROBE])),
-            ('seconds without a finished job: median / longest', lambda column: column.gaps('done_gap', self.queues)),
+            ('seconds without a write that was kept', lambda column: column.gaps('done_gap', [PROBE])),
+            ('seconds without a finished job', lambda column: column.gaps('done_gap', self.queues)),
             ('median time of a write', Column.call_ms)])
 
     def __str__(self):

@@ -29,4 +29,5 @@ class Tally:
 
     def __str__(self):
         return (f'{self.library.name}: {self.told} told, {self.ran} ran, {len(self.lost)} lost, {len(self.twice)} ran twice; '
-                f'{self.failed} failed, {self.restarts} restarts' + ''.join(f', {count} {kind}' for kind, count in sorted(self.breaks.items())))
+                f'{self.failed} failed, {self.restarts} restarts'
+                + ''.join(f', {count} {kind}' for kind, count in sorted(self.breaks.items())))

@@ -26,7 +26,8 @@ class Member(Node):
 
     def start(self):
         self.launch([*self.machine.prefix, self.ring.program, '-id', self.name, '-addr', joined(self.address), '-data', 'data',
-                     '-sentinel-addr', joined(self.sentinel.address), '-sentinel-name', f'{MASTER_NAME}=1', *self.ring.flags], self.folder)
+                     '-sentinel-addr', joined(self.sentinel.address), '-sentinel-name', f'{MASTER_NAME}=1', *self.ring.flags],
+                    self.folder)
         return self
 
 
