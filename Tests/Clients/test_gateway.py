@@ -18,6 +18,7 @@ import settings
 from guarded import GuardedCase
 from processes import HOST, Gateway, free_ports, until
 from sentinel_clients.rings import QuickCuttableRing
+from test_secret import order
 from wire import Link
 
 OK = ('+', b'OK')
@@ -224,6 +225,23 @@ class GatewaySetupTests(GuardedCase):
         node.start()
         until(lambda: gateway.log.count('serves ring') == 2, 20, lambda: gateway.log)
         self.assertEqual(gateway.ask('GET', 'kept'), ('$', b'1'))
+
+    def test_a_gateway_that_starts_during_a_change_of_secret_catches_up(self):
+        old, new = self.secret('old'), self.secret('new')
+        node = self.node().start('-secret-file', old).await_ready()
+        order(node, f'ADD {new.read_text().strip()}')
+        gateway = self.gateway('-secret-file', old, *node.seed).await_ready()
+        self.torc(node, 'secret', 'change', new)
+        node.end()
+        node.start('-secret-file', new).await_ready()
+        until(lambda: node.metric('gateways') == 1, 20, lambda: gateway.log)
+
+    def test_a_node_refuses_gateways_before_it_runs_out_of_descriptors(self):
+        node = self.node().start('-storage', 'memory', starter=['prlimit', '--nofile=97']).await_ready()
+        self.ports = free_ports(16)
+        gateways = [self.gateway(*node.seed) for _ in range(16)]
+        until(lambda: any('no file descriptors left' in gateway.log for gateway in gateways), 60, 'a gateway is refused')
+        self.assertEqual(node.ask('PING'), ('+', b'PONG'))
 
     def test_needs_the_secret_and_follows_its_change(self):
         old, new = self.secret('old'), self.secret('new')

@@ -29,6 +29,8 @@ extension RingNode {
             return end(code: RingNode.startsAnew)
         }
         links.open(to: record.node, features)
+        // The node waits for this number before it answers a command about users.
+        if let users { send(.users(.number(users.number)), to: record.node) }
         introduceClock(to: record.node)
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
@@ -55,6 +57,7 @@ extension RingNode {
             onRecord(record)
             // A node that has started again should not have to wait for the next retry.
             host.redial(record.node)
+            offers.made[record.node]?.repeatAt = now
             if isFirst, record.status != .gone, record.status != .down { channels.expect(record.node) }
         }
     }
@@ -72,7 +75,7 @@ extension RingNode {
     func tendGateway() {
         let silence: Duration? = linkedNodes.compactMap(replicator.silence).min()
         // After a pause, what is read may be old, and its links may have closed long ago.
-        if let silence, silence < Self.quietMax, !reach.hasJustResumed(now: now) { gateway?.lastContact = now }
+        if let silence, silence < Self.quietMax, !isInRing || !reach.hasJustResumed(now: now) { gateway?.lastContact = now }
         tendTunnels()
         guard phase == .joining, gatewayUnreadiness == nil else { return }
         gateway?.hasEntered = true

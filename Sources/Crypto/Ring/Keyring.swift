@@ -57,6 +57,13 @@ package struct Keyring: Equatable, Sendable {
             return Keyring(current)
         }
     }
+
+    /// The orders that lead to this keyring from any earlier step of the same change.
+    package var ordersToCatchUp: [SecretOrder] {
+        let use: [SecretOrder] = current.isPlain ? [] : [.use(fingerprint: current.fingerprint)]
+        guard other == nil else { return secrets.filter { !$0.isPlain }.map(SecretOrder.add) + use }
+        return current.isPlain ? [] : use + [.keep(fingerprint: current.fingerprint)]
+    }
 }
 
 extension PrivateFile {

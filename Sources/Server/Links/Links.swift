@@ -72,7 +72,13 @@ final class Links {
         seeds = addresses.map { Dialer(intended: nil, address: $0) }
     }
 
-    func redial(_ node: NodeID) { dialers[node]?.hurry() }
+    /// An attempt that has been under way for a while may be waiting for a machine that is gone, and is given up.
+    func redial(_ node: NodeID) {
+        guard open[node] == nil, let dialer = dialers[node] else { return }
+        if let link = dialer.link, now.since(link.begunAt) > Links.keepAliveInterval { dialer.link.take()?.abandon() }
+        book.forget(dialer.address)
+        dialer.hurry()
+    }
 
     func redialSeeds() {
         for seed in seeds { seed.hurry() }

@@ -10,7 +10,7 @@ extension TorcNode {
                 StatusNotes.Figure(name: "unread_bytes", value: Int64(clients.room.unreadBytes)),
                 StatusNotes.Figure(name: "unread_bytes_max", value: Int64(clients.limits.outputBytesMax)),
             ] + clients.load.figures,
-            warnings: [descriptors.warning(nodes: ringNode.ring.nodeCount)].compactMap { $0 },
+            warnings: [descriptors.warning(nodes: linkCount)].compactMap { $0 },
             version: NodeOptions.version + (NodeOptions.commit.map { "+\($0)" } ?? ""))
     }
 }

@@ -7,10 +7,16 @@ import TorcWire
 extension TorcNode: LinksOwner {
     var ownID: NodeID { identity.node }
 
+    /// The links that descriptors are kept for. A gateway's tunnels need none.
+    var linkCount: Int { ringNode.ring.nodeCount + (options.role == .gateway ? 0 : ringNode.linkedGateways.count) }
+
     func hello(to node: NodeID?) -> Hello { ringNode.hello(to: node) }
 
     func judge(_ hello: Hello) -> Welcome {
         _ = now
+        if hello.isGateway, !links.isOpen(to: hello.record.node), descriptors.clientsMax(nodes: linkCount + 1) == 0 {
+            return .refused(reason: "it has no file descriptors left for another gateway: raise its ulimit -n", isFinal: false)
+        }
         return ringNode.judge(hello)
     }
 
@@ -22,6 +28,7 @@ extension TorcNode: LinksOwner {
         _ = now
         log.debug("connected to \(record.node) at \(record.address)")
         ringNode.onLinkOpened(with: record, features: features)
+        if features.contains(.isGateway) { secretDesk.update(gateway: record.node) }
         followIsolation()
     }
 

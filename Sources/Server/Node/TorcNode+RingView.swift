@@ -45,7 +45,7 @@ extension TorcNode: RingView {
     var slotsTargeted: Int { ringNode.replicator.targets.placesHeld(by: identity.node) }
     var slotsUnsettled: Int { ringNode.replicator.census.unsettled.count }
     var expiredKeys: UInt64 { ringNode.replicator.expiredKeys }
-    var linkedNodes: [NodeID] { links.nodes.filter { !gateways.contains($0) } }
+    var linkedNodes: [NodeID] { links.nodes.filter { !ringNode.features(of: $0).contains(.isGateway) } }
     var gateways: [NodeID] { ringNode.linkedGateways }
 
     var time: Timestamp {

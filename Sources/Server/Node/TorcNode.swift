@@ -164,7 +164,7 @@ final class TorcNode {
         largePages.look(loop) { (store as? any MeasuredStore)?.ownMemory ?? [] }
         (store as? DiskStore)?.lend(bytes: clients.room.unreadBytes)
         // Each member that comes takes some from the clients.
-        clients.clientsMax = descriptors.clientsMax(nodes: ringNode.ring.nodeCount + ringNode.linkedGateways.count)
+        clients.clientsMax = descriptors.clientsMax(nodes: linkCount)
         sentinel?.onTick()
         clients.load.onTick()
         clients.access.keeper?.onTick()

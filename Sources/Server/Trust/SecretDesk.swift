@@ -43,6 +43,8 @@ final class SecretDesk {
             rotation.onProofs(message.text, from: peer)
         } else if message.kind == .order {
             node.links.send(.secret(answer(to: SecretOrder(message.text), number: message.number)), to: peer)
+        } else if message.kind == .refusal, message.number == 0 {
+            node.log.info("gateway \(peer) has not followed a step of the secret's change: \(message.text)")
         } else if let asked = waiting[message.number], asked.peer == peer {
             waiting[message.number] = nil
             complete(asked.token, with: message)
@@ -78,17 +80,21 @@ final class SecretDesk {
         }
         do {
             if try node.trust.follow(order) { node.tellProtection() }
-            passOn(order)
+            for gateway in node.gateways { update(gateway: gateway) }
             return SecretMessage(.state, number: number, node.trust.secrets.state.text)
         } catch {
             return SecretMessage(.refusal, number: number, error.reason)
         }
     }
 
-    /// `torc secret` addresses the nodes of the ring, and each passes its orders on to its gateways. No answer has the number 0.
-    private func passOn(_ order: SecretOrder) {
-        guard node.options.role != .gateway, order != .show else { return }
-        for gateway in node.gateways where obstacle(to: order, for: gateway) == nil {
+    /// `torc secret` addresses only the nodes of the ring. Each brings its gateways to its own state, after every order and on every
+    /// new link, so a gateway that has missed a step catches up. Their answers have the number 0.
+    func update(gateway: NodeID) {
+        guard node.options.role != .gateway else { return }
+        for order in node.trust.keyring.ordersToCatchUp {
+            if let obstacle = obstacle(to: order, for: gateway) {
+                return node.log.warning("gateway \(gateway) cannot be sent the ring's secrets: \(obstacle)")
+            }
             node.links.send(.secret(SecretMessage(.order, number: 0, order.text)), to: gateway)
         }
     }

@@ -199,7 +199,14 @@ extension SimulatedNode: NodeHost {
         }
     }
 
-    package func redial(_ node: NodeID) { dialers[node]?.hurry() }
+    package func redial(_ node: NodeID) {
+        guard links[node] == nil, let dialer = dialers[node] else { return }
+        if let attempt = dialer.attempt, world.now.since(attempt.since) > Self.keepAliveInterval {
+            world.network.close(attempt.connection, by: 0)
+            dialer.attempt = nil
+        }
+        dialer.hurry()
+    }
 
     package func forgetLink(to node: NodeID) {
         guard let dialer = dialers.removeValue(forKey: node), let attempt = dialer.attempt else { return }

@@ -96,7 +96,9 @@ final class GatewayTests: XCTestCase {
 
     /// Everybody publishes all the time, except a member during its mishap. Both gateways subscribe.
     /// - Returns: how a gateway's messages differ from what was published; nil if they do not.
-    private func missedMessages(mishap: (Fault, [Fault]), victim: Int, _ change: Change = { _ in }) -> String? {
+    private func missedMessages(
+        mishap: (Fault, [Fault]), victim: Int, lasting: Duration = .seconds(4), _ change: Change = { _ in }
+    ) -> String? {
         let ring = ring(gateways: 2, change)
         let (world, topic) = (ring.world!, Topic(.channel, [1]))
         var published = [[Int]](repeating: [], count: 5)
@@ -130,7 +132,12 @@ final class GatewayTests: XCTestCase {
         silent = victim
         publish(for: .milliseconds(50))
         world.perform(mishap.0)
-        publish(for: .seconds(4))
+        publish(for: .seconds(1))
+        // Half a second of messages: they do not wait for the member to return.
+        guard published[3].count - heard[4]![3].count < 100, published[4].count - heard[3]![4].count < 100 else {
+            return "messages between the gateways are held up"
+        }
+        publish(for: lasting - .seconds(1))
         for fault in mishap.1 { world.perform(fault) }
         // A member that starts again has publishers from its first moment in the ring.
         if mishap.1.contains(.restart(victim)) { silent = nil }
@@ -149,6 +156,14 @@ final class GatewayTests: XCTestCase {
     func test_anyMishapOfAnyMember_losesNoMessage() {
         for mishap in Self.mishaps {
             for member in 0..<3 { XCTAssertNil(missedMessages(mishap: mishap(member), victim: member), "\(mishap(member))") }
+        }
+    }
+
+    /// By then the gateways are dialling a machine that does not answer.
+    func test_memberThatReturnsAfterItsLinksTimedOut_losesNoMessage() {
+        for milliseconds in [6_300, 7_400, 8_600] {
+            XCTAssertNil(
+                missedMessages(mishap: Self.mishaps[1](0), victim: 0, lasting: .milliseconds(milliseconds)), "\(milliseconds)")
         }
     }
 

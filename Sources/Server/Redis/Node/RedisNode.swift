@@ -67,7 +67,10 @@ final class RedisNode {
 
     func updateTakesPlain() { takesPlain = !redirects && pause == nil && cutOffReason == nil && !diagnosis.looksAtAll }
 
-    func nextClientID() -> Int64 { ids.next(among: ring.map { $0.nodes.map(\.node) + $0.gateways }) }
+    func nextClientID() -> Int64 {
+        guard let ring else { return ids.next() }
+        return ids.next(at: clients?.loop.turnTime ?? 0) { ring.nodes.map(\.node) + ring.gateways }
+    }
 
     /// Of Redis clients, whether they are still there or not.
     var connections: Int64 { ids.count - idsBefore }

@@ -8,12 +8,14 @@ import TorcModel
 struct ClientIDs {
     private static let rankBits: Int64 = 3
     private static let tagBits: Int64 = 14 + rankBits
+    private static let rankingInterval: UInt64 = 50
 
     private let node: NodeID
     private let hash: Int64
     private let start: Int64 = .random(in: 0..<(1 << 24))
     /// The tag of the latest id.
     private var tag: Int64 = 0
+    private var nextRankingAt: UInt64 = 0
     private(set) var count: Int64 = 0
 
     init(_ node: NodeID) {
@@ -23,13 +25,22 @@ struct ClientIDs {
 
     private static func hash(of node: NodeID) -> Int64 { Int64(Slot(key: Array(node.text.utf8)).index) }
 
-    /// - Parameter ring: the nodes of the ring and its gateways, or nil if there is no ring to share ids with.
-    mutating func next(among ring: [NodeID]?) -> Int64 {
+    /// For a node without a ring to share ids with.
+    mutating func next() -> Int64 {
         count += 1
-        guard let ring else { return count }
-        let rank: Int = ring.count { Self.hash(of: $0) == hash && $0 < node }
-        tag = hash << Self.rankBits | Int64(rank) & (1 << Self.rankBits - 1)
-        return (start + count) << Self.tagBits | tag
+        return count
+    }
+
+    /// - Parameters:
+    ///   - time: in milliseconds.
+    ///   - names: of the ring's nodes and gateways. There may be thousands, so they are not asked for at every connection.
+    mutating func next(at time: UInt64, among names: () -> [NodeID]) -> Int64 {
+        if time >= nextRankingAt {
+            let rank: Int = names().count { $0 < node && Self.hash(of: $0) == hash }
+            tag = hash << Self.rankBits | Int64(rank) & (1 << Self.rankBits - 1)
+            nextRankingAt = time + Self.rankingInterval
+        }
+        return (start + next()) << Self.tagBits | tag
     }
 
     /// True if no other node can have a connection with this id.
