@@ -11,6 +11,8 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
     package static let three: FeatureLevel = FeatureLevel(rawValue: 3)
     /// Database 0 in one slot.
     package static let four: FeatureLevel = FeatureLevel(rawValue: 4)
+    /// Large keys, values and commands, and the settings of a database.
+    package static let five: FeatureLevel = FeatureLevel(rawValue: 5)
 
     package let rawValue: UInt8
 
@@ -22,7 +24,9 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
             self = .one
             return
         }
-        self = features.isSuperset(of: [.leases, .layouts]) ? .four : features.contains(.leases) ? .three : .two
+        // Each level needs its own feature and those of the levels below it.
+        let steps: [PeerFeatures] = [.leases, .layouts, .largeJobsAndCaches]
+        self.init(rawValue: Self.two.rawValue + UInt8(steps.prefix(while: features.contains).count))
     }
 
     package static func < (left: FeatureLevel, right: FeatureLevel) -> Bool { left.rawValue < right.rawValue }

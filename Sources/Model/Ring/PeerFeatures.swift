@@ -90,12 +90,15 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// A role, not a capability: the sender is a gateway.
     package static let isGateway: PeerFeatures = PeerFeatures(rawValue: 1 << 31)
 
+    /// All that `FeatureLevel.five` stands for.
+    package static let largeJobsAndCaches: PeerFeatures = PeerFeatures(rawValue: 1 << 32)
+
     /// What a gateway of this program announces.
     package static let ofGateway: PeerFeatures = own.union(.isGateway)
 
     /// All that this program understands.
     package static let own: PeerFeatures = [
-        .scriptReferences, .ringCommands, .layouts, .gateways,
+        .scriptReferences, .ringCommands, .layouts, .gateways, .largeJobsAndCaches,
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
         .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .users, .secrets, .relocations,
         .foundingPlans, .relays, .secretProofs, .commandsOnCopies, .commandRuns, .leases,

@@ -11,8 +11,10 @@ final class LevelTests: XCTestCase {
     private let nodes = TestNodes()
 
     func test_level_ofEachRelease() {
-        let releases: [PeerFeatures] = [[], Self.lastRelease, PeerFeatures.own.subtracting(.layouts), .own]
-        XCTAssertEqual(releases.map(FeatureLevel.init(of:)), [.one, .two, .three, .four])
+        let releases: [PeerFeatures] = [
+            [], Self.lastRelease, PeerFeatures.own.subtracting(.layouts), PeerFeatures.own.subtracting(.largeJobsAndCaches), .own,
+        ]
+        XCTAssertEqual(releases.map(FeatureLevel.init(of:)), [.one, .two, .three, .four, .five])
     }
 
     func test_setting_aboveTheLevelOfSomeMembers_isRefusedWithTheirNames() {
