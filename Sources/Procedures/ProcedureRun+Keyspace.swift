@@ -61,6 +61,11 @@ extension ProcedureRun {
     private func flush(_ command: RESPCommand) throws(RedisFault) {
         guard NodeCommand.isFlush(command) else { throw .syntax }
         guard let view = try view(ofKeysFrom: []) else { return }
+        guard view.obstacle(to: .five) != nil else {
+            draft.flushDatabase()
+            return context.reply.ok()
+        }
+        // An earlier release would not heed the marker.
         try forEachPage(ofKeysFrom: [], on: view) { names in
             for name in names { context.delete(name.withUnsafeBytes(draft.events == nil ? draft.unread : draft.entry)) }
         }

@@ -38,6 +38,20 @@ class Databases(unittest.TestCase):
             clients[flushed].flushdb()
             self.assertEqual((clients[flushed].dbsize(), clients[flushed].randomkey(), clients[1 - flushed].dbsize()), (0, None, 300))
 
+    def test_a_flush_of_many_keys_shows_at_once_at_every_node(self):
+        client = self.client(1)
+        for flush in (client.flushdb, client.flushall, lambda: client.pipeline().flushdb(asynchronous=True).execute()):
+            for start in range(0, 20_000, 1_000): client.mset(dict.fromkeys(range(start, start + 1_000), 'old'))
+            with self.client(1, 1).pipeline() as claim:
+                claim.watch(9998)
+                flush()
+                claim.multi()
+                self.assertRaises(redis.WatchError, claim.set('claimed', 1).execute)
+            self.assertTrue(client.set(9999, 'new', nx=True))
+            for other in (self.client(1, node) for node in range(3)):
+                seen = (other.get(9997), other.dbsize(), other.randomkey(), other.keys(), list(other.scan_iter()))
+                self.assertEqual(seen, (None, 1, '9999', ['9999'], ['9999']))
+
     def test_watch_notices_a_key_that_came_and_went_and_nothing_else(self):
         other = self.client(1, 1)
         for key, is_done in (('watched', False), ('another', True)):

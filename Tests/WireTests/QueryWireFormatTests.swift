@@ -79,6 +79,8 @@ final class QueryWireFormatTests: XCTestCase {
             try check(TorcModel.Operation.query(.holders(version())))
             try check(TorcModel.Operation.query(.place(KeyMark(hash: random.next()), after: one([nil, bytes()]))))
             try check(TorcModel.Operation.query(.randomKey))
+            try check(TorcModel.Operation.query(.emptySlots))
+            try check(Outcome.answer(.slots([1, .max])))
             try check(
                 TorcModel.Operation.query(
                     .page(after: one([nil, bytes()]), known: one([nil, version()]), takesLarge: one([true, false]))))

@@ -90,6 +90,11 @@ package enum Defect: String, CaseIterable, Sendable {
     case wakeByWritesOnly = "wake-by-writes-only"
     case leaveWaitersBehind = "leave-waiters-behind"
 
+    // Flushes
+    case overlookPendingFlushes = "overlook-pending-flushes"
+    case replaceFlushedKeysUncounted = "replace-flushed-keys-uncounted"
+    case dropFlushMarkersEarly = "drop-flush-markers-early"
+    case swapFlushedKeys = "swap-flushed-keys"
     // Founding
     case foundAlone = "found-alone"
 

@@ -142,9 +142,10 @@ extension Replicator {
             }
             keys &+=
                 UInt64(replica.log.pendingCount)
-                &+ (source == .space(nil) ? replica.tally.keysOfZero : UInt64(replica.tally.spaces.keys))
+                &+ (source == .space(nil) ? replica.tally.keysOfZero : unflushedKeys(of: replica))
         }
-        return keys == 0 ? 0 : max(keys &* perKey, replica.bytes)
+        let flushedBytes: UInt64 = min(latestFlush(of: replica)?.bytes ?? 0, replica.bytes)
+        return keys == 0 ? 0 : max(keys &* perKey, replica.bytes - flushedBytes)
     }
 
     /// From the table: what is pending may never have happened.
@@ -157,7 +158,11 @@ extension Replicator {
             let next = walk(range, after: after, of: replica, &budget) {
                 if !verifies || integrity.verify($0.key, in: replica) { entries.append($0) }
             }
-            answer = .piece(SlotPiece(slot: replica.slot, kind: .next, isLast: next == nil, version: version, entries: entries))
+            // If the walk met only flushed keys, the piece has no last entry to say where it ended.
+            answer = .piece(
+                SlotPiece(
+                    slot: replica.slot, kind: entries.isEmpty && next != nil ? .nextNewer : .next, isLast: next == nil,
+                    version: version, entries: entries, kept: KeptEntries(through: entries.isEmpty ? next : nil)))
         case .ask(let version, let isDriver):
             let id = SlotLock.ID(slot: replica.slot, version: version)
             if isDriver, locks.heardAt[id] != nil { locks.heardAt[id] = now }

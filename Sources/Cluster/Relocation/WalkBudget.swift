@@ -10,6 +10,9 @@ struct WalkBudget {
 
     var isSpent: Bool { entries <= 0 || bytes <= 0 }
 
+    /// A flushed key costs little, since nothing is done with it.
+    fileprivate mutating func skip() { bytes -= Limits.piecePayloadMax / 16_384 }
+
     fileprivate mutating func take(_ view: EntryView) {
         entries -= 1
         bytes -= view.key.count + view.value.count
@@ -17,7 +20,7 @@ struct WalkBudget {
 }
 
 extension Replicator {
-    /// Shows entries of the table in their order, expired ones too: one at least, if there is any.
+    /// Shows entries of the table in their order, expired ones too, but no flushed keys.
     /// - Returns: the name of the last; nil: there are no more.
     func walk(_ range: NameRange, after: [UInt8]?, of replica: Replica, _ budget: inout WalkBudget, _ see: (EntryView) -> Void)
         -> [UInt8]?
@@ -34,6 +37,8 @@ extension Replicator {
             prefix = id.name(in: .pages, of: slot)
             next = after ?? prefix
         }
+        let marker: FlushMarker? = range == .space(.database) && !has(.swapFlushedKeys) ? verifiedFlush(of: replica) : nil
+        if marker != nil, replica.log.pendingCount == 0, unflushedKeys(of: replica) == 0 { return nil }
         repeat {
             var (isBeyond, met) = (false, Space?.none)
             next = walkNames(in: slot, after: next, countMax: budget.entries) { view in
@@ -41,8 +46,12 @@ extension Replicator {
                 guard !isBeyond, met == nil else { return false }
                 // The ring's own records are no keys.
                 guard !prefix.isEmpty || view.key.count <= Limits.keyBytesMax else { return true }
-                see(view)
-                budget.take(view)
+                if marker?.hides(view.key, view.version, in: slot) == true {
+                    budget.skip()
+                } else {
+                    see(view)
+                    budget.take(view)
+                }
                 return !budget.isSpent
             }
             if isBeyond { return nil }

@@ -49,6 +49,7 @@ package final class Replicator {
     private(set) lazy var supplier: Supplier = Supplier(host: self, sync: sync)
     private(set) lazy var integrity: Integrity = Integrity(host: self, sync: sync)
     private(set) lazy var expirer: Expirer = Expirer(host: self, census: census)
+    private(set) lazy var flushCollector: FlushCollector = FlushCollector(host: self, census: census)
     private(set) lazy var collector: GarbageCollector = GarbageCollector(host: self)
     /// What another node understands.
     package var features: (NodeID) -> PeerFeatures = { _ in .own }

@@ -74,6 +74,8 @@ package struct ReplicatorSettings: Sendable {
 
     /// Pages of one collection that one write removes.
     package var garbagePagesMax = 256
+    /// Flushed keys that one write removes.
+    package var flushedKeysPerWriteMax: Int = 512
     /// Entries that one step of a relocation goes through.
     package var relocationEntriesMax = 1_024
 

@@ -57,19 +57,21 @@ extension Draft {
     package struct Mark {
         fileprivate let saved: UnsafeMutablePointer<Journal.Item>?
         fileprivate let place: Arena.Place
+        fileprivate let flushVersion: Version
         fileprivate let number, events, ids, changedBytes: Int
     }
 
     package func mark() -> Mark {
         journal.marks += 1
         return Mark(
-            saved: journal.latest, place: journal.memory.place, number: journal.marks, events: events?.count ?? 0, ids: ids.count,
-            changedBytes: changedBytes)
+            saved: journal.latest, place: journal.memory.place, flushVersion: flushVersion, number: journal.marks,
+            events: events?.count ?? 0, ids: ids.count, changedBytes: changedBytes)
     }
 
     /// Nothing of what was changed since has happened. Entries are to be asked for anew.
     package func undo(to mark: Mark) {
         journal.restore(to: mark.saved)
+        if flushVersion != mark.flushVersion { undoFlush(to: mark.flushVersion) }
         events?.removeSubrange(mark.events...)
         ids.removeSubrange(mark.ids...)
         changedBytes = mark.changedBytes

@@ -34,6 +34,8 @@ package final class Draft {
     package var newNames: NewNames?
     /// Nil: nobody wants to know.
     package var events: [NameEvent]?
+    /// Keys of the slot's database with a lower version read as missing (`FlushMarker`).
+    package var flushVersion: Version = .zero
 
     package init(read: @escaping (DraftEntry, Draft) -> Void) { self.read = read }
 
@@ -41,6 +43,7 @@ package final class Draft {
         end()
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
+        flushVersion = .zero
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }
@@ -161,6 +164,7 @@ package final class Draft {
         entry.cell.pointee.timestamp = timestamp
         entry.cell.pointee.pagesBefore = entry.head?.id
         if let expiry = entry.expiry, expiry <= now { entry.cell.pointee.state = DraftEntry.State(kind: .nothing) }
+        if version < flushVersion { hideIfKey(entry) }
     }
 
     /// The bytes stay where they are as long as the content is kept.

@@ -26,6 +26,8 @@ package enum Space: UInt8, Sendable {
     case staged = 7
     /// Of relocations whose home the slot is (`SlotLock.ID.nameOfDecision`).
     case decisions = 8
+    /// The `FlushMarker` of the slot's database, if it has one.
+    case flush = 10
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -87,7 +89,7 @@ extension Slot {
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
         case .replies, .pages, .garbage: true
-        case .lock, .staged, .decisions: false
+        case .flush, .lock, .staged, .decisions: false
         }
     }
 }

@@ -20,6 +20,7 @@ extension SlotQuery: WireFormat {
             writer.write(mark.rawValue)
             writer.write(after)
         case .randomKey: writer.write(UInt8(5))
+        case .emptySlots: writer.write(UInt8(20))
         case .entriesSince(let keys, let version):
             writer.write(UInt8(6))
             writer.write(UInt32(keys.count))
@@ -53,6 +54,7 @@ extension SlotQuery: WireFormat {
             guard let mark = KeyMark(rawValue: try reader.readUInt64()) else { throw .invalid("mark of a key") }
             self = .place(mark, after: try reader.readOptionalKey())
         case 5: self = .randomKey
+        case 20: self = .emptySlots
         case 6: self = .entriesSince(try reader.readKeys(), try reader.read())
         case 7:
             let after = try reader.readOptionalKey()
@@ -87,6 +89,9 @@ extension SlotAnswer: WireFormat {
             writer.write(UInt8(4))
             writer.write(entries)
             writer.write(version)
+        case .slots(let words):
+            writer.write(UInt8(20))
+            writer.write(words)
         case .piece(let piece):
             writer.write(UInt8(5))
             writer.write(piece)
@@ -103,6 +108,7 @@ extension SlotAnswer: WireFormat {
             let keys = try reader.readKeys()
             let after = try reader.readOptionalKey()
             self = .keys(keys, after: after, total: try reader.readUInt64())
+        case 20: self = .slots(try reader.readArray(elementBytesMin: 8))
         case 3: self = .count(try reader.readUInt64())
         case 4: self = .entriesAt(try reader.readEntries(), try reader.read())
         case 5: self = .piece(try reader.readOptional())

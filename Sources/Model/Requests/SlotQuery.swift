@@ -29,6 +29,8 @@ package enum SlotQuery: Equatable, Sendable {
     case changes(since: Version)
     /// As `keys`, and so is its answer: the names of a space.
     case names(Space, after: [UInt8]?, countMax: UInt32, withExpired: Bool = false)
+    /// Which slots without any key the slot's leader leads. The answer is `slots`; it may leave some out.
+    case emptySlots
 
     /// What a node must understand to be asked.
     package var features: PeerFeatures {
@@ -38,6 +40,7 @@ package enum SlotQuery: Equatable, Sendable {
         case .entriesSince: .seenVersions
         case .page, .changes: .slotPieces
         case .names: .procedures
+        case .emptySlots: .largeJobsAndCaches
         }
     }
 }
@@ -57,4 +60,6 @@ package enum SlotAnswer: Equatable, Sendable {
     case piece(SlotPiece?)
     /// Of a procedure that only reads (`ProcedureReply`).
     case reply([UInt8])
+    /// A bit for each slot, the first in the lowest.
+    case slots([UInt64])
 }

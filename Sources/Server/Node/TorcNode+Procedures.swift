@@ -14,6 +14,8 @@ extension TorcNode {
         }
         redis.isTurnLong = replicator.procedures.isTurnLong
         redis.obstacle = { [unowned replicator] in replicator.obstacleToProcedures }
+        redis.hasFlushMarkers = { [unowned replicator] in replicator.obstacle(.five) == nil }
+        redis.slotOfEachLeader = { [unowned replicator, unowned redis] in replicator.slotOfEachLeader.filter(redis.walksOver) }
         redis.databases = { [unowned replicator] in replicator.databasesLed() }
         redis.runner.processorTime = {
             let usage = Process.usage(of: .thread)

@@ -36,6 +36,12 @@ extension RedisConversation: SlotAsker {
         submit(operation, key, slot, .quorum, answers.append(.question(job, 0)))
     }
 
+    /// As `ask`, but never at `one`.
+    func askLeader(_ operation: Operation, slot: Slot, tag: Int) {
+        guard let job else { return }
+        submit(operation, [], slot, levelOfLeader, answers.append(.question(job, tag)))
+    }
+
     func walksOver(_ slot: Slot) -> Bool { clients.redis.walksOver(slot) }
 
     func askKeyCount(tag: Int) {

@@ -35,6 +35,7 @@ struct SlotModel {
     /// What each key held after each committed write of it; nil: nothing.
     private(set) var states: [[UInt8]: [(version: Version, entry: Entry?)]] = [:]
     private var owners = PageOwners()
+    private var flushed: FlushedKeys = FlushedKeys()
     private var requests: [RequestID: Version] = [:]
     /// The latest epoch of which a majority was seen to hold everything.
     var wholeEpoch: Epoch = 0
@@ -168,17 +169,23 @@ struct SlotModel {
         }
         if !changesSubject { states[subject, default: []].append((version, states[subject]?.last?.entry)) }
         committed[version] = Committed(entry: entry, keyIndex: states[subject]?.count ?? 0, summary: summary)
+        if let problem = flushed.follow(entry, in: slot), !hasLost {
+            return (.flush, "after \(entry.words) slot \(slot) \(problem)")
+        }
         guard let problem = owners.takeProblem(), !hasLost else { return nil }
         return (.pages, "after \(entry.words) slot \(slot) has \(problem)")
     }
 
-    /// What a primary removes by itself has expired, or is garbage (`PageOwners`).
+    /// What a primary removes by itself has expired, was flushed, or is garbage (`PageOwners`).
     private func removalProblem(_ entry: LogEntry) -> (Failure.Law, String)? {
         // Or it works a lock off (`RelocationWorkload`).
         guard entry.request.isOwn, states[SlotLock.name(in: slot)]?.last?.entry == nil else { return nil }
         var problem: (Failure.Law, String)?
         entry.forEachChange { key, new in
             let (space, present) = (Space(of: key, in: slot), states[key]?.last?.entry)
+            if space == .flush || new == nil && (flushed.contains(key) || hasLost && states[FlushMarker.name(in: slot)] != nil) {
+                return
+            }
             guard space != .pages, space != .garbage, new != nil || present?.isExpired(at: entry.timestamp) != true else {
                 return
             }

@@ -53,4 +53,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case pubsub
     /// Leaders read under leases, and are cut off while their clocks run slow.
     case lease
+    /// No fault: clients flush and swap two more databases.
+    case flush
 }

@@ -8,6 +8,7 @@ struct PlanMaker {
     private static let rareKinds: [(kind: FaultKind, permille: Int)] = [
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
+        (.flush, 100),
     ]
 
     private let request: PlanRequest
@@ -86,6 +87,8 @@ struct PlanMaker {
         settings.hasCollections = kinds.contains(.collection)
         settings.hasRelocations = kinds.contains(.relocation)
         settings.hasChannels = kinds.contains(.pubsub)
+        settings.hasFlushes = kinds.contains(.flush)
+        settings.replication.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
         settings.replication.garbagePagesMax = 2
         settings.replication.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
         settings.hasSettings = kinds.contains(.settings)

@@ -60,6 +60,31 @@ final class SideClients {
         }
     }
 
+    /// Sends requests to one node in one turn, each without waiting for the one before.
+    func send(pipeline: [(Operation, name: [UInt8])], in slot: Slot, pause: Duration, hear: @escaping ([Outcome?]) -> Void) {
+        var (outcomes, missing): ([Outcome?], Int) = (Array(repeating: nil, count: pipeline.count), pipeline.count)
+        func note(_ index: Int) -> (Outcome?) -> Void {
+            { outcome in
+                (outcomes[index], missing) = (outcome, missing - 1)
+                if missing == 0 { hear(outcomes) }
+            }
+        }
+        var isSent: Bool = false
+        send(pause: pause) { [unowned self] node, first in
+            isSent = true
+            for (index, (operation, name)) in pipeline.enumerated() {
+                if index > 0 { token += 1 }
+                let own: UInt64 = index == 0 ? first : token
+                pending[own] = (node.number, note(index))
+                // Half of those that a server would take from its read buffer come that way.
+                if random.chance(permille: 500), node.take(operation, name, in: slot, .quorum, token: own) { continue }
+                node.process?.coordinator.submit(operation, key: name, slot: slot, consistency: .quorum, token: own)
+            }
+        } hear: { _ in
+            if !isSent { hear(outcomes) }
+        }
+    }
+
     /// Whether a rot excuses the wrong reply to a plain read of these keys, which is then counted as a skipped check. Pages change their
     /// keys by renames and swaps, so any page of the slot may be theirs.
     func mayHaveReadRot(in keys: [String], of database: Database, _ slot: Slot, since begin: Instant) -> Bool {

@@ -15,6 +15,7 @@ extension World {
         relocations?.start()
         workload.start()
         collections?.start()
+        flushes?.start()
         channels?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {

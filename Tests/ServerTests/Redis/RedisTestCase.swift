@@ -50,6 +50,10 @@ class RedisTestCase: ClientsTestCase {
             let rest = sorted.filter { key in after.map { $0.lexicographicallyPrecedes(key) } ?? true }
             let page = Array(rest.prefix(Int(countMax)))
             return .answer(.keys(page, after: page.count < rest.count ? page.last : nil, total: UInt64(sorted.count)))
+        case .query(.emptySlots):
+            var filled = SlotSet()
+            for (slot, keys) in table where !keys.isEmpty { filled.insert(slot) }
+            return .answer(.slots(filled.complement.words))
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
         case .query(.page), .query(.changes), .transaction, .relocation: return .unsupported(clients.node)
         case .procedure(let procedure):

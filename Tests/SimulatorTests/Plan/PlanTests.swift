@@ -78,6 +78,10 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isFoundedFromList })
                 continue
             }
+            if kind == .flush {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasFlushes })
+                continue
+            }
             if kind == .pubsub {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasChannels })
                 continue
@@ -104,7 +108,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss, .script, .collection, .relocation, .founding, .pubsub: []
+        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush: []
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

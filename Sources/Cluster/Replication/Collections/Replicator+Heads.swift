@@ -1,3 +1,5 @@
+import TorcModel
+
 /// Decides whether a write may replace a key without reading it. It may not where the key could be a collection's head, whose pages
 /// would be left without an owner.
 extension Replicator {
@@ -6,10 +8,19 @@ extension Replicator {
         replica.tally.spaces.pages > 0 || !procedures.watched.isEmpty && procedures.watched.contains(replica.slot)
     }
 
-    /// Whether no head with pages or waiters is under that key, as far as can be told without a disk.
+    /// Whether no head with pages or waiters, and no flushed key, is under that key, as far as can be told without a disk.
     @inline(__always)
     func mayReplaceUnseen(_ key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
-        !mustSeeHeads(replica) || isNoCollection(key, in: replica)
+        (!mustSeeHeads(replica) || isNoCollection(key, in: replica)) && (!mayBeFlushing(replica.slot) || isNew(key, in: replica))
+    }
+
+    /// A write that replaces a flushed key has to count it off (`FlushMarker`).
+    @inline(never)
+    private func isNew(_ key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
+        guard Space(of: key, in: replica.slot) == .database else { return true }
+        var isMissing: Bool = false
+        return replica.log.lastPending(of: key) == nil && store.look(in: replica.slot, at: key) { isMissing = $0 == nil }
+            && isMissing
     }
 
     @inline(never)

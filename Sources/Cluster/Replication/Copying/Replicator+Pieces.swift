@@ -38,25 +38,37 @@ extension Replicator {
         }
     }
 
-    /// Behind which name to go on. Replies and ids of garbage may be many, and none is wanted.
+    /// Behind which name to go on. Replies, ids of garbage and the keys of a flushed database may be many, and none is wanted.
     private func end(of run: EntryRun, in slot: Slot) -> [UInt8]? {
-        guard let name = run.lastKey, let space = Space(of: name, in: slot), space == .replies || space == .garbage else {
-            return run.lastKey
-        }
+        guard let name = run.lastKey, let space = Space(of: name, in: slot),
+            space == .replies || space == .garbage || space == .database && unflushedKeys(of: replica(slot)) == 0
+        else { return run.lastKey }
         return space.end(in: slot)
     }
 
     private func keys(behind key: [UInt8]?, of replica: Replica) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
-        var after = key
+        let marker: FlushMarker? = committedFlush(in: replica.slot)
+        var (after, flushedRuns): ([UInt8]?, Int) = (key, 0)
         while true {
             let (run, isLast) = try store.run(of: replica.slot, after: after, bytesMax: settings.chunkBytesMax)
             var (keys, others) = (EntryRun(), 0)
-            run.forEach { if !SlotPiece.carries($0.key, in: replica.slot) { others += 1 } }
+            run.forEach { if !carries($0, in: replica.slot, under: marker) { others += 1 } }
             guard others > 0 else { return (run, isLast) }
-            run.forEach { if SlotPiece.carries($0.key, in: replica.slot) { keys.append($0) } }
+            run.forEach { if carries($0, in: replica.slot, under: marker) { keys.append($0) } }
             if isLast || !keys.isEmpty { return (keys, isLast) }
             after = end(of: run, in: replica.slot)
+            guard let name = run.lastKey, after == name, Space(of: name, in: replica.slot) == .database else { continue }
+            flushedRuns += 1
+            guard flushedRuns == Self.looksMax else { continue }
+            // The next page begins behind the last entry of this one, so it needs one: a flushed key, as if it had expired.
+            let longAgo: Timestamp = Timestamp(milliseconds: 1)
+            let entry: Entry = Entry(value: [], version: .zero, timestamp: longAgo, expiry: longAgo)
+            return (EntryRun([KeyedEntry(key: name, entry: entry)]), false)
         }
+    }
+
+    private func carries(_ entry: EntryView, in slot: Slot, under marker: FlushMarker?) -> Bool {
+        SlotPiece.carries(entry.key, in: slot) && marker?.hides(entry.key, entry.version, in: slot) != true
     }
 
     /// As many pages are looked through for one that leaves out what is known.
@@ -69,10 +81,11 @@ extension Replicator {
         var entries = EntryRun()
         var kept = KeptEntries(through: key)
         var after = key
+        let marker: FlushMarker? = committedFlush(in: replica.slot)
         for _ in 0..<Self.looksMax {
             let (run, isLast) = try store.run(of: replica.slot, after: after, bytesMax: settings.chunkBytesMax)
             run.forEach { entry in
-                guard SlotPiece.carries(entry.key, in: replica.slot) else { return }
+                guard carries(entry, in: replica.slot, under: marker) else { return }
                 if entry.version <= known { kept.append(entry) } else { entries.append(entry) }
             }
             after = end(of: run, in: replica.slot)
@@ -96,6 +109,8 @@ extension Replicator {
     /// - Returns: nil: the store failed.
     func changes(since version: Version, of replica: Replica) -> SlotAnswer? {
         guard version <= replica.log.commit, replica.log.reaches(version) else { return .piece(nil) }
+        // The log does not name the keys of a flush until they are removed.
+        guard committedFlush(in: replica.slot)?.version ?? .zero <= version else { return .piece(nil) }
         var told = version
         var keys = Set<[UInt8]>()
         var removed: [[UInt8]] = []

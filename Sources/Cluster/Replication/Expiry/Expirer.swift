@@ -110,6 +110,7 @@ final class Expirer {
         guard present?.expiry == expiry.at, host.failure == nil, let version = replica.log.position.next(in: replica.epoch) else {
             return
         }
+        if let present, host.flushCollector.removeIfHidden(expiry.key, present, of: replica) { return }
         var change = LogEntry.Change.delete
         if let id = present?.content.head?.id, !settings.has(.expireHeadsAlone) {
             let garbage = LogEntry.KeyedChange(key: id.name(in: .garbage, of: replica.slot), change: .set(value: [], expiry: nil))

@@ -20,6 +20,7 @@ package struct Tally: Equatable, Sendable {
         package fileprivate(set) var garbage: UInt32 = 0
         package fileprivate(set) var locks: UInt16 = 0
         package fileprivate(set) var decisions: UInt16 = 0
+        package fileprivate(set) var flushMarkers: UInt8 = 0
 
         @inline(never)
         fileprivate mutating func count(_ sign: Int, in space: Space, valueBytes: Int, expires: Bool) {
@@ -27,6 +28,7 @@ package struct Tally: Equatable, Sendable {
             case .scripts, .staged: break
             case .lock: locks &+= UInt16(truncatingIfNeeded: sign)
             case .decisions: decisions &+= UInt16(truncatingIfNeeded: sign)
+            case .flush: flushMarkers &+= UInt8(truncatingIfNeeded: sign)
             case .pages: pages &+= UInt32(truncatingIfNeeded: sign)
             case .garbage: garbage &+= UInt32(truncatingIfNeeded: sign)
             case .replies:
@@ -100,6 +102,7 @@ package struct Tally: Equatable, Sendable {
         sum.spaces.replyBytes &+= other.spaces.replyBytes
         sum.spaces.pages &+= other.spaces.pages
         sum.spaces.garbage &+= other.spaces.garbage
+        sum.spaces.flushMarkers &+= other.spaces.flushMarkers
         sum.spaces.locks &+= other.spaces.locks
         sum.spaces.decisions &+= other.spaces.decisions
         return sum
@@ -130,7 +133,8 @@ extension Tally.Spaces: WireFormat {
         writer.pack(count: 24) { target in
             for number in [keys, expiring, replies, replyBytes, pages, garbage] { target.pack(number) }
         }
-        if locks > 0 || decisions > 0 { for number in [locks, decisions] { writer.write(number) } }
+        if locks > 0 || decisions > 0 || flushMarkers > 0 { for number in [locks, decisions] { writer.write(number) } }
+        if flushMarkers > 0 { writer.write(flushMarkers) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -141,5 +145,6 @@ extension Tally.Spaces: WireFormat {
         pages = try reader.readUInt32()
         garbage = try reader.readUInt32()
         if !reader.isAtEnd { (locks, decisions) = try (reader.readUInt16(), reader.readUInt16()) }
+        if !reader.isAtEnd { flushMarkers = try reader.readUInt8() }
     }
 }

@@ -4,9 +4,11 @@ import TorcModel
 protocol HousekeepingHost: PartHost {
     var wallTime: Timestamp { get }
     var integrity: Integrity { get }
+    var flushCollector: FlushCollector { get }
 
     func mayDoHousekeeping(in replica: Replica) -> Bool
     func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry?
+    func verifiedFlush(of replica: Replica) -> FlushMarker?
     func walkNames(in slot: Slot, after: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool) -> [UInt8]?
     /// Whether a long reply still reads the collection's pages.
     func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool

@@ -39,6 +39,7 @@ extension Replicator: CopierHost, SupplierHost, IntegrityHost, HousekeepingHost 
 
     /// Every tick. The round of the expirer also finds the garbage and the locks that an earlier leader has left.
     func doHousekeeping() {
+        watchFlushes()
         expirer.onTick(led: configurations.led.slots(of: me)) { replica in
             collector.notice(replica)
             noticeLock(in: replica)

@@ -12,6 +12,15 @@ extension ProcedureView {
     /// The fewest entries that one call asks of the store, so that a run of deleted names is skipped in few calls.
     private static let walkCountMin: Int = 64
 
+    /// Flushed names that one call skips before they count as expired ones do.
+    private static let flushedSkipsMax: Int = 10_000
+
+    /// True if a flush hides every key of the database that the table has.
+    private var isTableFlushed: Bool {
+        draft.flushVersion != .zero
+            && (draft.flushVersion > replica.log.commit || replicator.unflushedKeys(of: replica) == 0)
+    }
+
     private var prefixOfKeys: [UInt8] { Space.database.name(of: [], in: slot) }
     private func has(_ name: [UInt8]) -> Bool { draft.entry(name).isThere }
 
@@ -51,8 +60,11 @@ extension ProcedureView {
     /// The table's next names. Expired ones count, which bounds the work. Deleted ones do not, so that a script that deletes a
     /// page and starts again makes progress.
     private func stored(withPrefix prefix: [UInt8], after start: [UInt8], count: Int) -> [Sighting] {
+        let flushVersion: Version = prefix.starts(with: prefixOfKeys) ? draft.flushVersion : .zero
+        guard flushVersion == .zero || !isTableFlushed else { return [] }
         var found: [Sighting] = []
         var next: [UInt8]? = start
+        var skipped: Int = 0
         while next != nil, found.count < count {
             let wanted: Int = count - found.count
             var seen: [(name: [UInt8], isExpired: Bool, entry: DraftEntry?)] = []
@@ -61,7 +73,12 @@ extension ProcedureView {
                 isBeyond = !view.key.starts(with: prefix)
                 guard !isBeyond else { return false }
                 let entry: DraftEntry? = draft.existingEntry(view.key)
-                if entry?.kind != .nothing { seen.append((Array(view.key), view.isExpired(at: draft.now), entry)) }
+                let isFlushed: Bool = entry == nil && view.version < flushVersion
+                if isFlushed, skipped < Self.flushedSkipsMax {
+                    skipped += 1
+                } else if entry?.kind != .nothing {
+                    seen.append((Array(view.key), isFlushed || view.isExpired(at: draft.now), entry))
+                }
                 return seen.count < wanted
             }
             if isBeyond { next = nil }
@@ -105,6 +122,7 @@ extension ProcedureView {
         draft.forEachChanged { changed.insert(Array($0.name)) }
         for entry in replica.log.entries(after: replica.log.commit) { entry.forEachChange { name, _ in changed.insert(name) } }
         let prefix: [UInt8] = prefixOfKeys
+        if isTableFlushed { return changed.count { $0.starts(with: prefix) && has($0) } }
         return changed.filter { $0.starts(with: prefix) }.reduce(Int(replicator.keyCounts(of: replica).database.keys)) {
             $0 + (has($1) ? 1 : 0) - (replicator.visibleEntry($1, in: slot) == nil ? 0 : 1)
         }
@@ -115,6 +133,11 @@ extension ProcedureView {
             guard let name = replicator.drawName(of: replica) else { break }
             if Space(of: name, in: slot) == .database, has(name) { return name }
         }
-        return names(withPrefix: prefixOfKeys, after: nil, countMax: 1_000).names.randomElement(using: &replicator.random)
+        var page: NamePage = names(withPrefix: prefixOfKeys, after: nil, countMax: 1_000)
+        // A few new keys may lie behind many flushed ones.
+        while page.names.isEmpty, draft.flushVersion != .zero, let next = page.next {
+            page = names(withPrefix: prefixOfKeys, after: next, countMax: 1_000)
+        }
+        return page.names.randomElement(using: &replicator.random)
     }
 }

@@ -40,6 +40,8 @@ extension Replicator {
         guard let runner = procedures.runner, !procedure.isInquiry else { return .refused(.interrupted) }
         let view = beginDraft(version, of: replica)
         view.snapshot = snapshot
+        // A long reply that began before a flush goes on.
+        if snapshot != nil { view.draft.flushVersion = .zero }
         if isPlainRead { view.verifiesEntries = false }
         if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure, replica) { return answer }
         let reply: [UInt8]
@@ -109,6 +111,7 @@ extension Replicator {
         let view: ProcedureView = beginDraft(replica.log.commit, of: replica)
         defer { view.draft.end() }
         (view.isOfCopy, view.verifiesEntries) = (true, false)
+        view.draft.flushVersion = committedFlush(in: replica.slot)?.version ?? .zero
         let reply: [UInt8]? = try? runner.run(procedure, on: view)
         guard failure == nil else { return .unavailable(failureReason) }
         // A table that was just copied or repaired may be ahead of the log in parts, and show pages that never belonged together.

@@ -17,7 +17,14 @@ extension Replicator {
         let count = store.expiryCount(in: slot, through: wallTime)
         guard count > 0, !replica.tally.spaces.isEmpty else { return (UInt64(count), 0) }
         let expired = (try? store.expiries(in: slot, from: replica.soonestExpiry, countMax: min(count, Self.sortedMax))) ?? []
-        let spaces = expired.map { Space(of: $0.key, in: slot) }
+        var spaces = expired.map { Space(of: $0.key, in: slot) }
+        // The marker counts those that are flushed too.
+        if let marker = committedFlush(in: slot) {
+            for (index, expiry) in expired.enumerated()
+            where tableEntry(expiry.key, in: slot).map({ marker.hides(expiry.key, $0, in: slot) }) == true {
+                spaces[index] = .flush
+            }
+        }
         return (UInt64(spaces.count { $0 == nil }), UInt64(spaces.count { $0 == .database }))
     }
 
@@ -28,10 +35,13 @@ extension Replicator {
         census.expiries[replica.slot] = all
         let expired = all > 0 ? expiredKeys(of: replica) : (zero: 0, database: 0)
         let spaces = replica.tally.spaces
+        let flushed: FlushMarker? = committedFlush(in: replica.slot)
         let expiring = UInt64(all).less(UInt64(spaces.expiring) + UInt64(spaces.replies))
         return (
             KeyCounts(keys: replica.tally.keysOfZero.less(expired.zero), expiring: expiring.less(expired.zero)),
-            KeyCounts(keys: UInt64(spaces.keys).less(expired.database), expiring: UInt64(spaces.expiring).less(expired.database))
+            KeyCounts(
+                keys: UInt64(spaces.keys).less(flushed?.keys ?? 0).less(expired.database),
+                expiring: UInt64(spaces.expiring).less(flushed?.expiring ?? 0).less(expired.database))
         )
     }
 

@@ -10,7 +10,9 @@ extension Replicator {
     /// - Returns: nil: the store failed.
     func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, withExpired: Bool, of replica: Replica) -> SlotAnswer? {
         let slot = replica.slot
-        let total = space == nil ? keysOfZero(in: replica) : space == .database ? UInt64(replica.tally.spaces.keys) : 0
+        let total = space == nil ? keysOfZero(in: replica) : space == .database ? unflushedKeys(of: replica) : 0
+        let flushVersion: Version = space == .database ? committedFlush(in: slot)?.version ?? .zero : .zero
+        guard flushVersion == .zero || total > 0 else { return failure == nil ? .keys([], after: nil, total: 0) : nil }
         guard countMax > 0 else { return .keys([], after: after, total: total) }
         if let after { places.pass(after, in: slot) }
         var keys: [[UInt8]] = []
@@ -21,13 +23,16 @@ extension Replicator {
         // A page ends where the cursor behind it can be told from others.
         repeat {
             met = space
-            next = walkNames(in: slot, after: next, countMax: max(min(countMax, Self.entriesMax) - keys.count, 1)) { view in
+            // Flushed keys take no place in the page, or a scan would need thousands of calls to get past them.
+            let looks: Int = flushVersion == .zero ? min(countMax, Self.entriesMax) - keys.count : Self.entriesMax
+            next = walkNames(in: slot, after: next, countMax: max(looks, 1)) { view in
                 met = Space(of: view.key, in: slot)
                 guard met == space else { return false }
+                guard view.version >= flushVersion else { return true }
                 bytesLeft -= view.key.count
                 guard space != nil || view.key.count <= Limits.keyBytesMax else { return true }
                 if withExpired || !view.isExpired(at: wallTime) { keys.append(Array(view.key)) }
-                return bytesLeft > 0
+                return bytesLeft > 0 && (flushVersion == .zero || keys.count < countMax)
             }
             // Keys of database 0 lie before the spaces and behind them.
             if met != space { next = space == nil ? met?.end(in: slot) : nil }

@@ -36,6 +36,10 @@ extension Replicator {
         guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed), mayReadTogether(replica) else {
             return false
         }
+        if mayBeFlushing(request.slot), isFlushed(request.key, in: request.slot) {
+            see(nil)
+            return true
+        }
         var isShown = false
         _ = store.look(in: request.slot, at: request.key) { view in
             let view = view.flatMap { $0.expiry.map { $0 <= wallTime } == true ? nil : $0 }
@@ -75,7 +79,7 @@ extension Replicator {
         leadership.flows.count { $0.isDeclared && $0.isMember } >= replica.memberCount / 2
     }
 
-    private func isShown(_ replica: Replica) -> Bool {
+    func isShown(_ replica: Replica) -> Bool {
         replica.isComplete && !replica.isSealed && !replica.isUnsound && !replica.isDisputed
     }
 

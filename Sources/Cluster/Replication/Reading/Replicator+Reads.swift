@@ -79,7 +79,8 @@ extension Replicator {
     }
 
     func visibleEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
-        tableEntry(key, in: slot).flatMap { $0.isExpired(at: wallTime) ? nil : $0 }
+        guard let entry = tableEntry(key, in: slot), !entry.isExpired(at: wallTime) else { return nil }
+        return committedFlush(in: slot)?.hides(key, entry, in: slot) == true ? nil : entry
     }
 
     /// - Returns: nil: it would be too large for a frame.
@@ -99,6 +100,8 @@ extension Replicator {
         case .holders(let version): return .count(UInt64(holders(of: version, in: replica)))
         case .place(let mark, let after): return place(of: mark, after: after, in: replica)
         case .randomKey: return randomKey()
+        // Without confirmations no slot is known to be empty.
+        case .emptySlots: return .slots(SlotSet().words)
         case .page(let after, let known, let takesLarge):
             return page(after: after, known: known, takesLarge: takesLarge, of: replica)
         case .changes(let version): return changes(since: version, of: replica)
@@ -117,13 +120,13 @@ extension Replicator {
     private func pendingWrite(beneath request: ForwardedRequest, of replica: Replica) -> Version {
         switch request.operation {
         case .query(.entries(let keys)):
-            keys.reduce(.zero) { max($0, replica.log.lastPending(of: $1)?.version ?? .zero) }
+            keys.reduce(pendingFlush(of: replica)) { max($0, replica.log.lastPending(of: $1)?.version ?? .zero) }
         // Its answer names the position.
         case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
         // It may have read anything.
         case .procedure, .relocation: replica.log.position
-        case .query(.holders), .query(.place), .query(.randomKey): .zero
-        default: replica.log.lastPending(of: request.key)?.version ?? .zero
+        case .query(.holders), .query(.place), .query(.randomKey), .query(.emptySlots): .zero
+        default: max(pendingFlush(of: replica), replica.log.lastPending(of: request.key)?.version ?? .zero)
         }
     }
 
@@ -143,6 +146,7 @@ extension Replicator {
                 request, from: origin, of: replica, after: after, round: readRounds.next, since: now,
                 snapshot: snapshot(for: request, of: replica)))
         wantConfirmations(of: leadership)
+        if case .query(.emptySlots) = request.operation { wantConfirmationsOfAllPeers() }
     }
 
     /// The slot's members are asked at the end of the turn whether this node still leads.
@@ -196,9 +200,18 @@ extension Replicator {
             guard read.after <= replica.log.commit, read.round <= readRounds.asked,
                 isConfirmed(read.round, replica, leadership)
             else { return false }
-            let outcome = read.snapshot ?? self.read(read.request, of: replica)
+            guard let outcome = read.snapshot ?? outcome(of: read) else { return false }
             respond(.outcome(outcome), to: read.request.number, at: read.origin)
             return true
+        }
+    }
+
+    /// - Returns: nil if the read has to wait for more confirmations.
+    private func outcome(of read: WaitingRead) -> Outcome? {
+        if case .query(.emptySlots) = read.request.operation {
+            emptySlots(for: read)
+        } else {
+            self.read(read.request, of: read.replica)
         }
     }
 
@@ -218,6 +231,7 @@ extension Replicator {
     func expireReads() {
         expireReadGroups()
         guard !reads.single.isEmpty else { return }
+        if reads.single.hasOthers { reads.hurry() }
         reads.single.removeAll { timeoutClock.since($0.since) >= settings.requestTimeout }
         for read in reads.single.filter({ now.since($0.since) > .milliseconds(100) }) {
             if let leadership = read.replica.leadership { wantConfirmations(of: leadership) }

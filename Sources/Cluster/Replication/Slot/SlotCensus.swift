@@ -46,6 +46,8 @@ package final class SlotCensus {
     private(set) var housekept: SlotSet = SlotSet()
 
     var expiries = SlotExpiries()
+    /// Every slot with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
+    var flushing: SlotSet = SlotSet()
 
     init() {}
 
@@ -53,6 +55,7 @@ package final class SlotCensus {
         if old.needsHousekeeping != new.needsHousekeeping {
             if new.needsHousekeeping { housekept.insert(slot) } else { housekept.remove(slot) }
         }
+        if new.spaces.flushMarkers > 0 { flushing.insert(slot) }
         let keys = new.keys &- old.keys
         counts.keys &+= keys
         counts.bytes &+= new.bytes &- old.bytes

@@ -36,6 +36,9 @@ package struct SlotSet: Sendable {
         count -= 1
     }
 
+    /// All other slots.
+    package var complement: SlotSet { SlotSet(words: words.map(~)) ?? SlotSet() }
+
     package mutating func formUnion(_ other: SlotSet) {
         for index in words.indices { words[index] |= other.words[index] }
         count = words.reduce(0) { $0 + $1.nonzeroBitCount }

@@ -3,7 +3,8 @@ extension Replicator {
     /// When this node wants a turn though nothing happens; nil: it wants none.
     package var nextTurnAt: Instant? {
         if agenda.isReviewing || spreading.isAnyLagging { return now }
-        let ownWrites = earliest(collector.nextStepAt, locks.nextStepAt)
+        let flushes: Instant? = census.flushing.isEmpty ? nil : flushCollector.nextStepAt
+        let ownWrites = earliest(earliest(collector.nextStepAt, flushes), locks.nextStepAt)
         let changes: Instant? = earliest(leases.nextDueAt, earliest(closings.nextAt, copier.places.nextAt))
         return earliest(earliest(outgoing.settledDueAt, ownWrites), changes).map { max(now, $0) }
     }

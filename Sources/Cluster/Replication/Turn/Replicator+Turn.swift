@@ -3,6 +3,7 @@ extension Replicator {
     /// Closes the turn: streams what is new, commits the batch, and lets out what is durable.
     package func endTurn() {
         if rounds.subject != nil { endRoundIfCommitted() }
+        if !census.flushing.isEmpty, let time = flushCollector.nextStepAt, time <= now { flushCollector.step() }
         if let time = collector.nextStepAt, time <= now { collector.step() }
         if let time = locks.nextStepAt, time <= now { workOffLocks() }
         if let time = leases.nextDueAt, time <= now { releaseHeldAccepts() }

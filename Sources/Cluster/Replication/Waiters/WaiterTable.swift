@@ -91,6 +91,10 @@ final class WaiterTable {
         if Space(of: name, in: slot) ?? .database == .database, let lines = names[slot]?[Array(name)] { markDue(lines) }
     }
 
+    func noteChangeOfAll(in slot: Slot) {
+        for (_, lines) in (names[slot] ?? [:]).sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) { markDue(lines) }
+    }
+
     private func markDue(_ lines: Lines) {
         if !lines.isDue { due.append(lines) }
         lines.isDue = true

@@ -10,6 +10,7 @@ extension Replicator {
         (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged) = (0, false, false)
         view.snapshot = nil
         view.verifiesEntries = integrity.verifiesData(of: replica)
+        if mayBeFlushing(replica.slot) { view.draft.flushVersion = verifiedFlush(of: replica)?.version ?? .zero }
         return view
     }
 
@@ -44,11 +45,12 @@ extension Replicator {
             draft.forEachChanged { procedures.waiters.noteChange(of: $0.name, in: replica.slot) }
         }
         if draft.makesPages { procedures.watched.insert(replica.slot) }
-        guard mustSeeHeads(replica) else { return false }
+        let changesMarker: Bool = draft.flushVersion != .zero && updateFlushMarker(in: draft, of: replica)
+        guard mustSeeHeads(replica) else { return changesMarker }
         if !procedures.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
             procedures.snapshots.keepPages(changedBy: draft) { latestEntry($0, of: replica) }
         }
-        guard draft.noteGarbage() else { return false }
+        guard draft.noteGarbage() else { return changesMarker }
         collector.note(replica.slot, behind: draft.version)
         return true
     }

@@ -47,7 +47,7 @@ extension Replicator {
         }
     }
 
-    private func isLedSteadily(_ replica: Replica) -> Bool {
+    func isLedSteadily(_ replica: Replica) -> Bool {
         if census.steady.contains(replica.slot) { return true }
         guard isSteady(replica) else { return false }
         census.steady.insert(replica.slot)

@@ -69,6 +69,9 @@ extension Replicator {
         switch request.kind {
         case .get:
             guard mayReadAtOnce(request.slot, request.consistency) else { return nil }
+            if mayBeFlushing(request.slot), isFlushed(request.key, in: request.slot) {
+                return hear(request, .answered(.value(nil)))
+            }
             var takesMore: Bool?
             _ = store.look(in: request.slot, at: request.key) { view in
                 let isThere = view?.expiry.map { $0 > wallTime } ?? true

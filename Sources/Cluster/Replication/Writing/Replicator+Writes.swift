@@ -92,9 +92,11 @@ extension Replicator {
 
     /// What is under the key after all writes in the log, committed or not.
     func latestEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
-        latestEntryOrExpired(key, of: replica).flatMap { $0.isExpired(at: wallTime) ? nil : $0 }
+        guard let entry = latestEntryOrExpired(key, of: replica), !entry.isExpired(at: wallTime) else { return nil }
+        return mayBeFlushing(replica.slot) && latestFlush(of: replica)?.hides(key, entry, in: replica.slot) == true ? nil : entry
     }
 
+    /// Also what has expired or was flushed.
     func latestEntryOrExpired(_ key: [UInt8], of replica: Replica) -> Entry? {
         guard let pending = replica.log.lastPending(of: key) else { return tableEntry(key, of: replica) }
         return pending.entry(of: key)

@@ -1,24 +1,44 @@
+import TorcCluster
 import TorcModel
 import TorcRedis
 
-/// FLUSHALL, FLUSHDB and SCRIPT FLUSH: deletes every entry that is there when it comes to its slot, slot by slot.
+/// FLUSHALL, FLUSHDB and SCRIPT FLUSH.
+///
+/// A one-slot database is flushed by one write, which leaves a `FlushMarker`. Everything else, and that too in a ring with an earlier
+/// release, is listed and deleted page by page. If several slots are concerned, their leaders are first asked which of them are empty.
 final class FlushJob: RedisJob {
-    /// Where the tags of deletions begin.
-    private static let deletions = 1 << 20
-    /// As many may be under way.
-    private static let pageMax = 1_000
+    /// What is to be deleted in one slot.
+    private struct Part {
+        let scope: WalkScope
+        let slot: Slot
+        var after: [UInt8]?
+    }
 
-    /// Those that are still to be walked over.
-    private var scopes: [WalkScope]
-    private var walk: RingWalk?
-    private var underWay = 0
-    private var isWalkOver = false
-    private var fault: RedisFault?
-    private var mayHaveDeleted: Bool = false
-    private weak var conversation: RedisConversation?
+    private enum Question {
+        case emptySlots
+        case page(Part)
+        /// With what is left of its part.
+        case write(Slot, rest: Part?)
+    }
 
+    private static let pageMax: UInt32 = 1_000
+    private static let questionsMax: Int = 128
+
+    private let scopes: [WalkScope]
     /// If given, it finishes a job that has deleted everything.
     private let onSuccess: ((RedisConversation) -> Void)?
+    private weak var conversation: RedisConversation?
+    private var usesMarkers: Bool = false
+    private var unaskedLeaders: [Slot] = []
+    private var emptySlots: SlotSet = SlotSet()
+    /// The next one last. Nil until the leaders have answered.
+    private var parts: [Part]?
+    private var questions: [Int: Question] = [:]
+    private var lastTag: Int = 0
+    /// An answer may come while its question is asked.
+    private var isAsking: Bool = false
+    private var fault: RedisFault?
+    private var mayHaveDeleted: Bool = false
 
     init(_ scopes: [WalkScope], onSuccess: ((RedisConversation) -> Void)? = nil) {
         self.scopes = scopes
@@ -27,42 +47,76 @@ final class FlushJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        let walk = RingWalk(
-            conversation, over: scopes.removeFirst(), from: RingWalk.Position(slot: 0), pageMax: Self.pageMax, withExpired: true)
-        walk.onKeys = { [unowned self] slot, keys, _ in delete(keys, of: slot) }
-        walk.onEnd = { [unowned self] in
-            fault = fault ?? $0
-            if fault == nil, !scopes.isEmpty, let conversation = self.conversation { return begin(conversation) }
-            isWalkOver = true
-            finishIfDone()
-        }
-        self.walk = walk
-        walk.begin()
+        usesMarkers = conversation.clients.redis.hasFlushMarkers()
+        if scopes.contains(where: { $0.slots.count > 1 }) { unaskedLeaders = conversation.clients.redis.slotOfEachLeader() }
+        goOn()
     }
 
-    private func delete(_ keys: [[UInt8]], of slot: Slot) -> RingWalk.Verdict {
-        guard let conversation, !keys.isEmpty else { return .goOn }
-        underWay += 1
-        let delete = Write(.delete, for: .forever)
-        conversation.ask(
-            .batch(keys.map { KeyedWrite(key: $0, write: delete, isRequired: false) }), slot: slot,
-            tag: Self.deletions)
-        return .goOn
+    private func goOn() {
+        guard !isAsking, let conversation else { return }
+        isAsking = true
+        while let slot = unaskedLeaders.popLast() { ask(.query(.emptySlots), of: slot, .emptySlots) }
+        if parts == nil, questions.isEmpty { parts = scopes.flatMap { parts(of: $0, conversation) }.reversed() }
+        while fault == nil, questions.count < Self.questionsMax, let part = parts?.popLast() { begin(part) }
+        isAsking = false
+        if questions.isEmpty { finish(conversation) }
+    }
+
+    private func parts(of scope: WalkScope, _ conversation: RedisConversation) -> [Part] {
+        if case .space(_, let slot) = scope { return emptySlots.contains(slot) ? [] : [Part(scope: scope, slot: slot)] }
+        return emptySlots.complement.filter { scope.includes($0, for: conversation) }.map { Part(scope: scope, slot: $0) }
+    }
+
+    private func begin(_ part: Part) {
+        guard usesMarkers, part.scope.space == .database, let database = Database(in: part.slot) else {
+            let query: SlotQuery = part.scope.page(after: part.after, countMax: Self.pageMax, withExpired: true)
+            return ask(.query(query), of: part.slot, .page(part))
+        }
+        let procedure: Procedure = Procedure([RESPCommand([Array("flushdb".utf8)])], in: database, .two, isWrite: true)
+        ask(.procedure(procedure), of: part.slot, .write(part.slot, rest: nil))
+    }
+
+    private func ask(_ operation: Operation, of slot: Slot, _ question: Question) {
+        lastTag += 1
+        questions[lastTag] = question
+        conversation?.askLeader(operation, slot: slot, tag: lastTag)
     }
 
     func take(_ outcome: Outcome, of tag: Int) {
-        guard tag == Self.deletions else { return walk?.take(outcome, of: tag) ?? () }
-        underWay -= 1
-        if case .batch = outcome {} else { fault = fault ?? RedisFault(outcome) }
-        mayHaveDeleted = mayHaveDeleted || outcome.mayHaveWritten
-        finishIfDone()
+        switch (questions.removeValue(forKey: tag), outcome) {
+        case (nil, _): return
+        case (.emptySlots, .answer(.slots(let words))): emptySlots.formUnion(SlotSet(words: words) ?? SlotSet())
+        // The slots of a leader of an earlier release are asked one by one.
+        case (.emptySlots, .unsupported): break
+        case (.page(let part), .answer(.keys(let keys, let after, _))):
+            delete(keys, in: part.slot, rest: after.map { Part(scope: part.scope, slot: part.slot, after: $0) })
+        case (.write(let slot, let rest), .batch(let version, _, _)), (.write(let slot, let rest), .written(let version, _, _)):
+            mayHaveDeleted = true
+            conversation?.lastWrite = (slot, version)
+            if let rest { parts?.append(rest) }
+        default:
+            mayHaveDeleted = mayHaveDeleted || outcome.mayHaveWritten
+            fault = fault ?? RedisFault(outcome)
+        }
+        goOn()
     }
 
-    private func finishIfDone() {
-        if let onSuccess, let conversation, isWalkOver, underWay == 0, fault == nil { return onSuccess(conversation) }
-        guard isWalkOver, underWay == 0 else { return }
-        let fault = mayHaveDeleted ? fault?.afterPartialWrite : fault
-        conversation?.finish { writer in
+    private func delete(_ keys: [[UInt8]], in slot: Slot, rest: Part?) {
+        guard !keys.isEmpty else {
+            if let rest { parts?.append(rest) }
+            return
+        }
+        let delete: Write = Write(.delete, for: .forever)
+        ask(.batch(keys.map { KeyedWrite(key: $0, write: delete, isRequired: false) }), of: slot, .write(slot, rest: rest))
+    }
+
+    private func finish(_ conversation: RedisConversation) {
+        self.conversation = nil
+        // The job's reads count too: a copy may still have what a slot's leader no longer had.
+        conversation.seen?.seeUnknown()
+        if let onSuccess, fault == nil { return onSuccess(conversation) }
+        let fault: RedisFault? = mayHaveDeleted ? fault?.afterPartialWrite : fault
+        conversation.finish { writer in
             if let fault { writer.refuse(fault) } else { writer.ok() }
         }
     }

@@ -13,6 +13,15 @@ enum WalkScope {
         if case .space(_, let slot) = self { slot.index..<(slot.index + 1) } else { 0..<Slot.count }
     }
 
+    /// Nil for the keys of a sharded database 0.
+    var space: Space? {
+        switch self {
+        case .databaseZero: nil
+        case .otherDatabases: .database
+        case .space(let space, _): space
+        }
+    }
+
     func includes(_ slot: Slot, for asker: any SlotAsker) -> Bool {
         switch self {
         case .databaseZero: asker.walksOver(slot)

@@ -56,6 +56,10 @@ final class RedisNode {
     var isTurnLong: () -> Bool = { false }
     /// Why the ring has no databases but 0 yet; nil: it has.
     var obstacle: () -> String? = { nil }
+    /// Whether all members understand a `FlushMarker`.
+    var hasFlushMarkers: () -> Bool = { false }
+    /// One slot for each node that leads any.
+    var slotOfEachLeader: () -> [Slot] = { [] }
     /// The databases in one slot that this node leads.
     var databases: () -> [(database: Database, counts: KeyCounts)] = { [] }
 
