@@ -95,6 +95,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case replaceFlushedKeysUncounted = "replace-flushed-keys-uncounted"
     case dropFlushMarkersEarly = "drop-flush-markers-early"
     case swapFlushedKeys = "swap-flushed-keys"
+
     // Founding
     case foundAlone = "found-alone"
 

@@ -11,7 +11,7 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
     package static let three: FeatureLevel = FeatureLevel(rawValue: 3)
     /// Database 0 in one slot.
     package static let four: FeatureLevel = FeatureLevel(rawValue: 4)
-    /// Large keys, values and commands, and the settings of a database.
+    /// Flush markers (`FlushMarker`).
     package static let five: FeatureLevel = FeatureLevel(rawValue: 5)
 
     package let rawValue: UInt8

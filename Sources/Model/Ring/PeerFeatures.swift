@@ -90,7 +90,7 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// A role, not a capability: the sender is a gateway.
     package static let isGateway: PeerFeatures = PeerFeatures(rawValue: 1 << 31)
 
-    /// All that `FeatureLevel.five` stands for.
+    /// `SlotQuery.emptySlots`, and everything that needs `FeatureLevel.five`.
     package static let largeJobsAndCaches: PeerFeatures = PeerFeatures(rawValue: 1 << 32)
 
     /// What a gateway of this program announces.

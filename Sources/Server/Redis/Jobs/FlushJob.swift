@@ -4,8 +4,8 @@ import TorcRedis
 
 /// FLUSHALL, FLUSHDB and SCRIPT FLUSH.
 ///
-/// A one-slot database is flushed by one write, which leaves a `FlushMarker`. Everything else, and that too in a ring with an earlier
-/// release, is listed and deleted page by page. If several slots are concerned, their leaders are first asked which of them are empty.
+/// A one-slot database is flushed by one write, which leaves a `FlushMarker`. Database 0 if it is sharded, scripts, and all databases of
+/// a ring with an earlier release are listed and deleted page by page. A flush of several slots first asks their leaders which are empty.
 final class FlushJob: RedisJob {
     /// What is to be deleted in one slot.
     private struct Part {
@@ -17,7 +17,7 @@ final class FlushJob: RedisJob {
     private enum Question {
         case emptySlots
         case page(Part)
-        /// With what is left of its part.
+        /// `rest` is what remains to be deleted in the slot after this write.
         case write(Slot, rest: Part?)
     }
 
@@ -112,7 +112,7 @@ final class FlushJob: RedisJob {
 
     private func finish(_ conversation: RedisConversation) {
         self.conversation = nil
-        // The job's reads count too: a copy may still have what a slot's leader no longer had.
+        // A slot that was skipped as empty may still have keys at a lagging copy, which this client must not read.
         conversation.seen?.seeUnknown()
         if let onSuccess, fault == nil { return onSuccess(conversation) }
         let fault: RedisFault? = mayHaveDeleted ? fault?.afterPartialWrite : fault
