@@ -20,7 +20,7 @@ extension Command {
         do throws(BadCommand) { change = try SettingsChange.read(["RING"] + words.map(text)) } catch {
             throw UsageError(error.reason)
         }
-        guard let change else { throw UsageError("usage: RING [key=value]") }
+        guard let change else { throw UsageError("usage: RING [key=value …]") }
         return .settings(change)
     }
 

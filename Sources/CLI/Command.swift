@@ -83,7 +83,9 @@ enum Command: Equatable {
 
         Changes of the ring; -dry-run says what would move, and changes nothing:
         RING                         the settings that all nodes share
-        RING key=value               changes one: replicas, notify-keyspace-events, read-leases
+        RING key=value …             changes some: replicas, notify-keyspace-events, read-leases, script-time-limit
+        RING maxmemory=1gb           bounds all databases together; maxmemory-policy=allkeys-lru evicts at that bound
+        RING db1.maxmemory=100mb     bounds one; also db1.maxmemory-policy and db1.durability; =default resets a setting
         REPLICAS                     how many copies each key has
         REPLICAS n                   has each key kept on n nodes from now on, in all the ring
         REPLICAS n -when-possible    … also where there are fewer yet

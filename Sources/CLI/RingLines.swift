@@ -13,7 +13,7 @@ enum RingLines {
             "replicas=\(settings.replicas)", "\(KeyEventClasses.settingName)=\(settings.keyspaceEvents)",
             "\(RingSettings.readLeasesName)=\(settings.readLeases ? "yes" : "no")",
             "\(DatabaseLayout.settingName)=\(settings.hasSingleDatabaseZero ? DatabaseLayout.single : .sharded)",
-        ]
+        ] + settings.assignments + settings.databases.sorted { $0.key < $1.key }.flatMap { $1.assignments(for: $0) }
     }
 
     static func replicas(of settings: TorcSettings) -> [String] {
@@ -29,7 +29,7 @@ enum RingLines {
     static func lines(of change: SettingsChange, _ settings: TorcSettings) -> [String] {
         switch change {
         case .replicas: return ["each key is to have \(copies(settings.replicas)); \(progress)"]
-        case .keyEvents, .readLeases: return all(of: settings)
+        case .keyEvents, .readLeases, .parameter, .several: return all(of: settings)
         case .pin(let pin):
             guard let placed = settings.pins.first(where: { $0.slot.number == pin.slot.index }) else {
                 return ["slot \(pin.slot) is to be where the rules say; \(progress)"]

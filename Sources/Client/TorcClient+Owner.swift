@@ -29,6 +29,24 @@ extension TorcClient {
         try await tell(SettingsChange.readLeases(isOn).command)
     }
 
+    /// Bounds all databases together that have no bound of their own, as `CONFIG SET maxmemory` does.
+    /// - Parameters:
+    ///   - bytes: 0 for no bound.
+    ///   - policy: of the databases that have none of their own.
+    @discardableResult
+    public func setMaxmemory(_ bytes: UInt64, policy: TorcEvictionPolicy) async throws(TorcError) -> TorcSettings {
+        try await tell("RING \(Parameter.Name.maxmemory.text)=\(bytes) \(Parameter.Name.policy.text)=\(policy.rawValue)")
+    }
+
+    /// Replaces all settings of a database in one step.
+    @discardableResult
+    public func configure(database: Int, _ settings: TorcDatabaseSettings) async throws(TorcError) -> TorcSettings {
+        guard Database(database) != nil else {
+            throw TorcError(.invalidRequest, "a database has a number from 0 to \(Database.count - 1), not \(database)")
+        }
+        return try await tell((["RING"] + settings.assignments(for: database)).joined(separator: " "))
+    }
+
     /// Places a slot by hand, whoever comes or goes.
     /// - Parameter members: first who is to lead it; the ring adds what is missing.
     @discardableResult

@@ -21,6 +21,16 @@ public struct TorcSettings: Equatable, Sendable {
     public let readLeases: Bool
     /// True if the ring was founded with `-db0 single`: all keys of database 0 are in one slot.
     public let hasSingleDatabaseZero: Bool
+    /// The bound in bytes of all databases together that have none of their own; 0: none.
+    public let maxmemory: UInt64
+    /// Of the databases that have none of their own.
+    public let evictionPolicy: TorcEvictionPolicy
+    /// After how long a script is ended.
+    public let scriptTimeLimit: Duration
+    /// The databases that have settings of their own, by number.
+    public let databases: [Int: TorcDatabaseSettings]
+    /// The ring's parameters as `RING` takes them; empty if the node is of an earlier release.
+    package let assignments: [String]
     /// All of it, as the node sent it: one JSON object.
     public let json: String
 }
@@ -32,11 +42,28 @@ extension TorcSettings: RingAnswer {
         guard let tree = JSONReader.read(json), let replicas = tree["replicas"]?.count, let pins = tree["pins"] else {
             return nil
         }
+        let databases: [(Int, TorcDatabaseSettings)] = (tree["databases"]?.elements ?? []).compactMap { database in
+            database["number"]?.count.map { (Int(clamping: $0), TorcDatabaseSettings(database)) }
+        }
         self.init(
             change: tree["change"]?.count, replicas: Int(clamping: replicas), pins: pins.elements.compactMap { Pin($0) },
             keyspaceEvents: tree["notify_keyspace_events"]?.text ?? "", readLeases: tree["read_leases"] == .boolean(true),
             hasSingleDatabaseZero: tree[DatabaseLayout.settingName]?.text == DatabaseLayout.single.rawValue,
+            maxmemory: tree["maxmemory"]?.count ?? 0,
+            evictionPolicy: tree["maxmemory_policy"]?.text.flatMap(TorcEvictionPolicy.init) ?? .noEviction,
+            scriptTimeLimit: .milliseconds(tree["script_time_limit_ms"]?.count ?? Parameter.Name.scriptTimeLimit.defaultValue),
+            databases: Dictionary(databases) { $1 }, assignments: Self.assignments(in: tree),
             json: String(decoding: json, as: UTF8.self))
+    }
+
+    private static func assignments(in tree: JSONValue) -> [String] {
+        let fields: [(Parameter.Name, String)] = [
+            (.maxmemory, "maxmemory"), (.policy, "maxmemory_policy"), (.samples, "maxmemory_samples"),
+            (.lfuLogFactor, "lfu_log_factor"), (.lfuDecayTime, "lfu_decay_time"), (.scriptTimeLimit, "script_time_limit_ms"),
+        ]
+        return fields.compactMap { name, field in
+            (tree[field]?.count?.description ?? tree[field]?.text).map { "\(name.text)=\($0)" }
+        }
     }
 }
 

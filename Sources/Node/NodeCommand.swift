@@ -27,6 +27,15 @@ enum NodeCommand {
                 .value(
                     "db0", "sharded|single", \.layout, .name,
                     "where a new ring keeps database 0: spread over all nodes, or in one slot, as a single Redis"),
+                .value(
+                    "maxmemory", "SIZE", \.maxmemory, .parameter(.init(.maxmemory)),
+                    "the bound of all databases together, as in Redis, if the ring has none yet; CONFIG SET changes it"),
+                .value(
+                    "maxmemory-policy", "POLICY", \.maxmemoryPolicy, .parameter(.init(.policy)),
+                    "what is evicted at that bound, such as allkeys-lru, if the ring has no policy yet"),
+                .value(
+                    "ring-settings", "NAME=VALUE[,…]", \.ringSettings, .list(of: .assignment),
+                    "other settings that the ring has no value for yet, such as db1.maxmemory=100mb; torc RING changes them"),
                 .value("fsync", "always|everysec|never", \.fsync, .name, "when a write counts as durable"),
                 .value("zone", "NAME", \.zone, .zone, "copies of a key are spread over zones"),
                 .value("weight", "N", \.weight, .integer(in: 1...64), "how many times an ordinary share to take"),

@@ -52,3 +52,27 @@ extension ValueKind where Value == SentinelName {
             format: { $0.description })
     }
 }
+
+extension ValueKind where Value == Parameter {
+    /// The value of one parameter.
+    static func parameter(_ key: Parameter.Key) -> ValueKind {
+        ValueKind(
+            form: key.name == .maxmemory ? .quantity : .text,
+            parse: { text throws(InvalidValue) in
+                do throws(BadCommand) { return try Parameter(key, text: text) } catch { throw InvalidValue(error.reason) }
+            },
+            format: { $0.valueText })
+    }
+
+    /// `name=value` for any parameter.
+    static var assignment: ValueKind {
+        ValueKind(
+            parse: { text throws(InvalidValue) in
+                do throws(BadCommand) {
+                    if let parameter = try Parameter(assignment: text) { return parameter }
+                } catch { throw InvalidValue(error.reason) }
+                throw InvalidValue("not a setting and its value, such as script-time-limit=5000 or db1.maxmemory=100mb")
+            },
+            format: { $0.assignment })
+    }
+}

@@ -284,4 +284,4 @@ class WithFaults(Case):
         keys = [b'brief%02d' % number for number in range(30)]
         self.client(here, *[[b'SET', key, b'1', b'PX', b'1'] for key in keys])
         self.assertEqual(sorted(message[2] for message in subscriber.hear(len(keys))), keys)
-        self.assertEqual(run(torc, 20)[1], f'replicas=3\n{EVENTS}=xE\nread-leases=no\ndb0=sharded\n')
+        self.assertEqual(run(torc, 20)[1].splitlines()[:4], ['replicas=3', f'{EVENTS}=xE', 'read-leases=no', 'db0=sharded'])

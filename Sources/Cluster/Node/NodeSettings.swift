@@ -15,6 +15,8 @@ package struct NodeSettings: Sendable {
     package var storedLayout: DatabaseLayout = .sharded
     /// True if the node answers clients as a Redis Cluster, which needs a sharded database 0.
     package var redirectsClients: Bool = false
+    /// From the flags and the configuration file. Each applies only if the ring has no value for it.
+    package var parameters: Parameters = Parameters()
     /// After how long a dead node's slots go to others.
     package var evictAfter = Duration.seconds(60)
     /// How long a departure may take before it is given up.

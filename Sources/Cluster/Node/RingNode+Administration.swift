@@ -30,7 +30,7 @@ extension RingNode {
         default:
             let known =
                 "REPLICAS [n [-when-possible]], PIN slot id …, UNPIN slot, PINS, HISTORY, QUERY n, FORGET id, LEAVE id [-cancel], "
-                + "RING [key=value] or REPAIR [-accept-loss|-accept-incomplete|-take id]"
+                + "RING [key=value …] or REPAIR [-accept-loss|-accept-incomplete|-take id]"
             onAdministered(token, .refused("unknown command; it is \(known)"))
         }
     }

@@ -180,6 +180,7 @@ extension RingHistory.State {
         case .pin(let pin): settings?.pins.contains(pin) == true
         case .keyEvents(let classes): settings?.keyEvents == classes
         case .readLeases(let isOn): settings?.readLeases == isOn
+        case .parameter(let parameter): settings?.parameters[parameter.key] == parameter.value
         }
     }
 }

@@ -58,8 +58,8 @@ extension RingNode {
             switch end {
             case .written(let history), .unchanged(let history):
                 if let settings = history.state.settings { adopt(settings) }
-                guard case .keyEvents = wish else { return take(tellSettings()) }
-                // The next write may be at any node, and is to have its event.
+                guard wish.affectsWrites else { return take(tellSettings()) }
+                // The next write may be at any node, and is to go by the new settings.
                 spreadSettings()
                 channels.whenHeard { [unowned self] in take(tellSettings()) }
             case .failed(let reason): take(.refused(reason))
@@ -86,7 +86,8 @@ extension RingNode {
             throw RefusedChange(
                 reason: "\(lack); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
         case .pin(let pin): try check(pin)
-        case .keyEvents, .readLeases: break
+        case .keyEvents, .readLeases, .parameter: break
+        case .several(let changes): for change in changes { try check(change) }
         }
     }
 
@@ -104,15 +105,19 @@ extension RingNode {
         case .readLeases(let isOn):
             guard history.state.settings?.readLeases ?? false != isOn else { return }
             record(.readLeases(isOn), "\(RingSettings.readLeasesName) is \(isOn ? "on" : "off")", in: &history)
+        case .parameter(let parameter):
+            guard history.state.settings?.parameters[parameter.key] != parameter.value else { return }
+            record(.parameter(parameter), "\(parameter.key.text) is \(parameter.valueText)", in: &history)
+        case .several(let changes): for change in changes { try write(change, into: &history) }
         }
     }
 
     /// A ring's settings begin with its number of replicas.
-    private func record(_ change: RingHistory.Change, _ words: String, in history: inout RingHistory) {
+    func record(_ change: RingHistory.Change, _ words: String, by author: String = "an operator", in history: inout RingHistory) {
         if history.state.settings == nil {
             history.add(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")", at: ringTime)
         }
-        history.add(change, "\(words), by an operator at \(me)", at: ringTime)
+        history.add(change, "\(words), by \(author) at \(me)", at: ringTime)
     }
 
     /// Nil: there are enough nodes, and where they are in zones, enough of these.
@@ -125,5 +130,15 @@ extension RingNode {
 
     func tellSettings() -> AdministrationAnswer {
         .told(.settings(sharedSettings ?? RingSettings(number: 0, replicas: replicas)))
+    }
+}
+
+extension SettingsChange {
+    fileprivate var affectsWrites: Bool {
+        switch self {
+        case .replicas, .pin, .readLeases: false
+        case .keyEvents, .parameter: true
+        case .several(let changes): changes.contains(where: \.affectsWrites)
+        }
     }
 }

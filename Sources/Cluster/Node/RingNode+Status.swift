@@ -33,7 +33,7 @@ extension RingNode {
             figures: (replicator.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] } ?? [])
                 + gatewayFigures,
             warnings: reachWarnings + ownClock.warnings + addressWarnings + replicator.shortageWarnings + replicator.lagWarnings
-                + settingsWarnings)
+                + settingsWarnings + parameterWarnings)
             + host.condition
     }
 

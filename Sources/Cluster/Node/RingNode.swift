@@ -42,6 +42,7 @@ package final class RingNode {
     package internal(set) var sharedSettings: RingSettings? {
         didSet {
             replicator.leases.isOn = sharedSettings?.readLeases == true || settings.replication.alwaysUsesLeases
+            replicator.parameters = sharedSettings?.parameters ?? Parameters()
             onSettings()
         }
     }
@@ -53,6 +54,8 @@ package final class RingNode {
     /// The version of the ring's history that this node has read as its primary, and what it comes to.
     var seenHistory: (version: Version, state: RingHistory.State)?
     var isWritingHistory = false
+    /// When `settings.parameters` are next offered to the ring; nil once it has a value for each.
+    var nextParameterOffer: Instant? = .zero
     var knownUsers = KnownUsers()
     /// Hears that `users` or `knowsUsers` have changed. `isLate`: the ring may have gone by these users for a while.
     package var onUsers: (_ isLate: Bool) -> Void = { _ in }
@@ -192,6 +195,7 @@ package final class RingNode {
         tellOfDisk()
         evictTheLongDead()
         watchHistory()
+        offerParameters()
         watchUsers()
         expireInquiries()
         advanceSurveys()

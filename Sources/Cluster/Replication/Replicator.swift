@@ -15,6 +15,8 @@ import TorcWire
 package final class Replicator {
     package let me: Member
     package let settings: ReplicatorSettings
+    /// The ring's, as this node last heard them.
+    package internal(set) var parameters: Parameters = Parameters()
     let store: any Store
     let isPersistent: Bool
     let outbox: any Outbox

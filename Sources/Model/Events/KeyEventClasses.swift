@@ -13,6 +13,7 @@ package struct KeyEventClasses: OptionSet, Sendable {
     private static let sortedSet = Self(rawValue: 1 << 5)
     private static let stream = Self(rawValue: 1 << 8)
     private static let expired = Self(rawValue: 1 << 6)
+    private static let evicted: KeyEventClasses = Self(rawValue: 1 << 7)
     private static let new = Self(rawValue: 1 << 10)
     /// `A`: from `g` to `d`.
     private static let usual = Self(rawValue: 1 << 10 - 1)
@@ -53,6 +54,7 @@ package struct KeyEventClasses: OptionSet, Sendable {
         case .set, .setrange, .setbit, .incrby, .incrbyfloat, .append, .pfadd: contains(.string)
         case .del, .expire, .persist, .copyTo, .renameFrom, .renameTo, .moveFrom, .moveTo: contains(.generic)
         case .expired: contains(.expired)
+        case .evicted: contains(.evicted)
         case .new: contains(.new)
         case .lpush, .rpush, .lpop, .rpop, .linsert, .lset, .lrem, .ltrim, .sortstore: contains(.list)
         case .sadd, .srem, .spop, .sinterstore, .sunionstore, .sdiffstore: contains(.set)

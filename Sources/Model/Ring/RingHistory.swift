@@ -23,6 +23,8 @@ package struct RingHistory: Equatable, Sendable {
         case keyEvents(KeyEventClasses)
         /// Whether leaders use read leases from then on.
         case readLeases(Bool)
+        /// A parameter's value from then on.
+        case parameter(Parameter)
     }
 
     package struct Item: Equatable, Sendable {
@@ -64,6 +66,10 @@ package struct RingHistory: Equatable, Sendable {
                 let level: FeatureLevel = max(.three, settings?.level ?? .two)
                 settings?.level = level
                 settings?.readLeases = isOn
+            case .parameter(let parameter):
+                let level: FeatureLevel = max(.five, settings?.level ?? .two)
+                settings?.level = level
+                settings?.parameters.set(parameter)
             }
             settings?.number = item.number
         }
@@ -165,6 +171,9 @@ extension RingHistory.Item: WireFormat {
         case .readLeases(let isOn):
             writer.write(UInt8(5))
             writer.write(UInt8(isOn ? 1 : 0))
+        case .parameter(let parameter):
+            writer.write(UInt8(6))
+            writer.write(parameter)
         }
         writer.write(words)
     }
@@ -180,6 +189,7 @@ extension RingHistory.Item: WireFormat {
         case 3: change = .pin(try reader.read())
         case 4: change = .keyEvents(KeyEventClasses(rawValue: try reader.readUInt16()))
         case 5: change = .readLeases(try reader.readUInt8() != 0)
+        case 6: change = .parameter(try reader.read())
         default: throw .invalid("change")
         }
         words = try reader.readString(max: Self.wordsBytesMax)

@@ -36,6 +36,8 @@ package struct RingSettings: Equatable, Sendable {
     package internal(set) var readLeases: Bool = false
     /// Chosen when the ring was founded; no change touches it.
     package private(set) var layout: DatabaseLayout = .sharded
+    /// Memory limits, eviction policies, durability and the time limit of scripts.
+    package internal(set) var parameters: Parameters = Parameters()
 
     /// The first settings of a ring with database 0 in one slot. A sharded ring has none until its history begins.
     package static func foundingSingle(replicas: Int) -> RingSettings {
@@ -66,6 +68,7 @@ package struct RingSettings: Equatable, Sendable {
             readLeases = try reader.readUInt8() != 0 && level >= .three
         }
         if level >= .four, !reader.isAtEnd { layout = try reader.readUInt8() != 0 ? .single : .sharded }
+        if level >= .five, !reader.isAtEnd { parameters = try reader.read() }
         // Later releases may write more behind it.
         guard number > 0, (1...Self.replicasMax).contains(replicas), zip(pins, pins.dropFirst()).allSatisfy({ $0.slot < $1.slot })
         else { throw .invalid("settings of the ring") }
@@ -82,6 +85,7 @@ package struct RingSettings: Equatable, Sendable {
             writer.write(UInt8(readLeases ? 1 : 0))
         }
         if level >= .four { writer.write(UInt8(layout == .single ? 1 : 0)) }
+        if level >= .five { writer.write(parameters) }
         return writer.bytes
     }
 }

@@ -6,14 +6,22 @@ package enum SettingsChange: Equatable, Sendable {
     case pin(RingSettings.Pin)
     case keyEvents(KeyEventClasses)
     case readLeases(Bool)
+    case parameter(Parameter)
+    /// Changes that `RING` takes as `name=value`, made in one step.
+    case several([SettingsChange])
 
     /// The level that all members must have.
     package var level: FeatureLevel {
         switch self {
         case .replicas, .pin, .keyEvents: .two
         case .readLeases: .three
+        case .parameter: .five
+        case .several(let changes): changes.map(\.level).max() ?? .two
         }
     }
+
+    /// All of `changes` in one step.
+    package init(all changes: [SettingsChange]) { self = changes.count == 1 ? changes[0] : .several(changes) }
 }
 
 extension SettingsChange {
@@ -23,9 +31,15 @@ extension SettingsChange {
         case .replicas(let count, let whenPossible): "REPLICAS \(count)" + (whenPossible ? " -when-possible" : "")
         case .keyEvents(let classes): "RING \(KeyEventClasses.settingName)=\(classes.text)"
         case .readLeases(let isOn): "RING \(RingSettings.readLeasesName)=\(isOn ? "yes" : "no")"
+        case .parameter(let parameter): "RING \(parameter.assignment)"
+        case .several(let changes): (["RING"] + changes.map(\.assignment)).joined(separator: " ")
         case .pin(let pin) where pin.nodes.isEmpty: "UNPIN \(pin.slot)"
         case .pin(let pin): "PIN \(pin.slot) \(pin.nodes.map(\.text).joined(separator: " "))"
         }
+    }
+
+    private var assignment: String {
+        if case .replicas(let count, _) = self { "replicas=\(count)" } else { String(command.dropFirst("RING ".count)) }
     }
 
     /// - Parameter words: of a command.
@@ -40,12 +54,16 @@ extension SettingsChange {
             }
             return .replicas(count, whenPossible: rest.count == 2)
         case "PIN" where rest.count > 1, "UNPIN" where rest.count == 1: return .pin(try pin(rest[0], Array(rest.dropFirst())))
-        case "RING" where rest.count == 1: return try assignment(rest[0])
+        case "RING" where !rest.isEmpty:
+            return SettingsChange(all: try rest.map { word throws(BadCommand) in try assignment(word) }.compactMap(\.self))
         default: return nil
         }
     }
 
     private static func assignment(_ word: String) throws(BadCommand) -> SettingsChange? {
+        do throws(BadCommand) {
+            if let parameter = try Parameter(assignment: word) { return .parameter(parameter) }
+        } catch { throw BadCommand("\(error.reason); nothing was changed") }
         let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
         switch (parts[0].lowercased(), parts.count) {
         case ("replicas", 2): return try read(["REPLICAS", parts[1]])
@@ -57,9 +75,10 @@ extension SettingsChange {
         case (RingSettings.readLeasesName, 2) where ["yes", "no"].contains(parts[1].lowercased()):
             return .readLeases(parts[1].lowercased() == "yes")
         default:
+            let others: [String] = Parameter.Name.ofRing.map(\.text) + Parameter.Name.ofDatabase.map { "dbN.\($0.text)" }
             throw BadCommand(
-                "it is replicas=N, \(KeyEventClasses.settingName)=LETTERS or \(RingSettings.readLeasesName)=yes|no, not \(word); "
-                    + "nothing was changed")
+                "it is replicas=N, \(KeyEventClasses.settingName)=LETTERS, \(RingSettings.readLeasesName)=yes|no or name=value "
+                    + "for one of \(others.joined(separator: ", ")), not \(word); nothing was changed")
         }
     }
 

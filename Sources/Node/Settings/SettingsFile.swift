@@ -29,6 +29,8 @@ struct SettingsFile {
         for entry in entries {
             if entry.key == SettingsFile.nodesKey {
                 try readNodes(entry)
+            } else if entry.key == ListedDatabases.key {
+                try readDatabases(entry)
             } else if let key = keys.first(where: { $0.name == entry.key }) {
                 settings.append(try setting(entry, key))
             } else {
@@ -64,6 +66,13 @@ struct SettingsFile {
     private static func advice(_ written: String, among names: [String]) -> String {
         if let name = Nearest.name(to: written, among: names) { return "; the nearest is \(name)" }
         return names.count > 8 ? "; torc-node -help shows all" : "; there are \(names.joined(separator: ", "))"
+    }
+
+    /// Adds them to what `ring-settings` says, which stands above all tables and so has been read.
+    private mutating func readDatabases(_ entry: TOMLEntry) throws(SettingsError) {
+        let listed: [String] = try ListedDatabases(entry, in: path).parameters.map(\.assignment)
+        let items: [String] = settings.filter { $0.name == ListedDatabases.flag }.map(\.text) + listed
+        settings.append(FileSetting(name: ListedDatabases.flag, text: items.joined(separator: ","), place: entry.place))
     }
 
     // MARK: Nodes

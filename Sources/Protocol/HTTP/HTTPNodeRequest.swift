@@ -70,6 +70,7 @@ extension HTTPNodeRequest {
             }
             _ = try HTTPQuery(target, known: [])
             self = .purge
+        case "/cluster/settings" where message.method == "POST": self = .settings(try Self.parameters(target))
         case "/cluster/settings": self = try Self.reading(.inquiry("PINS"), message, target)
         case "/cluster/move":
             try message.mustPost()
@@ -169,6 +170,17 @@ extension HTTPNodeRequest {
     private static func replicas(_ name: String, _ query: HTTPQuery) throws(HTTPFault) -> SettingsChange {
         let flag = try query.flag("when-possible") ? ["-when-possible"] : []
         return try read(["REPLICAS", "\(try query.integer(name, or: 0))"] + flag)
+    }
+
+    /// Those of the ring, or with `database` those of that one.
+    private static func parameters(_ target: HTTPTarget) throws(HTTPFault) -> SettingsChange {
+        let isOfDatabase: Bool = target.parameters.contains { $0.name == "database" }
+        let names: [String] = (isOfDatabase ? Parameter.Name.ofDatabase : Parameter.Name.ofRing).map(\.text)
+        let query: HTTPQuery = try HTTPQuery(target, known: ["database"] + names)
+        let prefix: String = isOfDatabase ? "db\(try query.database().number)." : ""
+        let words: [String] = names.compactMap { name in query.text(name).map { "\(prefix)\(name)=\($0)" } }
+        guard !words.isEmpty else { throw HTTPFault(.badRequest, "give at least one of \(names.joined(separator: ", "))") }
+        return try read(["RING"] + words)
     }
 
     private static func pin(_ query: HTTPQuery) throws(HTTPFault) -> SettingsChange {

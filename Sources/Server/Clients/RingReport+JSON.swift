@@ -14,6 +14,7 @@ extension RingReport {
             text.add("notify_keyspace_events", settings.keyEvents.text)
             text.add("read_leases", settings.readLeases)
             text.add("db0", settings.layout.rawValue)
+            settings.parameters.write(to: &text)
         case .history(let changes): text.addObjects("changes", changes) { $0.write(to: &$1) }
         case .past(let past): past.write(to: &text)
         }
@@ -49,13 +50,33 @@ extension RingHistory.Item {
         case .node(let record): node = record
         case .replicas(let count): replicas = count
         case .pin(let place): pin = place
-        case .keyEvents, .readLeases: break
+        case .keyEvents, .readLeases, .parameter: break
         }
         object.addObject("node", node) { $0.write(to: &$1) }
         object.add("replicas", replicas)
         object.addObject("pin", pin) { $0.write(to: &$1) }
         if case .keyEvents(let classes) = change { object.add("notify_keyspace_events", classes.text) }
         if case .readLeases(let isOn) = change { object.add("read_leases", isOn) }
+        if case .parameter(let parameter) = change { object.add("setting", parameter.assignment) }
+    }
+}
+
+extension Parameters {
+    /// A database's `maxmemory` and policy are null where it goes by the ring's.
+    fileprivate func write(to object: inout JSONObject) {
+        object.add("maxmemory", Int(clamping: maxmemory))
+        object.add("maxmemory_policy", policy.name)
+        object.add("maxmemory_samples", samples)
+        object.add("lfu_log_factor", Int(clamping: lfuLogFactor))
+        object.add("lfu_decay_time", Int(clamping: lfuDecayMinutes))
+        object.add("script_time_limit_ms", Int(clamping: scriptTimeLimitMilliseconds))
+        object.addObjects("databases", configuredDatabases) { number, object in
+            let database: OfDatabase = self[Database(number: number)]
+            object.add("number", Int(number))
+            object.add("maxmemory", database.maxmemory.map { Int(clamping: $0) })
+            object.add("maxmemory_policy", self[Parameter.Key(.policy, of: number)] == nil ? nil : database.policy.name)
+            object.add("durability", database.durability.name)
+        }
     }
 }
 

@@ -77,6 +77,8 @@ extension TorcNode: RingView {
             ("replicas", "\(ringNode.replicas)"), ("memory", "\(options.memoryBytes)"),
             (KeyEventClasses.settingName, ringNode.sharedSettings?.keyEvents.text ?? ""),
             (RingSettings.readLeasesName, ringNode.sharedSettings?.readLeases == true ? "yes" : "no"),
-        ]
+        ] + ringParameters.listing.map { ($0.key.text, $0.valueText) }
     }
+
+    var ringParameters: Parameters { ringNode.replicator.parameters }
 }

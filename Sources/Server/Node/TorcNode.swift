@@ -94,6 +94,7 @@ final class TorcNode {
         if options.role == .gateway { settings.becomeGateway() }
         settings.replicas = options.replicas
         settings.layout = options.layout
+        settings.parameters = options.parameters
         settings.storedLayout = identity.folder?.layout ?? .sharded
         settings.redirectsClients = options.redisCluster
         settings.evictAfter = options.evictAfter

@@ -37,6 +37,10 @@ package struct NodeOptions {
     package var replicas = 3
     /// Where a new ring keeps database 0.
     package var layout: DatabaseLayout = .sharded
+    /// The ring's `maxmemory` and its policy, and any other parameters; each applies if the ring has no value for it.
+    package var maxmemory: Parameter?
+    package var maxmemoryPolicy: Parameter?
+    package var ringSettings: [Parameter] = []
     package var fsync = SyncPolicy.always
     package var zone = ""
     package var weight = 1
@@ -91,6 +95,8 @@ package struct NodeOptions {
     package static let version = Product.version
     /// The first digits of the commit that the program was built from, or nil if that is unknown.
     static let commit: String? = torc_commit().map { String(cString: $0) }
+
+    var parameters: Parameters { Parameters(ringSettings + [maxmemory, maxmemoryPolicy].compactMap(\.self)) }
 
     /// Where the data is kept: one folder a node, also where several of one machine start in one place.
     package func dataPath(port: UInt16) -> String { data ?? "./data/\(id ?? "node-\(port)")" }

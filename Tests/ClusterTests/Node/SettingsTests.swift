@@ -65,6 +65,31 @@ final class SettingsTests: XCTestCase {
         XCTAssertEqual(Set(later.map { $0.node?.replicas }), [2])
     }
 
+    func test_parameters_holdAtEveryNodeOnceAnswered_andSurviveARestartOfAll() throws {
+        let ring = nodes.makeRing(3, slots: Self.slots)
+        guard case .told = administer("RING script-time-limit=500 db1.durability=async", at: ring[1]) else {
+            return XCTFail("refused")
+        }
+        let wanted = ["script-time-limit=500", "db1.durability=async"]
+        for host in ring { XCTAssertEqual(host.node?.replicator.parameters.assigned.map(\.assignment), wanted) }
+        nodes.run(until: { false }, within: .seconds(1))
+        for host in ring { nodes.kill(host) }
+        for host in try ring.map({ try nodes.restart($0) }) {
+            XCTAssertEqual(host.node?.replicator.parameters.assigned.map(\.assignment), wanted)
+        }
+    }
+
+    func test_parameters_ofANodesConfiguration_onlyFillInWhatTheRingLacks() throws {
+        let ring = nodes.makeRing(3, slots: Self.slots)
+        guard case .told = administer("RING db1.maxmemory=1000", at: ring[1]) else { return XCTFail("refused") }
+        var settings = TestNodes.settings(4, replicas: 3)
+        settings.slots = Self.slots
+        settings.parameters = Parameters([1, 2].map { Parameter(.init(.maxmemory, of: $0), 5) })
+        _ = nodes.join(settings, through: ring[0])
+        let wanted = ["db1.maxmemory=1000", "db2.maxmemory=5"]
+        XCTAssertTrue(nodes.run(until: { ring[2].node?.replicator.parameters.assigned.map(\.assignment) == wanted }))
+    }
+
     func test_whatTheRingHasTooFewNodesFor_isRefused_orWaits() {
         let ring = nodes.makeRing(2, slots: Self.slots)
         XCTAssertTrue(nodes.run(until: { ring.allSatisfy { $0.node?.sharedSettings != nil } }))

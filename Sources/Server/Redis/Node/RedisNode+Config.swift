@@ -22,7 +22,7 @@ extension RedisNode {
             ("slowlog-log-slower-than", "\(diagnosis.slowLog.threshold)"), ("slowlog-max-len", "\(diagnosis.slowLog.length)"),
             ("latency-monitor-threshold", "\(diagnosis.latencyThreshold)"),
             ("client-output-buffer-limit", "normal 0 0 0 slave 0 0 0 pubsub \(clients?.limits.subscriberBytesMax ?? 0) 0 0"),
-            ("databases", "\(Database.count)"), ("maxmemory", "0"), ("maxmemory-policy", "noeviction"), ("save", ""),
+            ("databases", "\(Database.count)"), ("save", ""),
             ("requirepass", ""), ("acllog-max-len", "\(clients?.access.log.length ?? 0)"),
             ("acl-pubsub-default", "resetchannels"),
             ("timeout", "0"), ("tcp-keepalive", "60"), ("enable-debug-command", allowsDebug ? "yes" : "no"),
@@ -69,12 +69,14 @@ extension RedisNode {
         guard command.count % 2 == 0 else { throw .syntax }
         var names: Set<String> = []
         var changes: [() -> Void] = []
-        var shared: (name: String, change: SettingsChange)?
+        var wishes: [(name: String, change: SettingsChange)] = []
         var passwordRule: [UInt8]?
         var forPeers: [[UInt8]] = []
         for index in stride(from: 2, to: command.count, by: 2) {
             let (name, value) = (command.slice(index).text.lowercased(), command.slice(index + 1))
-            guard let present = parameters.first(where: { $0.name == name })?.value else {
+            // A database's parameters are listed only once they are set.
+            let unlisted: String? = Parameter.Key(name) == nil ? nil : Parameter.resetWord
+            guard let present = parameters.first(where: { $0.name == name })?.value ?? unlisted else {
                 throw RedisFault("ERR Unknown option or number of arguments for CONFIG SET - '", command.slice(index), "'")
             }
             guard names.insert(name).inserted else { throw .setting(name, "duplicate parameter") }
@@ -90,8 +92,10 @@ extension RedisNode {
                 continue
             }
             if case .keyEvents(let classes) = wish, classes.text == present { continue }
-            if let shared { throw .setting(name, "set it apart from \(shared.name)") }
-            shared = (name, wish)
+            wishes.append((name, wish))
+        }
+        let shared: (name: String, change: SettingsChange)? = wishes.first.map {
+            ($0.name, SettingsChange(all: wishes.map(\.change)))
         }
         if !forPeers.isEmpty {
             let question: CommandQuestion = CommandQuestion(RESPCommand([command[0], command[1]] + forPeers))
@@ -123,7 +127,9 @@ extension RedisNode {
         case RingSettings.readLeasesName:
             guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
             return .readLeases(value.means("yes"))
-        default: return nil
+        default:
+            guard let key = Parameter.Key(name) else { return nil }
+            do { return .parameter(try Parameter(key, text: value.text)) } catch { throw .setting(name, error.reason) }
         }
     }
 

@@ -51,6 +51,7 @@ protocol RingView: AnyObject {
     func measure(_ text: inout MetricsText)
     /// Settings under the names that CONFIG shows.
     var parameters: [(name: String, value: String)] { get }
+    var ringParameters: Parameters { get }
     /// Changes what all nodes go by, and calls `take` with what that came to.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)
 }

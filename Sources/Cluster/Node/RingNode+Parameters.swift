@@ -1,0 +1,49 @@
+import TorcModel
+
+/// Parameters from a node's flags and configuration file.
+///
+/// Invariant: they only fill in what the ring has no value for. So a restart with an old file never undoes an operator's change.
+extension RingNode {
+    /// Longer than a change of the history can take.
+    private static let offerTimeout: Duration = .seconds(30)
+    private static let offerInterval: Duration = .milliseconds(250)
+
+    /// Every tick.
+    func offerParameters() {
+        guard let time = nextParameterOffer, time <= now, isInRing, let known = sharedSettings?.parameters else { return }
+        guard settings.parameters.assigned.contains(where: { known[$0.key] == nil }) else { return endOffer(known) }
+        nextParameterOffer = now + Self.offerInterval
+        guard obstacle(to: .five) == nil else { return }
+        nextParameterOffer = now + Self.offerTimeout
+        changeHistory({ [unowned self] in addUnsetParameters(to: &$0) }) { [unowned self] end in
+            switch end {
+            case .written(let history), .unchanged(let history): endOffer(history.state.settings?.parameters ?? known)
+            case .failed, .unknown: nextParameterOffer = now + Self.offerInterval
+            }
+        }
+    }
+
+    /// For STATUS, while an older release keeps the ring from taking them.
+    var parameterWarnings: [String] {
+        guard nextParameterOffer != nil, !settings.parameters.assigned.isEmpty, let obstacle = obstacle(to: .five) else {
+            return []
+        }
+        return ["the ring settings of this node's configuration do not apply yet: \(obstacle)"]
+    }
+
+    private func addUnsetParameters(to history: inout RingHistory) {
+        let known: Parameters? = history.state.settings?.parameters
+        for parameter in settings.parameters.assigned where known?[parameter.key] == nil {
+            record(
+                .parameter(parameter), "\(parameter.key.text) is \(parameter.valueText)", by: "the configuration", in: &history)
+        }
+    }
+
+    private func endOffer(_ known: Parameters) {
+        nextParameterOffer = nil
+        for parameter in settings.parameters.assigned where known[parameter.key] != parameter.value {
+            let present: String = Parameter(parameter.key, known[parameter.key]).assignment
+            host.note(.warning("the ring has \(present), and keeps it; to change that: torc RING \(parameter.assignment)"))
+        }
+    }
+}
