@@ -1,10 +1,23 @@
 /// Every bound on what a client or a peer may send or make a node keep, in one place. Each is checked
 /// before anything is allocated and has its own error.
 package enum Limits {
-    package static let keyBytesMax = 4 * 1024
-    /// What an entry may be called: longer names than keys of clients are the ring's own (`RingSettings`).
+    package static let keyBytesMax = 64 * 1024
+    /// The name of an entry: a key behind the prefix of its `Space`.
     package static let nameBytesMax = keyBytesMax + 64
-    package static let valueBytesMax = 16 * 1024 * 1024
+    /// A string, or an element of a collection.
+    package static let valueBytesMax = 128 * 1024 * 1024
+    /// The reply of one command, script or transaction.
+    package static let replyBytesMax: Int = 512 * 1024 * 1024
+
+    // The limits below feature level five. A node of such a release closes a link on which anything larger arrives. Do not change them.
+    package static let formerKeyBytesMax: Int = 4 * 1024
+    package static let formerNameBytesMax: Int = formerKeyBytesMax + 64
+    /// Also of a reply.
+    package static let formerValueBytesMax: Int = 16 * 1024 * 1024
+    package static let formerProcedureBytesMax: Int = formerValueBytesMax + 64 * 1024
+    /// The effects and the reply of one write together.
+    package static let formerEntryBytesMax: Int = 24 * 1024 * 1024
+
     /// A value of so many bytes is a large one: it is not copied where it can be shared, and has a digest.
     package static let largeValueBytes = 64 * 1024
     /// A JSON request: a value may be escaped (`\u00XX`: six bytes for one) or base64, beside key and rest.
@@ -20,11 +33,8 @@ package enum Limits {
     package static let jsonRefusedBytesMax = 64 * 1024
     /// A hundred years.
     package static let ttlSecondsMax: UInt64 = 3_153_600_000
-    /// One frame between two nodes: the largest request (a compare-and-set names two values), or everything
-    /// of one turn cut into frames.
-    package static let frameBytesMax = 2 * valueBytesMax + keyBytesMax + 64 * 1024
-    /// All words of one command of a Redis client.
-    package static let respCommandBytesMax = 4 * valueBytesMax
+    /// One frame between two nodes: the largest request, reply or log entry, and room for what else the frame holds.
+    package static let frameBytesMax = procedureBytesMax + valueBytesMax
     package static let clientsMax = 10_000
     /// At one node.
     package static let gatewaysMax: Int = 2_000
@@ -38,6 +48,10 @@ package enum Limits {
     package static let requestsInFlightMax = 65_536
     /// Frames that wait for a peer; then its connection is closed, and sync mends the rest.
     package static let peerOutputBytesMax = 256 * 1024 * 1024
+    /// What may wait for a peer on top of that because of large messages (`PeerLink.burstBytes`).
+    package static let peerBurstBytesMax: Int = 3 * procedureBytesMax
+    /// The most that one write or reply counts towards a bound on what is under way, so that it cannot use up the bound alone.
+    package static let countedBytesMax: Int = 32 * 1024 * 1024
     /// Committed entries that a node keeps in its log to catch a peer up from.
     package static let backlogBytesMax = 64 * 1024 * 1024
     /// Values that a primary holds for reads that wait for their majority; then `busy`.
@@ -48,12 +62,12 @@ package enum Limits {
     package static let pendingBytesPerSlotMax = 128 * 1024 * 1024
     /// Writes of one batch.
     package static let batchWritesMax = 4_096
-    /// Keys and values of one batch together: one of each has room, whatever they are.
-    package static let batchBytesMax = valueBytesMax + nameBytesMax
+    /// Keys and values of one batch together.
+    package static let batchBytesMax = procedureBytesMax
     /// A value in an answer that is remembered with its request id; of a longer one the version is.
     package static let rememberedValueBytesMax = 128
-    /// The words of a procedure, with its scripts: a key and a value have room, whatever they are.
-    package static let procedureBytesMax = valueBytesMax + 64 * 1024
+    /// The words of one command, script or transaction, with the texts of its scripts.
+    package static let procedureBytesMax = 512 * 1024 * 1024
     /// Its effects and its reply together: they are one entry of the log, which has to fit into a frame with others.
     package static let procedureEntryBytesMax = 24 * 1024 * 1024
     /// Processor time of a script, and after which no further command of a procedure begins. Nothing else happens on the node

@@ -12,6 +12,8 @@ import TorcUV
 final class Connection {
     /// Requests on the wire at a time; the others stay where they can still go to another server.
     private static let sentMax = 1_024
+    /// About 8 MiB a second: half of what a node assumes, so that the node gives up first.
+    private static let bytesPerMillisecondMin: Int = 8 << 10
 
     let server: NodeAddress
     private unowned let session: Session
@@ -31,6 +33,7 @@ final class Connection {
     var failures = 0
     /// What the system had not taken of what was written, when that was looked at last.
     private var unsentBytes = 0
+    private var allowance: (span: UInt64, end: UInt64) = (0, 0)
     /// Whether a request was answered on it: then its server may be tried again when it breaks. What stands behind a balancer's
     /// address is another node each time.
     private(set) var hasAnswered = false
@@ -76,6 +79,13 @@ final class Connection {
         let left = stream.writeQueueBytes
         if left < unsentBytes { heardAt = time }
         unsentBytes = left
+    }
+
+    /// The extra time, in milliseconds, that requests get while large ones or large answers are under way on this connection.
+    func sizeAllowance(at time: UInt64) -> UInt64 {
+        let span: UInt64 = UInt64(sent.all.reduce(framer.pendingBytes) { $0 + $1.bytes.count } / Self.bytesPerMillisecondMin)
+        if span >= allowance.span || time >= allowance.end { allowance = (span, time + span) }
+        return allowance.span
     }
 
     /// Takes out requests that have not been sent.

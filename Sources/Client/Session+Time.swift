@@ -19,16 +19,17 @@ extension Session {
     private func look(at connection: Connection, _ time: UInt64) {
         connection.noteUploads(at: time)
         // The answer to the first one would be the next; what came later on this connection waits behind it.
-        let isLate = connection.sent.first.map { $0.deadline <= time } ?? false
-        for exchange in connection.abandon(where: { $0.mayRepeat && $0.deadline <= time }) {
+        let clock: UInt64 = time - min(connection.sizeAllowance(at: time), time)
+        let isLate = connection.sent.first.map { $0.deadline <= clock } ?? false
+        for exchange in connection.abandon(where: { $0.mayRepeat && $0.deadline <= clock }) {
             exchange.giveUp(.unavailable, timedOut("no answer"))
         }
-        let expired = connection.removeWaiting { $0.deadline <= time }
+        let expired = connection.removeWaiting { $0.deadline <= clock }
         let released = release(expired)
         for exchange in expired { exchange.giveUp(.unavailable, timedOut("no server could be asked")) }
         if isLate {
             onBroken(connection, "no answer within \(options.timeout.words)")
-        } else if isStalled(connection, time) {
+        } else if isStalled(connection, clock) {
             onBroken(connection, "no word for \(silenceMax(at: time).words)")
         } else if isSilent(connection, time) {
             doubt(connection, time)

@@ -40,7 +40,7 @@ package final class PreparedProcedure {
         }
         if !procedure.scripts.isEmpty { procedure.rights = rights?.bytes }
         guard procedure.size <= Limits.procedureBytesMax else {
-            throw RedisFault("ERR a script or transaction may have \(Limits.valueBytesMax) bytes of words at most")
+            throw RedisFault("ERR a script or transaction may have \(Limits.procedureBytesMax) bytes of words at most")
         }
     }
 

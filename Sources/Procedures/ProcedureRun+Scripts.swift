@@ -51,7 +51,7 @@ extension ProcedureRun {
     }
 
     private func publish(_ command: RESPCommand, _ info: CommandInfo) throws(RedisFault) {
-        guard reply.bytes.count + command.size <= Limits.valueBytesMax else { throw RedisFault(.procedureTooLarge) }
+        guard reply.bytes.count + command.size <= Limits.replyBytesMax else { throw RedisFault(.procedureTooLarge) }
         reply.append(publication: command)
         context.reply.integer(runner.subscriberCount(command[1], info.name == "spublish"))
     }

@@ -84,7 +84,7 @@ final class ProcedureRun {
     private func runWhole(_ procedure: Procedure) throws(OperationFault) {
         var (untilLook, scripts) = (procedure.commands.count > 1 && !procedure.scripts.isEmpty ? 0 : Self.commandsBetweenLooks, 0)
         // With too long a reply nothing of it will count.
-        for command in procedure.commands where neededSlot == nil && reply.bytes.count <= Limits.valueBytesMax {
+        for command in procedure.commands where neededSlot == nil && reply.bytes.count <= Limits.replyBytesMax {
             if untilLook == 0 {
                 guard !isLate() else { throw .procedureTooSlow }
                 untilLook = Self.commandsBetweenLooks
@@ -115,7 +115,7 @@ final class ProcedureRun {
             // By itself it may wait, has pieces, and all the room that there is.
             let isCramped =
                 end.fault != nil || context.isTooLarge
-                || reply.bytes.count + context.reply.output.count > Limits.valueBytesMax / 2
+                || reply.bytes.count + context.reply.output.count > Limits.formerValueBytesMax / 2
             if !isOnly, context.wait.take() != nil || context.pieces.rest != nil || index > 0 && isCramped {
                 draft.undo(to: start.draft)
                 reply.truncate(to: start.reply)

@@ -55,7 +55,7 @@ extension DataFolderError {
 
     static func newer(_ path: String, _ format: Int) -> DataFolderError {
         DataFolderError(
-            "data folder \(path) has format \(format); this torc-node reads \(DataFolderRecord.singleFormat): "
+            "data folder \(path) has format \(format); this torc-node reads \(DataFolderRecord.format): "
                 + "use a newer torc-node")
     }
 

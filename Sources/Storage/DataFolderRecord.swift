@@ -2,18 +2,18 @@ import TorcModel
 
 /// The file `torc` of a data folder: lines of a name and a value, the first of them the format.
 ///
-///     format 9
+///     format 11
 ///     node server1
 ///     disk 9f86d081884c7d65
 ///     ring 60303ae22b998861        (once known)
-///     db0 single                   (format 10 only)
+///     db0 single                   (in such a ring only)
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
-    static let format = 9
-    /// Format 9 with database 0 in one slot. The number keeps earlier releases out, which would not find those keys.
+    static let format = 11
+    /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
     static let singleFormat: Int = 10
-    /// The six before are read too (`DiskStore.format`).
+    /// Those from here on are read too (`DiskStore.format`).
     static let oldestFormat = 3
     static let bytesMax = 4_096
 
@@ -32,10 +32,8 @@ struct DataFolderRecord: Equatable, Sendable {
         case damaged(String)
     }
 
-    private var format: Int { layout == .single ? Self.singleFormat : Self.format }
-
     var bytes: [UInt8] {
-        var lines = ["format \(format)", "node \(node)", "disk \(Self.hex(disk.rawValue))"]
+        var lines = ["format \(Self.format)", "node \(node)", "disk \(Self.hex(disk.rawValue))"]
         if let ring { lines.append("ring \(Self.hex(ring.rawValue))") }
         if layout == .single { lines.append("db0 single") }
         lines += ["incarnation \(incarnation)", "created-by \(createdBy)"]
@@ -59,7 +57,7 @@ struct DataFolderRecord: Equatable, Sendable {
         }
         let format: Int = Int(try take("format")) ?? 0
         wasOlder = format < Self.format
-        if format == Self.singleFormat {
+        if format == Self.singleFormat || format > Self.singleFormat && values["db0"] != nil {
             guard try take("db0") == DatabaseLayout.single.rawValue else { throw .damaged("bad db0") }
             layout = .single
         }
@@ -96,7 +94,7 @@ struct DataFolderRecord: Equatable, Sendable {
 
     private static func check(format text: String?) throws(Problem) {
         guard let text, let number = Int(text), number >= 1 else { throw .damaged("no format") }
-        guard number <= singleFormat else { throw .newerFormat(number) }
+        guard number <= format else { throw .newerFormat(number) }
         guard number >= oldestFormat else { throw .olderFormat(number) }
     }
 

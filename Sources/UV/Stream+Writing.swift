@@ -57,8 +57,9 @@ extension Stream {
 
     /// The next part of the first piece.
     private func writePart() {
-        turnOfPart = loop.turn
-        let part = pieces.takePart(bytesMax: Self.partBytesMax)
+        if turnOfPart != loop.turn { (turnOfPart, sharedBytesOfTurn) = (loop.turn, 0) }
+        let part = pieces.takePart(bytesMax: max(Self.partBytesMax, sharedBytesPerTurn / 4))
+        sharedBytesOfTurn += part.count
         if let tls {
             do { try tls.session.encrypt(part) } catch { return fail(error, tls) }
             enqueue(tls.session.output, partEnded)
@@ -98,7 +99,7 @@ extension Stream {
         if isOpen, code == 0, !pieces.isEmpty {
             goOnFinishing()
             // libuv calls this several times in a turn while the system takes all.
-            if turnOfPart == loop.turn { loop.writeNextTurn(self) } else { writePart() }
+            if turnOfPart == loop.turn, sharedBytesOfTurn >= sharedBytesPerTurn { loop.writeNextTurn(self) } else { writePart() }
         } else if isOpen, code == 0, phase == .finishing {
             sendEnd()
         }

@@ -46,6 +46,9 @@ package final class Stream: Handle {
     /// What is written part by part, one of them at a time in libuv.
     var pieces = SharedPieces()
     var turnOfPart: UInt64 = 0
+    /// Parts follow each other in one turn until they have this many bytes. By default there is one in a turn.
+    package var sharedBytesPerTurn: Int = 0
+    var sharedBytesOfTurn: Int = 0
     /// Bounds connecting, later finishing.
     var deadline: Timer?
     private var reason = CloseReason.local

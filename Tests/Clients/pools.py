@@ -106,7 +106,7 @@ class Pool:
 
     def offset(self):
         """For SETRANGE and SETBIT: what is very large is rare, as it makes large values."""
-        if self.odd(): return self.one(NO_WHOLE + [b'-1', b'-100', b'16777216', b'134217728', b'536870912',
+        if self.odd(): return self.one(NO_WHOLE + [b'-1', b'-100', b'1073741824', b'2147483648',
                                                    b'4294967296',
                                                    b'9223372036854775807', b'-9223372036854775808'])
         if self.chance(self.large): return self.one([b'16777215', b'16777214', b'134217727', b'1000000', b'8388608'])

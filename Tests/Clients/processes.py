@@ -13,7 +13,8 @@ import time
 from wire import Link, tree
 
 HOST = '127.0.0.1'
-VALUE_MAX = 16 << 20
+VALUE_MAX = 128 << 20
+LARGE = 17 << 20  # above the limit of earlier releases
 _started, _folders = [], []
 _launching = threading.RLock()
 

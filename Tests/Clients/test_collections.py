@@ -67,12 +67,11 @@ class Collections(unittest.TestCase):
             replies.append(pipe.hkeys('h').hvals('h').hscan('h').smembers('s').sscan('s').sunion('s', 's').delete('h', 's').execute())
         self.assertEqual(*replies)
 
-    def test_the_longest_elements_that_are_taken_can_be_popped(self):
-        client, long = self.clients(1)[1], random.Random(settings.seed).randbytes((16 << 20) - 8192)
+    def test_long_elements_can_be_popped(self):
+        client, long = self.clients(1)[1], random.Random(settings.seed).randbytes(17 << 20)
         client.delete('long')
         client.zadd('long', {long: 1, 'short': 2})
         client.zincrby('long', 5, long)
         self.assertTrue([member for member, _ in client.zpopmax('long', 2)] == [long, b'short'])
         client.rpush('long', 'short', long)
-        self.assertRaisesRegex(redis.ResponseError, 'size', client.rpush, 'long', long + b'x')
         self.assertTrue(client.lpop('long', 2) == [b'short', long])

@@ -14,7 +14,7 @@ from redis.retry import Retry
 
 import settings
 import targets
-from processes import VALUE_MAX, Redis, Ring, until
+from processes import LARGE, VALUE_MAX, Redis, Ring, until
 
 
 def client(number=0, **more):
@@ -94,22 +94,21 @@ class Connections(unittest.TestCase):
                 self.assertIs(r.set('text', 'é'), True)
                 self.assertEqual(r.get('text'), 'é')
 
-    def test_the_largest_values_go_both_ways(self):
-        largest = os.urandom(1 << 20) * (VALUE_MAX >> 20)
+    def test_large_values_go_both_ways(self):
+        large = os.urandom(1 << 20) * (LARGE >> 20)
         for number, protocol in ((0, 2), (1, 3)):
             with self.subTest(protocol=protocol), client(number, protocol=protocol) as r, client(number + 1) as other:
-                self.assertIs(r.set('largest', largest), True)
-                self.assertEqual(other.get('largest') == largest, True)
-                with self.assertRaises(redis.ResponseError): r.append('largest', b'x')
-                self.assertEqual(r.getrange('largest', VALUE_MAX - 3, -1), largest[-3:])
-                if targets.is_torc():
-                    limit = f'^value of {VALUE_MAX + 1} bytes is over the limit of {VALUE_MAX} bytes$'
-                    with self.assertRaisesRegex(redis.ResponseError, limit): r.set('larger', largest + b'x')
-                    with r.pipeline(transaction=False) as pipe:
-                        replies = pipe.set('larger', largest * 2).exists('larger').execute(raise_on_error=False)
-                        self.assertEqual(replies[1], 0)
-                self.assertEqual(other.exists('larger'), 0)
-                self.assertEqual(other.delete('largest'), 1)
+                self.assertIs(r.set('large', large), True)
+                self.assertEqual(other.get('large') == large, True)
+                with self.assertRaises(redis.ResponseError): r.setrange('large', VALUE_MAX, b'x')
+                self.assertEqual(r.getrange('large', LARGE - 3, -1), large[-3:])
+                self.assertEqual(other.delete('large'), 1)
+
+    def test_a_value_over_the_limit_is_refused_and_the_connection_goes_on(self):
+        if not targets.is_torc(): self.skipTest('redis-server closes the connection')
+        with client() as r, r.pipeline(transaction=False) as pipe:
+            refusal, count = pipe.set('larger', bytes(VALUE_MAX + 1)).exists('larger').execute(raise_on_error=False)
+        self.assertEqual((str(refusal), count), (f'value of {VALUE_MAX + 1} bytes is over the limit of {VALUE_MAX} bytes', 0))
 
     def test_pipelines_of_any_depth_are_answered_in_order(self):
         depth = settings.amount(10_000, 100_000)

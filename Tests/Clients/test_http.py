@@ -64,7 +64,7 @@ class HTTPTests(unittest.TestCase):
 
     def test_a_large_file_comes_back_through_another_node(self):
         folder = processes.folder('torc-http.')
-        for size in (0, 1, 70_000, 16 << 20):
+        for size in (0, 1, 70_000, processes.LARGE):
             # Of an empty file curl never sends the end in chunks.
             for chunked in ([], ['-H', 'Transfer-Encoding: chunked'])[:2 if size else 1]:
                 sent, got = os.path.join(folder, 'sent'), os.path.join(folder, 'got')
@@ -72,7 +72,7 @@ class HTTPTests(unittest.TestCase):
                 self.assertEqual(self.curl('-T', sent, *chunked, path='/kv/file'), ('', 0))
                 self.assertEqual(self.curl('-o', got, node=1, path='/kv/file'), ('', 0))
                 with open(sent, 'rb') as one, open(got, 'rb') as other: self.assertEqual(one.read() == other.read(), True, size)
-        with open(sent, 'ab') as file: file.write(b'x')
+        os.truncate(sent, processes.VALUE_MAX + 1)
         said, _ = self.curl('-T', sent, path='/kv/file')
         self.assertIn('over the limit', said)
 

@@ -147,8 +147,8 @@ class OneNode(Case):
 
     def test_a_name_over_the_limit_is_refused_with_its_whole_command(self):
         client = self.client(alone())
-        self.assertIn(b'over the limit', client.do([b'SUBSCRIBE', b'short', b'x' * 4161]))
-        self.assertIn(b'over the limit', client.do([b'PUBLISH', b'x' * 4161, b'm']))
+        self.assertIn(b'over the limit', client.do([b'SUBSCRIBE', b'short', b'x' * 65601]))
+        self.assertIn(b'over the limit', client.do([b'PUBLISH', b'x' * 65601, b'm']))
         self.assertEqual(client.do('PUBLISH short m'), 0)
 
     def test_subscribers_are_listed_and_killed_by_type(self):

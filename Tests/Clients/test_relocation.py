@@ -9,7 +9,7 @@ import redis
 
 import settings
 import targets
-from processes import VALUE_MAX, until
+from processes import LARGE, until
 
 
 def fill(client, colour, count):
@@ -74,10 +74,10 @@ class Relocations(unittest.TestCase):
         items = [b'%01000d' % number for number in range(20_000)]
         source, target = self.client(1), self.client(0)
         for start in range(0, len(items), 1000): source.rpush('list', *items[start:start + 1000])
-        source.set('string', b'v' * VALUE_MAX)
+        source.set('string', b'v' * LARGE)
         for key in ('list', 'string'):
             self.assertTrue(source.copy(key, key, destination_db=2) and self.client(2).move(key, 0) and source.delete(key))
-        self.assertTrue(target.lrange('list', 0, -1) == items and target.get('string') == b'v' * VALUE_MAX)
+        self.assertTrue(target.lrange('list', 0, -1) == items and target.get('string') == b'v' * LARGE)
         self.assertEqual(self.client(2).dbsize(), 0)
 
     def test_of_those_who_move_one_key_at_once_one_succeeds(self):

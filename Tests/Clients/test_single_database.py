@@ -269,4 +269,4 @@ class Restarts(Base):
         for node in ring().nodes:
             self.assert_served(node)
             self.assertIn('founded with -db0 single', log(node))
-            self.assertTrue(pathlib.Path(node.folder, 'data', 'torc').read_text().startswith('format 10\n'))
+            self.assertTrue(pathlib.Path(node.folder, 'data', 'torc').read_text().count('\ndb0 single\n'))

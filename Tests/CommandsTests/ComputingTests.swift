@@ -56,7 +56,7 @@ final class ComputingTests: XCTestCase {
         for line in ["LCS t t", "SORT l LIMIT 0 1", "BITOP OR u" + String(repeating: " t", count: 100)] {
             XCTAssertEqual(slot.run(line), "-ERR \(OperationFault.procedureTooSlow.message)")
         }
-        try set("t", to: [UInt8](repeating: 1, count: 20_000))
+        try set("t", to: [UInt8](repeating: 1, count: 40_000))
         XCTAssertTrue(slot.run("LCS t t").hasPrefix("-ERR Insufficient memory"))
     }
 }

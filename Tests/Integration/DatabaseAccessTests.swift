@@ -97,7 +97,7 @@ final class DatabaseAccessTests: IntegrationTestCase {
         // Pages end at the empty key and at the longest.
         let page = [UInt8](repeating: 1, count: Limits.chunkBytesMax)
         var first: Content = [[]: page, [97]: [1], [98]: [2], longest: page, [1] + longest.dropFirst(): page]
-        let last: Content = [[97]: [3], longest: [UInt8](repeating: 4, count: Limits.valueBytesMax)]
+        let last: Content = [[97]: [3], longest: [UInt8](repeating: 4, count: Limits.formerValueBytesMax + 1)]
         let scripts = [Array("e0e1f9fabfc9d4800c877a703b823ac0578ff8db".utf8): Array("return 1".utf8)]
         try put(first, .database, slot(1), node)
         try put(last, .database, slot(255), node)

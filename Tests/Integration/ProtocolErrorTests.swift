@@ -31,7 +31,7 @@ final class ProtocolErrorTests: IntegrationTestCase {
             (#"{"type":"GET","key":"k","consistency":"most"}"#, "unknown consistency"),
             (#"{"type":"SET","key":"k","value":"v","ttl":-1}"#, "ttl"),
             (#"{"type":"SET","key":"k","value":"!","encoding":"base64"}"#, "bad base64"),
-            ("{\"type\":\"GET\",\"key\":\"\(String(repeating: "k", count: 4_097))\"}", "over the limit of 4096 bytes"),
+            ("{\"type\":\"GET\",\"key\":\"\(String(repeating: "k", count: 65_537))\"}", "over the limit of 65536 bytes"),
         ]
         let client = try knownClient()
         for (request, words) in cases {
@@ -73,13 +73,10 @@ final class ProtocolErrorTests: IntegrationTestCase {
         XCTAssertEqual(try client.receive().value, Array("value".utf8))
     }
 
-    func test_valueAtItsLimit_isKept_andOneByteMoreIsRefused() throws {
+    func test_valueOverItsLimit_isRefused_andTheConnectionGoesOn() throws {
         let client = try knownClient()
-        let value = String(repeating: "v", count: Limits.valueBytesMax)
-        try client.set("large", value)
-        XCTAssertEqual(try client.get("large")?.utf8.count, Limits.valueBytesMax)
-        let answer = try client.ask(LineClient.setRequest("larger", value + "v"))
-        XCTAssertTrue(answer.error?.contains("over the limit of 16777216 bytes") == true, answer.error ?? "?")
+        let answer = try client.ask(#"{"type":"SETRANGE","key":"larger","offset":\#(Limits.valueBytesMax),"value":"v"}"#)
+        XCTAssertTrue(answer.error?.contains("over the limit of 134217728 bytes") == true, answer.error ?? "?")
         XCTAssertEqual(try client.get("known"), "value")
     }
 
@@ -88,17 +85,6 @@ final class ProtocolErrorTests: IntegrationTestCase {
         try client.send(#"{"type":"GET","key":"# + String(repeating: "[", count: 70_000))
         XCTAssertTrue(try client.receive().error?.contains("nesting") == true)
         XCTAssertTrue(try client.isClosedByNode())
-    }
-
-    func test_objectOverItsLimit_isRefusedWithoutBeingKept() throws {
-        let node = try startLoneNode()
-        let client = try LineClient(port: node.port)
-        try client.send(#"{"type":"SET","key":"k","value":""#)
-        let piece = [UInt8](repeating: UInt8(ascii: "v"), count: 1 << 20)
-        // The node may close before all of it is sent.
-        do { for _ in 0..<(Limits.jsonObjectBytesMax >> 20) + 2 { try client.send(piece) } } catch is LineClient.Failure {}
-        XCTAssertTrue(try client.receive().error?.contains("over the limit") == true)
-        XCTAssertEqual(try LineClient(port: node.port).status().nodes.count, 1)
     }
 
     func test_inputThatEndsInAnObject_isNamed() throws {

@@ -29,7 +29,11 @@ final class RingSettingsTests: XCTestCase {
         }
     }
 
-    func test_name_isLongerThanAnyKey_andStillAName() {
-        XCTAssertTrue((Limits.keyBytesMax + 1...Limits.nameBytesMax).contains(RingHistory.name.count))
+    func test_name_isThatOfReleasedFolders_andReserved() {
+        XCTAssertEqual(RingHistory.name, Array("history of the ring".utf8) + repeatElement(0, count: 4_096))
+        XCTAssertTrue(OwnEntry.isName(RingHistory.name))
+        for key in [RingHistory.name.dropLast() + [1], [1] + RingHistory.name, RingHistory.name + repeatElement(0, count: 46)] {
+            XCTAssertFalse(OwnEntry.isName(Array(key)))
+        }
     }
 }

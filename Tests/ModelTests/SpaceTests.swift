@@ -30,7 +30,8 @@ final class SpaceTests: XCTestCase {
         let slot = Space.scriptSlot
         for space in spaces {
             XCTAssertTrue(space.start(in: slot).lexicographicallyPrecedes(space.name(of: [], in: slot)))
-            let last = space.name(of: Array(repeating: 0xFF, count: Limits.keyBytesMax), in: slot)
+            let longest = space == .database || space == .staged ? Limits.keyBytesMax + 1 : Limits.formerKeyBytesMax
+            let last = space.name(of: Array(repeating: 0xFF, count: longest), in: slot)
             XCTAssertTrue(last.lexicographicallyPrecedes(space.end(in: slot)))
         }
     }

@@ -48,9 +48,9 @@ final class DiskStoreOpeningTests: XCTestCase {
         let base = try TemporaryFolder()
         let path = base.file("db")
         try open(path).close()
-        try change(path, [.put(.meta, key: StorageKey.format, value: [10, 0, 0, 0])])
+        try change(path, [.put(.meta, key: StorageKey.format, value: [12, 0, 0, 0])])
         XCTAssertEqual(
-            refusal(path), "the database \(path)/db has format 10; this torc-node reads 9: use a newer torc-node")
+            refusal(path), "the database \(path)/db has format 12; this torc-node reads 11: use a newer torc-node")
         try change(path, [.put(.meta, key: StorageKey.format, value: [2])])
         XCTAssertTrue(refusal(path).hasPrefix("damaged data in \(path)/db: the format"))
     }
@@ -62,7 +62,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         try change(path, [.put(.meta, key: StorageKey.format, value: [1, 0, 0, 0])])
         XCTAssertEqual(
             refusal(path),
-            "the database \(path)/db has format 1; this torc-node reads 9: "
+            "the database \(path)/db has format 1; this torc-node reads 11: "
                 + "use the torc-node that made it, or start with an empty data folder")
     }
 
@@ -106,7 +106,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         }
         try change(path, [])
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [9, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [11, 0, 0, 0])
         database.close()
     }
 
@@ -123,7 +123,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), large)
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [9, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [11, 0, 0, 0])
         database.close()
         try change(path, [.put(.meta, key: StorageKey.format, value: [4, 0, 0, 0])])
         try FileManager.default.removeItem(atPath: "\(path)/log")
@@ -162,6 +162,8 @@ final class DiskStoreOpeningTests: XCTestCase {
             try database.keys(.meta, from: StorageKey.singleRequests.from, to: StorageKey.singleRequests.to, countMax: 1), [])
     }
 
+    func test_open_format9_isTakenOver() throws { try checkTakeOver(of: 9) }
+
     private func checkTakeOver(of format: UInt8) throws {
         let base = try TemporaryFolder()
         let path = base.file("x")
@@ -174,7 +176,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), entry(1))
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [9, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [11, 0, 0, 0])
         database.close()
     }
 

@@ -1,6 +1,8 @@
 /// Appends the fixed-width and length-prefixed pieces that frames, packets and stored records are made of.
 /// Integers are little endian.
 package struct ByteWriter: Sendable {
+    private static var slackBytes: Int { 1 << 20 }
+
     package private(set) var bytes: [UInt8] = []
 
     package init() {}
@@ -25,7 +27,15 @@ package struct ByteWriter: Sendable {
     /// A length of 32 bits, then the bytes.
     package mutating func write(_ value: [UInt8]) {
         write(UInt32(value.count))
+        if value.count > Self.slackBytes { makeRoom(forLarge: value.count) }
         bytes.append(contentsOf: value)
+    }
+
+    /// Leaves room behind a large field. Without it, the next few bytes would move all that was written.
+    @inline(never)
+    private mutating func makeRoom(forLarge count: Int) {
+        let needed: Int = bytes.count + count
+        if needed > bytes.capacity { bytes.reserveCapacity(max(needed + Self.slackBytes, 2 * bytes.capacity)) }
     }
 
     /// Several fields with one check of the capacity. `body` packs exactly `count` bytes.

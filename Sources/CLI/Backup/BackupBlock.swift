@@ -17,7 +17,7 @@ struct BackupBlock: Equatable {
     static let headBytes = 16
     static let checksumBytes = 16
     /// More than any has: a piece of a slot is a page, or what one write changed.
-    static let plainBytesMax = 64 << 20
+    static let plainBytesMax = Limits.frameBytesMax
 
     let kind: Kind
     let number: UInt32

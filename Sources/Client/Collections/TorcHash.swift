@@ -6,7 +6,7 @@ public struct TorcHash<Value: TorcElement>: Sendable {
 
     public func get(_ field: String) async throws(TorcError) -> Value? { try await key.ask("HGET", [field]).optional() }
 
-    /// As it is at one moment, up to 16 MiB.
+    /// As it is at one moment, up to 512 MiB.
     public func all() async throws(TorcError) -> [String: Value] { try await key.ask("HGETALL").dictionary() }
 
     /// - Returns: how many of the fields are new.

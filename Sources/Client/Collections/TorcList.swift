@@ -8,7 +8,7 @@ public struct TorcList<Element: TorcElement>: Sendable {
 
     public func set(_ index: Int, _ element: Element) async throws(TorcError) { try await key.ask("LSET", [index, element]) }
 
-    /// As they are at one moment, up to 16 MiB.
+    /// As they are at one moment, up to 512 MiB.
     public func range(from first: Int = 0, through last: Int = -1) async throws(TorcError) -> [Element] {
         try await key.ask("LRANGE", [first, last]).list()
     }

@@ -8,7 +8,7 @@ public struct TorcSet<Member: TorcElement>: Sendable {
         try await key.ask("SISMEMBER", [member]) == .integer(1)
     }
 
-    /// As it is at one moment, up to 16 MiB.
+    /// As it is at one moment, up to 512 MiB.
     public func all() async throws(TorcError) -> [Member] { try await key.ask("SMEMBERS").list() }
 
     /// - Returns: how many are new.

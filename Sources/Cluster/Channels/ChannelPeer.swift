@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcWire
 
@@ -15,6 +16,8 @@ final class ChannelPeer {
     let node: NodeID
     private let outbox: any Outbox
     var knowsMonitors: Bool = false
+    /// False below `FeatureLevel.five`.
+    var takesLargeSizes: Bool = true
     var interests = TopicTable<Int>()
     private(set) var said: UInt64 = 0
     private var marked: UInt64 = 0
@@ -30,6 +33,11 @@ final class ChannelPeer {
     var isSilent: Bool { silentTicks >= Self.patience }
     var isBehind: Bool { said - heard > Self.window && !isSilent }
     var isFull: Bool { said - heard > Self.unheardMax }
+
+    /// Whether it can decode a message about this topic.
+    func takes(_ topic: Topic, payloadBytes: Int = 0) -> Bool {
+        takesLargeSizes || topic.name.count <= Limits.formerNameBytesMax && payloadBytes <= Limits.formerValueBytesMax
+    }
 
     func subscribers(hearing channel: Topic) -> Int {
         var count = 0

@@ -61,7 +61,7 @@ package final class ChannelRouter {
     }
 
     private func tell(_ peer: ChannelPeer, _ topic: Topic, _ subscribers: Int) {
-        guard topic.kind != .monitor || peer.knowsMonitors else { return }
+        guard topic.kind != .monitor || peer.knowsMonitors, peer.takes(topic) else { return }
         peer.say(.interest(topic, subscribers: UInt32(clamping: subscribers)), size: topic.size)
     }
 
@@ -89,7 +89,7 @@ package final class ChannelRouter {
         for peer in peers.values {
             let subscribers = peer.subscribers(hearing: channel)
             guard subscribers > 0 else { continue }
-            if peer.isFull {
+            if peer.isFull || !peer.takes(channel, payloadBytes: payload.count) {
                 dropped += 1
             } else {
                 peer.say(.publication(channel, Array(payload)), size: channel.size + payload.count)
@@ -116,10 +116,11 @@ package final class ChannelRouter {
 
     // MARK: Inputs
 
-    package func onLinkOpened(with node: NodeID, knowsMonitors: Bool = true) {
+    package func onLinkOpened(with node: NodeID, features: PeerFeatures = .own) {
         defer { updateIsMonitored() }
         let peer = ChannelPeer(node, outbox)
-        peer.knowsMonitors = knowsMonitors
+        peer.knowsMonitors = features.contains(.ringCommands)
+        peer.takesLargeSizes = features.contains(.largeJobsAndCaches)
         peers[node]?.close()
         peers[node] = peer
         if has(.forgetSubscriptions) { return }

@@ -61,7 +61,7 @@ extension Replicator {
         if let pull = replica.pull {
             agenda.watch(replica.slot)
             let patience = replica.holding == .partial ? supplier.patience(withCopyOf: replica) : .zero
-            if now.since(pull.lastHeard) > settings.pullTimeout + patience { copier.failPull(of: replica) }
+            if now.since(pull.lastHeard) > settings.pullTimeout + patience + sizeAllowance.span { copier.failPull(of: replica) }
         } else if copier.wantsPull(replica) {
             copier.startPull(of: replica)
         }

@@ -42,14 +42,14 @@ extension Replicator {
         return isAny
     }
 
-    private var isAnyLost: Bool { peers.all.contains { $0.lostSince(now: now, patience: settings.failoverAfter) != nil } }
+    private var isAnyLost: Bool { peers.all.contains { $0.lostSince(now: now, patience: silenceAllowed) != nil } }
 
     /// Since when that member, with that disk, is out of reach; nil: it is not.
     private func lostSince(_ member: Member) -> Instant? {
         // Who has not been heard since the start counts from there.
         let peer = peers[member.node] ?? PeerConnection(lastHeard: startedAt)
         if peer.isConnected, let present = peer.member, present != member { return peer.lastHeard }
-        return peer.lostSince(now: now, patience: settings.failoverAfter)
+        return peer.lostSince(now: now, patience: silenceAllowed)
     }
 
     /// What this node tells others who ask: has it heard from that member of late?

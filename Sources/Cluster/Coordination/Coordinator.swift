@@ -100,6 +100,9 @@ package final class Coordinator {
             let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
+        if let outcome = refusal(bySizeOf: operation, key: key, in: slot, isRetry: isRetry) {
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        }
         if isolation != nil, let reason = cutOffReason(for: slot, needsMajority: consistency != .one || operation.isWrite) {
             let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
@@ -111,7 +114,7 @@ package final class Coordinator {
         if request == nil, operation.isWrite, !hasWaiting(in: slot),
             let outcome = replicator.writeAtOnce(operation, key: key, in: slot)
         {
-            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+            return conclude(token, operation, in: slot, consistency, with: explained(outcome), servedBy: replicator.me.node)
         }
         if case .procedure(let procedure) = operation, !procedure.isWrite, !hasWaiting(in: slot),
             let outcome = replicator.readAtOnce(procedure, in: slot)
@@ -228,7 +231,9 @@ package final class Coordinator {
                 request.askPrimary()
                 return send(number, request)
             }
-            guard features.contains(.procedures), let understood = procedure.understood(by: features) else {
+            guard features.contains(.procedures), let understood = procedure.understood(by: features),
+                features.contains(.largeJobsAndCaches) || procedure.size <= Limits.formerProcedureBytesMax
+            else {
                 refuseProcedure(number, request, at: server)
                 return true
             }
@@ -255,7 +260,7 @@ package final class Coordinator {
 
     private func refuseProcedure(_ number: UInt64, _ request: RequestInFlight, at server: NodeID) {
         let reason: String =
-            "\(server) is of an earlier release, which cannot run this command, or scripts of this size: upgrade it"
+            "\(server) is of an earlier release, which cannot run this command, or one of this size: upgrade it"
         finish(number, with: request.isWrite && request.openSends > 0 ? .unknown(reason) : .unavailable(reason), servedBy: server)
     }
 
@@ -311,7 +316,7 @@ package final class Coordinator {
     private func finish(_ number: UInt64, with outcome: Outcome, servedBy node: NodeID) {
         guard let request = remove(number) else { return }
         if case .written(_, _, .reply(let reply?)) = outcome { fetched.note(reply, to: request) }
-        complete(request, with: outcome, servedBy: node)
+        complete(request, with: explained(outcome), servedBy: node)
         goOnBehind(request)
     }
 

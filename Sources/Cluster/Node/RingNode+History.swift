@@ -34,7 +34,7 @@ extension RingNode {
         write([(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")")] + changes(since: .init()))
     }
 
-    private func write(_ changes: [(RingHistory.Change, String)]) {
+    func write(_ changes: [(RingHistory.Change, String)]) {
         guard !isWritingHistory else { return }
         isWritingHistory = true
         changeHistory(
@@ -181,6 +181,7 @@ extension RingHistory.State {
         case .keyEvents(let classes): settings?.keyEvents == classes
         case .readLeases(let isOn): settings?.readLeases == isOn
         case .parameter(let parameter): settings?.parameters[parameter.key] == parameter.value
+        case .level(let level): settings?.level ?? .one >= level
         }
     }
 }

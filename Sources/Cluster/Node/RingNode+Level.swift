@@ -26,6 +26,23 @@ extension RingNode {
         return "\(names) \(verb) away, or of an earlier release: upgrade or forget \(object) first"
     }
 
+    /// As `obstacle(to:)`, for a request that goes ahead if there is none. The ring's settings then record the level.
+    func obstacle(toUsing level: FeatureLevel) -> String? {
+        if let obstacle = obstacle(to: level) { return obstacle }
+        usedLevel.level = max(usedLevel.level, level)
+        return nil
+    }
+
+    /// Every tick. A node of an earlier release that joined later could not copy what has been written.
+    func recordUsedLevel() {
+        let level: FeatureLevel = usedLevel.level
+        guard let recorded = sharedSettings?.level, recorded < level, now >= usedLevel.recordAt, obstacle(to: level) == nil else {
+            return
+        }
+        usedLevel.recordAt = now + .seconds(1)
+        write([(.level(level), "the ring uses feature level \(level.rawValue): earlier releases cannot join any more")])
+    }
+
     /// Cheap enough for every request. A ring with settings has level two, which scripts, databases and the history itself need.
     var nodeBelowLevelTwo: NodeID? { sharedSettings == nil ? nodes(below: .two).first : nil }
 

@@ -135,7 +135,7 @@ extension RingNode {
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
         if features(of: record.node).contains(.channels) {
-            channels.onLinkOpened(with: record.node, knowsMonitors: features(of: record.node).contains(.ringCommands))
+            channels.onLinkOpened(with: record.node, features: features(of: record.node))
         }
     }
 
@@ -211,6 +211,14 @@ extension RingNode {
         noteContact(node)
         replicator.onSignOfLife(from: node, now: now)
         onRelay(relayed, from: node)
+    }
+
+    /// Part of a message has arrived from `node`.
+    /// - Parameter bytes: the size of the whole, as far as it is known.
+    package func onPartOfMessage(of bytes: Int, from node: NodeID) {
+        if !links.isGateway(node) { noteContact(node) }
+        replicator.onSignOfLife(from: node, now: now)
+        replicator.onTransfer(of: bytes)
     }
 
     /// A message on the open link to `node`, direct or relayed.

@@ -53,6 +53,8 @@ package final class RingNode {
     var nextHistoryCheck = Instant.zero
     /// The version of the ring's history that this node has read as its primary, and what it comes to.
     var seenHistory: (version: Version, state: RingHistory.State)?
+    /// The highest level that a request has used here, and when this node next tries to record it.
+    var usedLevel: (level: FeatureLevel, recordAt: Instant) = (.one, .zero)
     var isWritingHistory = false
     /// When `settings.parameters` are next offered to the ring; nil once it has a value for each.
     var nextParameterOffer: Instant? = .zero
@@ -136,7 +138,7 @@ package final class RingNode {
         channels = ChannelRouter(outbox: outbox)
         replicator.isGateway = settings.isGateway
         replicator.procedures.olderNode = { [unowned self] in nodeBelowLevelTwo }
-        replicator.obstacle = { [unowned self] in obstacle(to: $0) }
+        replicator.obstacle = { [unowned self] in obstacle(toUsing: $0) }
         replicator.leases.clock = { [unowned host] in host.readClock() }
         replicator.features = { [unowned self] in features(of: $0) }
         replicator.notice = { [unowned host] in host.note($0) }
@@ -196,6 +198,7 @@ package final class RingNode {
         evictTheLongDead()
         watchHistory()
         offerParameters()
+        recordUsedLevel()
         watchUsers()
         expireInquiries()
         advanceSurveys()

@@ -35,6 +35,9 @@ final class RelayedLink {
         lastHeard = now
     }
 
+    /// What has arrived of an unfinished message.
+    var partialBytes: Int { pieces.count }
+
     /// What to send to the relay so that the peer receives `message`.
     func wrap(_ message: PeerMessage) -> [RelayMessage] {
         var writer = ByteWriter()

@@ -52,7 +52,7 @@ extension RingNode {
         offerRelayedLinks(to: quiet)
         let candidate = isolation(without: quiet)
         let duration = reach.onTick(hasMajority: candidate == nil, now: now)
-        setIsolation(duration >= max(settings.replication.failoverAfter, Self.quietMax) ? candidate : nil)
+        setIsolation(duration >= max(replicator.silenceAllowed, Self.quietMax) ? candidate : nil)
     }
 
     /// A link has opened: clients need not wait for the next tick to be served again.

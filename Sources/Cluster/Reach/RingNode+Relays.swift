@@ -25,7 +25,7 @@ extension RingNode {
     /// Well below the time for which slots remember requests: a request that a relay has held for longer must not arrive.
     private static let relayedSilenceMax: Duration = .seconds(5)
     /// A relay ends relayed links before their data costs it its own link to the receiver.
-    private static let forwardingBacklogMax: Int = Limits.peerOutputBytesMax / 2
+    private static let forwardingBacklogMax: Int = Limits.peerOutputBytesMax / 4 * 3
 
     /// The relayed link to `node`; nil: the link is direct, or there is none.
     package func relayedLink(to node: NodeID) -> (id: UInt64, relay: NodeID)? { router.relayed[node].map { ($0.id, $0.relay) } }
@@ -138,7 +138,7 @@ extension RingNode {
         guard now.since(link.lastHeard) <= Self.relayedSilenceMax else { return end(link) }
         switch link.onPiece(bytes, sequence: replicator.has(.relayPastGaps) ? nil : sequence, isLast: isLast, now: now) {
         case .message(let message): receive(message, from: link.peer)
-        case .partial: break
+        case .partial: onPartOfMessage(of: link.partialBytes, from: link.peer)
         case .broken: end(link)
         }
     }

@@ -45,7 +45,7 @@ extension Replicator {
                 (isBeyond, met) = (!view.key.starts(with: prefix), prefix.isEmpty ? Space(of: view.key, in: slot) : nil)
                 guard !isBeyond, met == nil else { return false }
                 // The ring's own records are no keys.
-                guard !prefix.isEmpty || view.key.count <= Limits.keyBytesMax else { return true }
+                guard !prefix.isEmpty || !OwnEntry.isName(view.key) else { return true }
                 if marker?.hides(view.key, view.version, in: slot) == true {
                     budget.skip()
                 } else {

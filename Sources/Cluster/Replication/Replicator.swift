@@ -80,6 +80,7 @@ package final class Replicator {
     var lastTick: Instant
     /// The time against which this node's own requests expire in the current tick (`noticeOwnStall`).
     private(set) var timeoutClock: Instant = .zero
+    private(set) var sizeAllowance: SizeAllowance = SizeAllowance()
 
     var agenda: SlotAgenda
     var acknowledged = AcknowledgedSlots()
@@ -219,11 +220,21 @@ package final class Replicator {
     /// long stall they get none: their slots may soon forget their ids.
     private func noticeOwnStall() {
         let gap: Duration = now.since(lastTick)
-        timeoutClock = gap * 2 > settings.requestTimeout && gap * 2 < RequestTable.age ? lastTick : now
+        let clock: Instant = gap * 2 > settings.requestTimeout && gap * 2 < RequestTable.age ? lastTick : now
+        sizeAllowance.expire(now: now)
+        timeoutClock = Instant(microseconds: clock.microseconds - min(sizeAllowance.span.wholeMicroseconds, clock.microseconds))
     }
 
+    /// A message or write of this size is passing through this node.
+    package func onTransfer(of bytes: Int) { sizeAllowance.note(bytes: bytes, now: now, timeout: settings.requestTimeout) }
+
+    /// How long a peer may be silent. It copies a large value within one turn, in which it sends nothing.
+    var silenceAllowed: Duration { settings.failoverAfter + sizeAllowance.span / 8 }
+
     /// How long a held request has waited, as far as its timeout is concerned.
-    func age(of held: HeldRequest) -> Duration { (held.origin == .coordinator ? timeoutClock : now).since(held.since) }
+    func age(of held: HeldRequest) -> Duration {
+        held.origin == .coordinator ? timeoutClock.since(held.since) : now.since(held.since + sizeAllowance.span)
+    }
 
     // MARK: Saying and saving
 

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcRedis
 
 /// LCS. Of the usual table of lengths only one bit a cell is kept, clear where the length is greater than to its left. A row follows from
@@ -5,7 +6,7 @@ import TorcRedis
 enum CommonSubsequence {
     static let table: [String: Handler] = ["lcs": run]
 
-    private static let tableBytesMax = 32 << 20
+    private static let tableBytesMax = Limits.valueBytesMax
 
     /// Bytes of the subsequence that are neighbours in both strings.
     private struct Match { var left, right, count: Int }

@@ -75,7 +75,7 @@ package final class Context {
     func keyToReplace(_ index: Int) throws(RedisFault) -> DraftEntry { try entry(of: words[index], isRead: draft.events != nil) }
 
     private func entry(of key: Bytes, isRead: Bool) throws(RedisFault) -> DraftEntry {
-        guard key.count <= Limits.keyBytesMax else { throw .keyTooLong }
+        if key.count > Limits.formerKeyBytesMax { try admit(longKey: key) }
         guard database != .zero else {
             guard Slot(key: key) == draft.slot else { throw .crossSlot }
             return isRead ? draft.entry(key) : draft.unread(key)

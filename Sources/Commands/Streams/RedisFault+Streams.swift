@@ -14,6 +14,6 @@ extension RedisFault {
     }
 
     static func quoting(_ text: String, _ word: Bytes) -> RedisFault {
-        RedisFault(text + " '", ArraySlice(word), "'", upTo: Limits.keyBytesMax)
+        RedisFault(text + " '", ArraySlice(word), "'", upTo: Limits.formerKeyBytesMax)
     }
 }

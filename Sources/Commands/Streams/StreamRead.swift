@@ -183,7 +183,7 @@ struct StreamRead {
     /// `$` becomes the id that it means now, so that nothing is missed until the next try, at whichever primary.
     private func wait(_ milliseconds: UInt64) throws(RedisFault) {
         // Each line bears the name of the group.
-        guard keys.count * (reader?.group.count ?? 0) <= Limits.valueBytesMax else { throw RedisFault(.procedureTooLarge) }
+        guard keys.count * (reader?.group.count ?? 0) <= Limits.formerValueBytesMax else { throw RedisFault(.procedureTooLarge) }
         var (words, lines, known) = (Array(c.words), [Wait.Line](), Set<Wait.Line>())
         let ofGroup = reader.map { Self.purpose(ofGroup: $0.group) }
         for key in keys {

@@ -13,7 +13,7 @@ extension Context {
 
     /// Pads a string with zeros to at least `countMin` bytes.
     func editString(_ entry: DraftEntry, countMin: Int) throws(RedisFault) -> UnsafeMutableRawBufferPointer {
-        guard countMin <= Limits.valueBytesMax else { throw .tooLong }
+        try admit(stringOf: countMin)
         if !entry.isThere { draft.note(.new, of: entry) }
         let before: Int = entry.bytes.count
         let bytes: UnsafeMutableRawBufferPointer = draft.edit(entry, as: .plain, count: max(before, countMin))
@@ -30,7 +30,7 @@ extension Context {
     /// Replaces whatever is under a key with argument `index`, as SET does.
     func store(argument index: Int, at entry: DraftEntry, expiry: Timestamp?) throws(RedisFault) {
         let value: Bytes = words[index]
-        guard value.count <= Limits.valueBytesMax else { throw .tooLong }
+        try admit(stringOf: value.count)
         if let expiry, expiry <= now { return delete(entry) }
         if !entry.isThere { draft.note(.new, of: entry) }
         if value.count >= Limits.largeValueBytes {

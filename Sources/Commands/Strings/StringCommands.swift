@@ -25,7 +25,7 @@ enum StringCommands {
             let entry: DraftEntry = try context.key(index)
             let value: Bytes? = entry.kind == .plain ? entry.bytes : nil
             total += value?.count ?? 0
-            guard total <= Limits.batchBytesMax else { throw RedisFault(.batchTooLarge) }
+            guard total <= Limits.replyBytesMax else { throw RedisFault(.procedureTooLarge) }
             context.reply(element: value)
             try context.spend(bytes: value?.count ?? 0)
         }

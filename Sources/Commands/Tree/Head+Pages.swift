@@ -64,8 +64,7 @@ extension Head {
     // MARK: Overflow
 
     func addOverflow(_ bytes: Bytes) throws(RedisFault) -> Item.Overflow {
-        // The reply of a pop has the key too. An element that fitted no reply would block its queue for good.
-        guard bytes.count <= Limits.valueBytesMax - 2 * Limits.keyBytesMax else { throw .tooLong }
+        try context.admit(elementOf: bytes.count)
         return Item.Overflow(page: try addPage(bytes).number, count: bytes.count)
     }
 

@@ -108,7 +108,7 @@ struct Head {
 
     /// Whether to write what stays once more, and leave all pages to the background, instead of removing the rest.
     func isCheaperAnew(keeping kept: Int, of count: Int) -> Bool {
-        count > 4_096 && kept < count / 8 && pageBytes / count < Limits.valueBytesMax / 4 / max(kept, 1)
+        count > 4_096 && kept < count / 8 && pageBytes / count < (4 << 20) / max(kept, 1)
     }
 
     /// Of a type without fields. Its pages become garbage; expiry and encoding stay.

@@ -16,6 +16,7 @@ package struct Batch {
     package var names: (_ prefix: [UInt8]) -> [[UInt8]]? = { _ in nil }
     /// Bytes written and answered so far.
     package var bytes: Int = 0
+    package var bytesMax: Int = Limits.batchBytesMax
 
     package init(draft: Draft) { self.draft = draft }
 
@@ -57,7 +58,7 @@ package struct Batch {
         for (index, item) in items.enumerated() {
             var answer: WriteAnswer = apply(item.write, to: item.key, isMove: items.areRenaming)
             bytes += answer.bytes
-            if bytes > Limits.batchBytesMax { answer = .refused(.batchTooLarge) }
+            if bytes > bytesMax { answer = .refused(.batchTooLarge) }
             guard answer.tookEffect || !item.isRequired && answer != .refused(.batchTooLarge) else {
                 draft.undo(to: start.mark)
                 bytes = start.bytes
@@ -79,7 +80,7 @@ package struct Batch {
     /// - Returns: nil if the collection is too large.
     package mutating func withOwnPages(_ content: Content) -> Content? {
         guard let head = content.head, let old = head.id else { return content }
-        guard head.pageBytes <= Limits.batchBytesMax - bytes, let pages = names(old.name(in: .pages, of: draft.slot)) else {
+        guard head.pageBytes <= bytesMax - bytes, let pages = names(old.name(in: .pages, of: draft.slot)) else {
             return nil
         }
         bytes += Int(head.pageBytes)

@@ -2,7 +2,7 @@ import CTorcXXHash
 import TorcBase
 
 /// The digest of a large value's bytes: XXH3, 128 bits, the same on every machine. An entry that carries it is compared and
-/// counted by it, so that 16 MiB are not looked at again with every change; it is taken while they come, or once.
+/// counted by it, so that its bytes are not looked at again with every change; it is taken while they come, or once.
 package struct ContentDigest: Equatable, Sendable {
     package let high: UInt64
     package let low: UInt64

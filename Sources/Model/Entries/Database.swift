@@ -45,7 +45,7 @@ package struct Database: Hashable, Sendable {
     /// Whose key an entry of the slot is; nil: the ring keeps it for itself.
     package init?(of name: UnsafeRawBufferPointer, in slot: Slot) {
         switch Space(of: name, in: slot) {
-        case nil where name.count <= Limits.keyBytesMax: self = .zero
+        case nil where !OwnEntry.isName(name): self = .zero
         case .database: self.init(in: slot)
         case nil, .scripts, .replies, .pages, .garbage, .flush, .lock, .staged, .decisions: return nil
         }

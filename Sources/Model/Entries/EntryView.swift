@@ -2,7 +2,7 @@ import TorcBase
 
 /// One entry of an `EntryRun` or of a table, where it lies: valid only while that is.
 ///
-/// Invariants: the key has less than 64 KiB; a digest is that of `sharedValue`, or else lies before the value as it is written.
+/// Invariants: the key has at most `Limits.nameBytesMax`; a digest is that of `sharedValue`, or else lies before the value as it is written.
 package struct EntryView {
     @usableFromInline let keyStart: UnsafeRawPointer
     @usableFromInline let valueStart: UnsafeRawPointer
@@ -56,7 +56,7 @@ package struct EntryView {
 
     /// - Parameter record: of the form of an entry; nil where it is not exactly one.
     package init?(key: UnsafeRawBufferPointer, record: UnsafeRawBufferPointer) {
-        guard key.count <= UInt16.max, EntryHead.recordBytes(record) == record.count else { return nil }
+        guard key.count <= Limits.nameBytesMax, EntryHead.recordBytes(record) == record.count else { return nil }
         self.init(key: key, wellFormed: record)
     }
 

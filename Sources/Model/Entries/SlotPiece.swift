@@ -60,7 +60,7 @@ package struct SlotPiece: Equatable, Sendable {
     /// Whether pieces have the entry of that name: what clients stored. What the ring keeps for itself stays there.
     package static func carries(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         switch Space(of: name, in: slot) {
-        case nil: name.count <= Limits.keyBytesMax
+        case nil: name.count <= Limits.keyBytesMax && !OwnEntry.isName(name)
         case .database, .scripts: name.count <= Space.prefixBytes + Limits.keyBytesMax
         case .pages: name.count == CollectionID.pageNameBytes
         case .replies, .garbage, .flush, .lock, .staged, .decisions: false

@@ -72,13 +72,20 @@ package enum Space: UInt8, Sendable {
 
     /// The last name that could come before all of its own: walks begin *behind* a name.
     package func start(in slot: Slot) -> [UInt8] {
-        var name = end(in: slot)
+        var name = name(of: Self.beyondKeys(of: Space(rawValue: rawValue - 1)), in: slot)
         name[Self.prefixBytes - 1] -= 1
         return name
     }
 
     /// A name behind all of its own, and before all others that are.
-    package func end(in slot: Slot) -> [UInt8] { name(of: [UInt8](repeating: 0xFF, count: Limits.keyBytesMax + 1), in: slot) }
+    package func end(in slot: Slot) -> [UInt8] { name(of: Self.beyondKeys(of: self), in: slot) }
+
+    /// Only spaces with keys of clients need the long form. The ends of the others go to earlier releases, in pieces of backups.
+    private static func beyondKeys(of space: Space?) -> [UInt8] {
+        [UInt8](
+            repeating: 0xFF, count: space == .database || space == .staged ? Limits.keyBytesMax + 2 : Limits.formerKeyBytesMax + 1
+        )
+    }
 }
 
 extension Slot {

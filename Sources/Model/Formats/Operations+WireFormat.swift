@@ -163,7 +163,7 @@ extension WriteResult: WireFormat {
         case 3: self = .value(try reader.readBytes(max: Limits.valueBytesMax))
         case 4: self = .old(try reader.read())
         case 5: self = .reply(nil)
-        case 6: self = .reply(try reader.readBytes(max: Limits.valueBytesMax))
+        case 6: self = .reply(try reader.readBytes(max: Limits.replyBytesMax))
         default: throw .invalid("result")
         }
     }

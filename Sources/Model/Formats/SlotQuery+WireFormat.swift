@@ -112,7 +112,7 @@ extension SlotAnswer: WireFormat {
         case 3: self = .count(try reader.readUInt64())
         case 4: self = .entriesAt(try reader.readEntries(), try reader.read())
         case 5: self = .piece(try reader.readOptional())
-        case 6: self = .reply(try reader.readBytes(max: Limits.valueBytesMax))
+        case 6: self = .reply(try reader.readBytes(max: Limits.replyBytesMax))
         default: throw .invalid("answer of a slot")
         }
     }

@@ -76,6 +76,6 @@ extension Procedure {
         guard repeatedBytes > 0 else { return self }
         var procedure: Procedure = self
         procedure.usesScriptReferences = features().contains(.scriptReferences)
-        return procedure.usesScriptReferences || size + repeatedBytes <= Limits.procedureBytesMax ? procedure : nil
+        return procedure.usesScriptReferences || size + repeatedBytes <= Limits.formerProcedureBytesMax ? procedure : nil
     }
 }

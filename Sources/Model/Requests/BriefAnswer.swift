@@ -118,7 +118,7 @@ extension BriefAnswer: WireFormat {
         let kind: UInt16 = try ahead.readUInt16()
         if kind == Self.nothingOnWire {
             self.init()
-        } else if kind == Self.replyOnWire, case let range = try ahead.readRange(max: Limits.valueBytesMax),
+        } else if kind == Self.replyOnWire, case let range = try ahead.readRange(max: Limits.replyBytesMax),
             let brief = ahead.withBytes({ ProcedureReply.onlyReply(in: .init(rebasing: $0[range])).map(Self.init(reply:)) })
         {
             self = brief

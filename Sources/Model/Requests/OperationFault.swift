@@ -16,6 +16,8 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
     case wrongType = 11
     case damaged = 12
     case relocationTooLarge = 13
+    /// Only a coordinator says this, so it is in no log and no message.
+    case reservedKey = 32
 
     package var message: String {
         switch self {
@@ -23,11 +25,12 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
         case .overflow: "increment or decrement would overflow"
         case .valueTooLong: "value would be over the limit of \(Limits.valueBytesMax) bytes"
         case .notADecimal: "value is not a decimal number"
-        case .batchTooLarge: "values of the batch would be over the limit of \(Limits.valueBytesMax) bytes together"
+        case .batchTooLarge: "values of the batch would be over the limit of \(Limits.batchBytesMax) bytes together"
+        case .reservedKey: "this key is reserved for the ring's own records: choose another"
         case .otherSlot: "keys of one write must be of one slot: give them one {tag}"
         case .interrupted: "the node that was to run it went away; nothing was done"
         case .procedureTooLarge:
-            "a command, script or transaction may answer with 16 MiB, and take 24 MiB with what it writes; nothing was done"
+            "a command, script or transaction may have 512 MiB each of arguments, effects and reply; nothing was done"
         case .procedureTooSlow:
             "the command or transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
         case .damaged: "part of this collection is missing or damaged; DEL removes the key"

@@ -5,8 +5,7 @@ import TorcBase
 /// It lies in the ring itself, as an ordinary entry that is replaced only by who has read it. So two changes at once get two
 /// numbers, everywhere the same, and it survives as any write does.
 package struct RingHistory: Equatable, Sendable {
-    /// Where it lies: no client can name a key so long.
-    package static let name = Array("history of the ring".utf8) + [UInt8](repeating: 0, count: Limits.keyBytesMax)
+    package static let name = OwnEntry.stem
     package static let slot = Slot(key: name)
     package static let itemsMax = 1_000
     private static let format: UInt8 = 1
@@ -25,6 +24,8 @@ package struct RingHistory: Equatable, Sendable {
         case readLeases(Bool)
         /// A parameter's value from then on.
         case parameter(Parameter)
+        /// The ring has used what needs this level, so nodes below it are kept out from then on.
+        case level(FeatureLevel)
     }
 
     package struct Item: Equatable, Sendable {
@@ -70,6 +71,9 @@ package struct RingHistory: Equatable, Sendable {
                 let level: FeatureLevel = max(.five, settings?.level ?? .two)
                 settings?.level = level
                 settings?.parameters.set(parameter)
+            case .level(let used):
+                let level: FeatureLevel = max(used, settings?.level ?? .two)
+                settings?.level = level
             }
             settings?.number = item.number
         }
@@ -174,6 +178,9 @@ extension RingHistory.Item: WireFormat {
         case .parameter(let parameter):
             writer.write(UInt8(6))
             writer.write(parameter)
+        case .level(let level):
+            writer.write(UInt8(7))
+            writer.write(level.rawValue)
         }
         writer.write(words)
     }
@@ -190,6 +197,7 @@ extension RingHistory.Item: WireFormat {
         case 4: change = .keyEvents(KeyEventClasses(rawValue: try reader.readUInt16()))
         case 5: change = .readLeases(try reader.readUInt8() != 0)
         case 6: change = .parameter(try reader.read())
+        case 7: change = .level(FeatureLevel(rawValue: try reader.readUInt8()))
         default: throw .invalid("change")
         }
         words = try reader.readString(max: Self.wordsBytesMax)

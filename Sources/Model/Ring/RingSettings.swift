@@ -47,7 +47,8 @@ package struct RingSettings: Equatable, Sendable {
     }
 
     /// True if an operator has changed something. The founding takes change 1, and change 2 where it made settings itself.
-    package var areChanged: Bool { number > (layout == .single ? 2 : 1) }
+    /// The first use of level five takes another.
+    package var areChanged: Bool { number > (layout == .single ? 2 : 1) + (level >= .five ? 1 : 0) }
 
     package init(number: UInt64, replicas: Int, pins: [Pin] = [], keyEvents: KeyEventClasses = []) {
         self.number = number

@@ -4,7 +4,7 @@ import TorcBase
 ///
 /// It lies in the ring as an entry that is replaced only by who has read it, so each change has a number of its own.
 package struct RingUsers: Equatable, Sendable {
-    /// No client can name a key so long. The tag puts it into the slot of the ring's history.
+    /// A reserved name (`OwnEntry`). The tag puts it into the slot of the ring's history.
     package static let name = Array("{".utf8) + RingHistory.name + Array("}users".utf8)
     package static let slot = Slot(key: name)
     package static let bookBytesMax = 1024 * 1024

@@ -35,7 +35,9 @@ struct HTTPGetForm {
         for index in 0..<keyStart where bytes[index] != start.utf8Start[index] { return nil }
         var end = keyStart
         while end < bytes.count, isPlain(bytes[end]) { end += 1 }
-        guard end > keyStart, end < bytes.count, bytes[end] == 0x20, end - keyStart <= Limits.keyBytesMax else { return nil }
+        guard end > keyStart, end < bytes.count, bytes[end] == 0x20, end - keyStart <= Limits.formerKeyBytesMax else {
+            return nil
+        }
         return end
     }
 

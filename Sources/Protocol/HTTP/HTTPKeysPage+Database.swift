@@ -8,11 +8,11 @@ extension HTTPKeysPage {
         .names(.database, after: cursor.after ?? beforePrefix, countMax: UInt32(limit + 1), withExpired: false)
     }
 
-    /// The last name that could come before those of the prefix.
+    /// A name just before those of the prefix. Only keys that go on with kilobytes of 0xFF lie in between.
     private var beforePrefix: [UInt8]? {
         var key = Array(prefix.prefix(Limits.keyBytesMax))
         guard let last = key.popLast() else { return nil }
-        if last > 0 { key += [last - 1] + repeatElement(0xFF, count: Limits.keyBytesMax - key.count - 1) }
+        if last > 0 { key += [last - 1] + repeatElement(0xFF, count: max(Limits.formerKeyBytesMax - key.count - 1, 0)) }
         return database.name(of: key)
     }
 
@@ -20,7 +20,9 @@ extension HTTPKeysPage {
     package func text(ofNames names: [[UInt8]], after: [UInt8]?) -> [UInt8] {
         let start = database.name(of: prefix)
         let wanted = names.filter { $0.starts(with: start) }
-        let last = wanted.count > limit ? wanted[limit - 1] : after.flatMap { $0.starts(with: start) ? $0 : nil }
+        let last =
+            wanted.count > limit
+            ? wanted[limit - 1] : after.flatMap { $0.starts(with: start) || $0.lexicographicallyPrecedes(start) ? $0 : nil }
         return Self.text(
             wanted.prefix(limit).map { database.key(of: $0) }, next: last.map { Cursor(slot: cursor.slot, after: $0) })
     }

@@ -149,10 +149,7 @@ struct HTTPMessageDraft {
 
     private mutating func endHead() throws(HTTPFault) {
         message.keepsAlive = !asksToClose && (asksToKeepAlive || !message.isVersion10)
-        // A list of entries has room for any one of them.
-        if message.target.prefix(while: { $0 != UInt8(ascii: "?") }).elementsEqual(HTTPNodeRequest.entriesPath.utf8) {
-            bodyBytesMax += Limits.nameBytesMax + EntryRun.headBytesMax
-        }
+        if isChunked || contentLength ?? 0 > bodyBytesMax { widenBody() }
         if let expected = message[.expect], expected.lowercased() != "100-continue" {
             throw HTTPFault(.expectationFailed, "Expect may be 100-continue only", closes: true)
         }
@@ -162,6 +159,17 @@ struct HTTPMessageDraft {
     }
 
     // MARK: Body
+
+    /// Some bodies are more than a value.
+    private mutating func widenBody() {
+        switch String(decoding: message.target.prefix { $0 != UInt8(ascii: "?") }, as: UTF8.self) {
+        // A list of entries has room for any one of them.
+        case HTTPNodeRequest.entriesPath, HTTPPagesRequest.path: bodyBytesMax += Limits.nameBytesMax + EntryRun.headBytesMax
+        // As much as an object of the JSON protocol.
+        case "/command": bodyBytesMax = 6 * bodyBytesMax + 1_024
+        default: break
+        }
+    }
 
     private mutating func beginChunk(_ line: Bytes) throws(HTTPFault) {
         let size = try HTTPSyntax.chunkSize(line)
@@ -199,6 +207,6 @@ struct HTTPMessageDraft {
     }
 
     private var bodyTooLarge: HTTPFault {
-        HTTPFault(.contentTooLarge, "the body is over the limit of \(bodyBytesMax) bytes, that of a value", closes: true)
+        HTTPFault(.contentTooLarge, "the body is over the limit of \(bodyBytesMax) bytes", closes: true)
     }
 }

@@ -12,8 +12,8 @@ package final class HTTPMessageReader {
         case needsBytes
     }
 
-    /// Of the request line and the headers together: a key of the largest size fits in, each of its bytes escaped.
-    package static let headBytesMax = 32 * 1024
+    /// Of the request line and the headers together: the longest key fits in twice, escaped and as a cursor.
+    package static let headBytesMax = 6 * Limits.keyBytesMax
 
     private let headBytesMax: Int
     private let bodyBytesMax: Int

@@ -4,8 +4,7 @@ import TorcBase
 ///
 /// Invariant: its strings, the names in objects too, are all text or all base64.
 package struct JSONResult {
-    /// Of a reply. With an escape for every byte it still fits an object, and no write answers with more.
-    package static let replyBytesMax = Limits.valueBytesMax
+    package static let replyBytesMax = Limits.replyBytesMax
     private static let depthMax = 15
 
     private var text: [UInt8] = []
@@ -13,15 +12,22 @@ package struct JSONResult {
 
     /// - Parameter reply: in RESP3.
     /// - Throws: the error that it is, or why it has no such form.
-    package init(_ reply: ArraySlice<UInt8>) throws(JSONFault) {
-        guard reply.count <= Self.replyBytesMax else {
-            throw JSONFault("ERR the reply is over the limit of \(Self.replyBytesMax) bytes: scan, or ask for a range")
+    package init(_ reply: ArraySlice<UInt8>, bytesMax: Int = replyBytesMax) throws(JSONFault) {
+        guard reply.count <= bytesMax else {
+            throw JSONFault("ERR the reply is over the limit of \(bytesMax) bytes: scan, or ask for a range")
         }
         // What frames the strings is ASCII, so the whole is UTF-8 exactly where each of them is.
-        isBase64 = !JSONText.isUTF8(Array(reply))
+        isBase64 = !JSONText.isUTF8(Array(reply)) || Self.isTooLongAsText(reply, bytesMax: bytesMax)
         var tokens = RESPTokens(reply)
         text.reserveCapacity(reply.count)
         try appendValue(&tokens, depth: 0)
+    }
+
+    /// An escape takes up to six bytes, and clients read objects of half as much again as a reply. In base64 any reply fits.
+    private static func isTooLongAsText(_ reply: ArraySlice<UInt8>, bytesMax: Int) -> Bool {
+        guard 6 * reply.count > bytesMax / 2 * 3 else { return false }
+        let escapes: Int = reply.count { $0 < 0x20 || $0 == JSONText.quote || $0 == JSONText.backslash }
+        return reply.count + 5 * escapes > bytesMax / 2 * 3
     }
 
     /// Appends the value of a field, and behind it the field that says how it is encoded.

@@ -16,7 +16,7 @@ extension PlainCommand {
         var scanner = ObjectScanner(bytes: bytes, position: start)
         scanner.skipWhiteSpace()
         let object = scanner.position
-        guard let isSet = scanner.type(), let key = scanner.text(named: .key), !key.isEmpty, key.count <= Limits.keyBytesMax
+        guard let isSet = scanner.type(), let key = scanner.text(named: .key), !key.isEmpty, key.count <= Limits.formerKeyBytesMax
         else { return nil }
         var value: Range<Int>?
         if isSet {

@@ -10,7 +10,7 @@ extension PlainCommand {
     @inline(__always)
     init?(resp bytes: UnsafeRawBufferPointer, from start: Int, bulkBytesMax: Int) {
         var scanner = RESPScanner(bytes: bytes, position: start)
-        guard let name = scanner.name(), let key = scanner.bulk(max: Limits.keyBytesMax) else { return nil }
+        guard let name = scanner.name(), let key = scanner.bulk(max: Limits.formerKeyBytesMax) else { return nil }
         var value: Range<Int>?
         if name == .set {
             guard let found = scanner.bulk(max: bulkBytesMax) else { return nil }

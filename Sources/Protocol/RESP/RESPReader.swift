@@ -25,6 +25,8 @@ package final class RESPReader: PlainCommandReader {
         /// Nil: it is no large one, or nothing of it has come.
         var gathering: LargeWordReader?
         var large: [RESPCommand.LargeWord] = []
+        /// What `large` took of the input.
+        var largeBytes: Int = 0
         var size = 0
         /// Of a word that was too large, or one too many: why the command is none. Words from there on are passed over.
         var refusal: RESPFault?
@@ -54,9 +56,9 @@ package final class RESPReader: PlainCommandReader {
     static let largeBytesMin = Limits.largeValueBytes
     /// Their places are on the stack.
     private static let peekedWordsMax = 128
-    /// As many words as Redis takes.
-    private static let wordsMax = 1_024 * 1_024
-    /// A word of so many times the limit is passed over: 512 MiB, Redis's own limit.
+    /// Each word takes 24 bytes of memory beside its own.
+    static let wordsMax = 16 * 1_024 * 1_024
+    /// A word of up to so many times the limit is passed over, but none above 512 MiB, Redis's own limit.
     private static let overLimitMax = 32
 
     let bulkBytesMax: Int
@@ -73,7 +75,7 @@ package final class RESPReader: PlainCommandReader {
     /// - Parameters:
     ///   - bulkBytesMax: of one word.
     ///   - commandBytesMax: of all words of a command.
-    package init(bulkBytesMax: Int = Limits.valueBytesMax, commandBytesMax: Int = Limits.respCommandBytesMax) {
+    package init(bulkBytesMax: Int = Limits.valueBytesMax, commandBytesMax: Int = Limits.procedureBytesMax) {
         self.bulkBytesMax = bulkBytesMax
         self.commandBytesMax = commandBytesMax
     }
@@ -86,7 +88,7 @@ package final class RESPReader: PlainCommandReader {
 
     private var largeBytes: Int {
         guard let array else { return 0 }
-        return array.large.reduce(array.gathering?.bytesKept ?? 0) { $0 + $1.bytes.count + 2 }
+        return array.largeBytes + (array.gathering?.bytesKept ?? 0)
     }
 
     package func append(_ piece: UnsafeRawBufferPointer) {
@@ -154,7 +156,9 @@ package final class RESPReader: PlainCommandReader {
             if input.bytes[input.start] == UInt8(ascii: "*") {
                 guard let end = try headerEnd(orFault: "mbulk count string") else { return nil }
                 let count = try takeLength("multibulk", to: end)
-                guard count <= Self.wordsMax else { throw RESPFault("invalid multibulk length") }
+                guard count <= Self.wordsMax else {
+                    throw RESPFault("invalid multibulk length" + (count <= Int32.max ? ": over \(Self.wordsMax) words" : ""))
+                }
                 guard !isOfGuest || count <= Self.guestMax.words else { throw RESPFault("unauthenticated multibulk length") }
                 if count > 0 { array = PartialArray(missing: count) } else { input.start = position }
             } else {
@@ -252,6 +256,7 @@ package final class RESPReader: PlainCommandReader {
         let number = array?.large.count ?? 0
         array?.words.append(RESPCommand.placeOfLarge(number))
         array?.large.append(large)
+        array?.largeBytes += large.bytes.count + 2
         array?.gathering = nil
         array?.missing -= 1
         array?.bulk = nil
@@ -265,7 +270,9 @@ package final class RESPReader: PlainCommandReader {
             throw RESPFault(expectedDollarGot: input.bytes[position])
         }
         let length = try takeLength("bulk", to: end)
-        guard length >= 0, length <= Self.overLimitMax * bulkBytesMax else { throw RESPFault("invalid bulk length") }
+        guard length >= 0, length <= min(Self.overLimitMax * bulkBytesMax, Limits.procedureBytesMax) else {
+            throw RESPFault("invalid bulk length")
+        }
         array?.size += length
         guard !isOfGuest || array?.size ?? 0 <= Self.guestMax.bytes else { throw RESPFault("unauthenticated bulk length") }
         if length > bulkBytesMax {

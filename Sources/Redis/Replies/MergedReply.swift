@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcProtocol
 
@@ -8,14 +9,17 @@ package struct MergedReply {
     package let split: SplitCommand
     /// One for each key of an MGET.
     private var values: [ArraySlice<UInt8>?]
+    /// How many more bytes of values the reply may have.
+    private var bytesLeft: Int
     private var sum: Int64 = 0
     private var missing: Int
     /// The error of the first part that failed.
     private var fault: RedisFault?
     private var mayHaveWritten: Bool = false
 
-    package init(_ split: SplitCommand) {
+    package init(_ split: SplitCommand, bytesMax: Int = Limits.replyBytesMax) {
         self.split = split
+        bytesLeft = bytesMax
         values = split.merge == .values ? Array(repeating: nil, count: split.command.count - 1) : []
         missing = split.parts.count
     }
@@ -30,7 +34,7 @@ package struct MergedReply {
     package mutating func add(_ outcome: Outcome, ofPart part: Int) {
         missing -= 1
         switch (outcome, split.merge) {
-        case (.found(let entry), .values): if !entry.isCollection { values[split.parts[part].keys[0] - 1] = entry.value[...] }
+        case (.found(let entry), .values): if !entry.isCollection { keep(entry.value[...], for: split.parts[part].keys[0]) }
         case (.notFound, .values): break
         case (.written(_, _, .none), .ok): mayHaveWritten = true
         default:
@@ -45,7 +49,7 @@ package struct MergedReply {
         var rest: ArraySlice<UInt8> = reply
         let line: ArraySlice<UInt8> = rest.popLine()
         switch (line.first, split.merge) {
-        case (UInt8(ascii: "*"), .values): for key in keys { values[key - 1] = rest.popBulk() }
+        case (UInt8(ascii: "*"), .values): for key in keys { keep(rest.popBulk(), for: key) }
         case (UInt8(ascii: ":"), .sum):
             sum &+= line.dropFirst().integer ?? 0
             mayHaveWritten = mayHaveWritten || split.info.isWrite && sum > 0
@@ -53,6 +57,11 @@ package struct MergedReply {
         case (UInt8(ascii: "-"), _): fault = fault ?? RedisFault(bytes: Array(line.dropFirst()))
         default: fault = fault ?? .unexpected
         }
+    }
+
+    private mutating func keep(_ value: ArraySlice<UInt8>?, for key: Int) {
+        bytesLeft -= value?.count ?? 0
+        if bytesLeft >= 0 { values[key - 1] = value } else { fault = fault ?? RedisFault(.procedureTooLarge) }
     }
 
     package func write(to writer: inout RESPWriter) {

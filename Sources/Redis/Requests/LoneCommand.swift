@@ -22,14 +22,17 @@ package struct LoneCommand: Sendable {
         self.database = database
         isWrite = info.page(of: words)?.flags.contains("write") == true
         key = info.publishes ? nil : try Self.firstKey(of: info.keys(of: words), in: database)
-        guard procedure.size <= Limits.procedureBytesMax,
-            (0..<words.count).allSatisfy({ words.slice($0).count <= Limits.valueBytesMax })
-        else { throw RedisFault("ERR command is over the limit of \(Limits.valueBytesMax) bytes") }
+        guard (0..<words.count).allSatisfy({ words.slice($0).count <= Limits.valueBytesMax }) else {
+            throw RedisFault("ERR value is over the limit of \(Limits.valueBytesMax) bytes")
+        }
+        guard procedure.size <= Limits.procedureBytesMax else {
+            throw RedisFault("ERR command is over the limit of \(Limits.procedureBytesMax) bytes")
+        }
     }
 
     private static func firstKey(of keys: [[UInt8]], in database: Database) throws(RedisFault) -> [UInt8] {
         guard let first = keys.first else { throw RedisFault("ERR syntax error: the command names no key") }
-        guard keys.allSatisfy({ $0.count <= Limits.keyBytesMax }) else { throw .keyTooLong }
+        for key in keys { if let fault = key.withUnsafeBytes(RedisFault.init(ofKey:)) { throw fault } }
         let slot = database.slot(of: first)
         guard keys.dropFirst().allSatisfy({ database.slot(of: $0) == slot }) else { throw .crossSlot }
         return first

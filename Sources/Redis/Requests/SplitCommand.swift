@@ -22,6 +22,8 @@ package struct SplitCommand: Equatable, Sendable {
     package let merge: Merge
     package let database: Database
     package private(set) var parts: [Part] = []
+    /// Whether a key is over `Limits.formerKeyBytesMax`.
+    package private(set) var hasLongKeys: Bool = false
 
     /// - Returns: nil if the command cannot be split, or need not be.
     /// - Throws: if a part would be refused for its arguments. Nothing is sent then.
@@ -34,8 +36,9 @@ package struct SplitCommand: Equatable, Sendable {
         var openParts: [Slot: Int] = Dictionary(minimumCapacity: min(command.count, 64))
         for index in stride(from: 1, to: command.count, by: info.keyStep) {
             var slot: Slot?
-            command.withWord(index) { if $0.count <= Limits.keyBytesMax { slot = database.slot ?? Slot(key: $0) } }
-            guard let slot else { throw .keyTooLong }
+            command.withWord(index) { if $0.count <= Limits.formerKeyBytesMax { slot = database.slot ?? Slot(key: $0) } }
+            if slot == nil { (slot, hasLongKeys) = (database.slot(of: try command.key(index)), true) }
+            guard let slot else { continue }
             if let open = openParts[slot], parts[open].keys.count < Limits.batchWritesMax {
                 parts[open].keys.append(index)
             } else {
@@ -44,14 +47,12 @@ package struct SplitCommand: Equatable, Sendable {
             }
         }
         guard parts.count > 1 else { return nil }
-        guard command.size <= Limits.valueBytesMax || parts.allSatisfy(fits) else { throw RedisFault(.batchTooLarge) }
     }
 
     package var keyCount: Int { (command.count - 1) / info.keyStep }
 
-    private func fits(_ part: Part) -> Bool {
-        part.keys.count == 1 || arguments(of: part).reduce(0) { $0 + command.slice($1).count } <= Limits.valueBytesMax
-    }
+    /// The bytes of a part's arguments.
+    package func size(of part: Part) -> Int { arguments(of: part).reduce(0) { $0 + command.slice($1).count } }
 
     private func arguments(of part: Part) -> [Int] { [0] + part.keys.flatMap { $0..<($0 + info.keyStep) } }
 

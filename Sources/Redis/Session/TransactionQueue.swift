@@ -14,8 +14,8 @@ package struct TransactionQueue: Equatable {
     /// The size of all arguments.
     private(set) var bytes: Int = 0
 
-    /// EXEC takes no more than `Limits.valueBytesMax`; what is queued until then is bounded too.
-    private static let bytesMax: Int = 2 * Limits.valueBytesMax
+    /// Bounds the memory of the queue, where each command counts `bytesPerCommand` beside its arguments.
+    var bytesMax: Int = Limits.procedureBytesMax
     private static let bytesPerCommand: Int = 128
 
     init(in database: Database, layout: DatabaseLayout) { (self.database, self.layout) = (database, layout) }
@@ -26,7 +26,7 @@ package struct TransactionQueue: Equatable {
         bytes += command.size
         guard hasRoom(for: 0) else {
             transaction = QueuedTransaction()
-            throw RedisFault("ERR a transaction may hold \(Limits.valueBytesMax) bytes at most")
+            throw RedisFault("ERR a transaction may hold \(bytesMax) bytes at most")
         }
         let item: QueuedTransaction.Item = QueuedTransaction.Item(command: command, info: info, database: database)
         switch info.kind {
@@ -49,7 +49,7 @@ package struct TransactionQueue: Equatable {
         return true
     }
 
-    private func hasRoom(for size: Int) -> Bool { bytes + size + count * Self.bytesPerCommand <= Self.bytesMax }
+    private func hasRoom(for size: Int) -> Bool { bytes + size + count * Self.bytesPerCommand <= bytesMax }
 
     private mutating func append(_ item: QueuedTransaction.Item) {
         if count == 0 { transaction.items.reserveCapacity(8) }

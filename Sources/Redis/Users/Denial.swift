@@ -25,7 +25,7 @@ package struct Denial: Error, Equatable, Sendable {
 
     package init(_ reason: Reason, _ object: some Sequence<UInt8> = [UInt8]()) {
         self.reason = reason
-        self.object = Array(object.prefix(Limits.keyBytesMax))
+        self.object = Array(object.prefix(Limits.formerKeyBytesMax))
     }
 
     /// As ACL LOG calls the reason; nil: it is not logged.

@@ -59,11 +59,19 @@ package struct RedisFault: Error, Equatable, Sendable {
         case .wrongType: self = .wrongType
         case .otherSlot: self = .crossSlot
         case .interrupted: self = RedisFault("TRYAGAIN \(fault.message)")
+        case .reservedKey: self = RedisFault("ERR \(fault.message)")
         case .damaged, .procedureTooLarge, .relocationTooLarge, .procedureTooSlow: self = RedisFault("ERR \(fault.message)")
         case .batchTooLarge:
             self = RedisFault(
-                "ERR keys and values of one slot are over the limit of \(Limits.valueBytesMax) bytes together")
+                "ERR keys and values of one slot are over the limit of \(Limits.batchBytesMax) bytes together")
         }
+    }
+
+    /// Why no client may name this key, or nil if one may.
+    @inline(__always)
+    package init?(ofKey key: UnsafeRawBufferPointer) {
+        guard key.count > Limits.keyBytesMax || OwnEntry.isName(key) else { return nil }
+        self = key.count > Limits.keyBytesMax ? .keyTooLong : RedisFault(.reservedKey)
     }
 
     /// Without its prefix.

@@ -52,7 +52,7 @@ extension RESPCommand {
     /// - Throws: where it is too long.
     func key(_ index: Int) throws(RedisFault) -> [UInt8] {
         let key = self[index]
-        guard key.count <= Limits.keyBytesMax else { throw .keyTooLong }
+        if let fault = key.withUnsafeBytes(RedisFault.init(ofKey:)) { throw fault }
         return key
     }
 

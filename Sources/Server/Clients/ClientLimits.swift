@@ -39,6 +39,6 @@ struct ClientLimits {
         outputBytesAhead = min(outputBytesAhead, outputBytesMax / 8)
     }
 
-    /// The largest answer has 96 MiB: a value in JSON with an escape for every byte.
+    /// A client whose answers exceed the bound is closed, so the largest values and replies need a higher one.
     static let outputBytesMin = 128 * 1024 * 1024
 }

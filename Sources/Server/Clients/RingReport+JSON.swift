@@ -50,7 +50,7 @@ extension RingHistory.Item {
         case .node(let record): node = record
         case .replicas(let count): replicas = count
         case .pin(let place): pin = place
-        case .keyEvents, .readLeases, .parameter: break
+        case .keyEvents, .readLeases, .parameter, .level: break
         }
         object.addObject("node", node) { $0.write(to: &$1) }
         object.add("replicas", replicas)

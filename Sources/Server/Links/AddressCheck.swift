@@ -95,6 +95,8 @@ final class AddressCheck: PeerLinkOwner {
         tryNext()
     }
 
+    func link(_ link: PeerLink, receivedPartOfFrame bytes: Int) {}
+
     func link(_ link: PeerLink, closed reason: CloseReason, fault: String?) {
         problem = fault ?? reason.description
         tryNext()

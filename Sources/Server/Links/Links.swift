@@ -119,6 +119,9 @@ final class Links {
         }
         for node in nodes {
             guard let link = open[node] else { continue }
+            if link.burstBytes > 0, now.since(link.lastHeard) < Links.silenceReplaceable {
+                owner.isSending(bytes: link.burstBytes)
+            }
             if !trust.keyring.accepts(link.secret) {
                 // Its secret was retired. Both sides dial again at once.
                 link.flush()
@@ -258,7 +261,7 @@ final class Links {
         guard let link = open[node] else { return }
         if !unflushed.contains(where: { $0 === link }) { unflushed.append(link) }
         link.send(message)
-        if link.unsentBytes > Limits.peerOutputBytesMax {
+        if link.isOverfull {
             link.close(fault: "it does not take what it is sent: \(link.unsentBytes) bytes wait")
         }
     }
@@ -266,7 +269,10 @@ final class Links {
     /// At the end of a turn: one write for each link.
     func flush() {
         guard !unflushed.isEmpty else { return }
-        for link in unflushed { link.flush() }
+        for link in unflushed {
+            if link.sealedBytes > 0 { owner.isSending(bytes: link.unsentBytes) }
+            link.flush()
+        }
         unflushed.removeAll(keepingCapacity: true)
     }
 
@@ -365,6 +371,11 @@ extension Links: PeerLinkOwner {
     func link(_ link: PeerLink, received message: PeerMessage) {
         guard let node = link.peer?.node, open[node] === link else { return }
         owner.received(message, from: node)
+    }
+
+    func link(_ link: PeerLink, receivedPartOfFrame bytes: Int) {
+        guard let node = link.peer?.node, open[node] === link else { return }
+        owner.receivedPart(ofFrame: bytes, from: node)
     }
 
     func link(_ link: PeerLink, closed reason: CloseReason, fault: String?) {

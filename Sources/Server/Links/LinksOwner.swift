@@ -17,6 +17,10 @@ protocol LinksOwner: AnyObject {
     /// Nobody accepts connections where the node should be.
     func connectionRefused(by node: NodeID)
     func received(_ message: PeerMessage, from node: NodeID)
+    /// Part of a frame of this size has arrived.
+    func receivedPart(ofFrame bytes: Int, from node: NodeID)
+    /// So many bytes of large messages are on their way out on one link.
+    func isSending(bytes: Int)
     /// The other side will not have this node, in its words.
     /// - Parameter incarnation: with which this node introduced itself.
     func refused(by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64)

@@ -12,6 +12,8 @@ protocol PeerLinkOwner: AnyObject {
     func link(_ link: PeerLink, received hello: Hello)
     func link(_ link: PeerLink, received welcome: Welcome)
     func link(_ link: PeerLink, received message: PeerMessage)
+    /// More has arrived of a frame of this size, but not all of it.
+    func link(_ link: PeerLink, receivedPartOfFrame bytes: Int)
     /// Last word. `fault`: what the other side did wrong.
     func link(_ link: PeerLink, closed reason: CloseReason, fault: String?)
 }
@@ -22,12 +24,16 @@ protocol PeerLinkOwner: AnyObject {
 ///         └──────── refusal, time-out, nonsense ─────▲
 ///
 /// A frame is a length of 32 bits and messages one after another. What is sent in a turn leaves in one write
-/// at its end.
+/// at its end, unless it is large: then it is not copied again, and leaves over several turns.
 final class PeerLink {
     enum Phase { case handshaking, open, closed }
 
     /// A frame is closed when it has grown to this size, so that the other side can begin with it.
     private static let frameBytesWanted = 1024 * 1024
+    /// Output of this size is sealed.
+    private static let sealBytesMin: Int = 4 << 20
+    /// Output of this size in one turn is a burst.
+    private static let burstBytesMin: Int = 16 << 20
 
     private(set) var phase = Phase.handshaking
     let stream: Stream
@@ -53,6 +59,11 @@ final class PeerLink {
     private unowned let owner: any PeerLinkOwner
     private var input: [UInt8] = []
     private var output = ByteWriter()
+    /// Whole frames of this turn that come before `output`, in buffers that no longer grow; and their size.
+    private var sealed: [[UInt8]] = []
+    private(set) var sealedBytes: Int = 0
+    /// The bursts of earlier turns, as far as they may still wait.
+    private var earlierBurstBytes: Int = 0
     /// Where the length of the frame that is being filled stands.
     private var frameStart: Int?
     private var fault: String?
@@ -70,6 +81,7 @@ final class PeerLink {
         lastHeard = owner.now
         lastSent = owner.now
         input = firstBytes
+        stream.sharedBytesPerTurn = Self.sealBytesMin
         stream.onRead = { [self] bytes in take(bytes) }
         stream.onClose = { [self] reason in closed(reason) }
     }
@@ -109,7 +121,12 @@ final class PeerLink {
     // MARK: Sending
 
     /// Bytes that wait for the system to take them.
-    var unsentBytes: Int { output.count + stream.writeQueueBytes }
+    var unsentBytes: Int { output.count + sealedBytes + stream.writeQueueBytes }
+
+    /// How many of them came in bursts. Such a backlog is due to a large command, and is no sign of a slow peer.
+    var burstBytes: Int { earlierBurstBytes + (sealedBytes >= Self.burstBytesMin ? sealedBytes : 0) }
+
+    var isOverfull: Bool { unsentBytes > Limits.peerOutputBytesMax + min(burstBytes, Limits.peerBurstBytesMax) }
 
     func send(_ message: PeerMessage) {
         guard phase == .open else { return }
@@ -119,13 +136,26 @@ final class PeerLink {
             output.write(UInt32(0))
         }
         output.write(message)
+        if output.count >= Self.sealBytesMin { seal() }
+    }
+
+    private func seal() {
+        endFrame()
+        sealed.append(output.bytes)
+        sealedBytes += output.count
+        output = ByteWriter()
     }
 
     /// Hands all that was sent in this turn to the system.
     func flush() {
-        guard output.count > 0 else { return }
+        guard output.count + sealedBytes > 0 else { return }
         endFrame()
         lastSent = owner.now
+        if sealedBytes + earlierBurstBytes > 0 {
+            for frames in sealed { stream.write(shared: frames) }
+            earlierBurstBytes = min(burstBytes, stream.writeQueueBytes)
+            (sealed, sealedBytes) = ([], 0)
+        }
         stream.write(output.bytes)
         output.removeAll(keepingCapacity: output.count <= PeerLink.frameBytesWanted)
     }
@@ -171,11 +201,21 @@ final class PeerLink {
             return close(fault: error.text)
         }
         if offset == input.count {
-            input.removeAll(keepingCapacity: input.count <= PeerLink.frameBytesWanted)
-        } else if offset > 0 {
-            input.removeFirst(offset)
+            return input.removeAll(keepingCapacity: input.count <= PeerLink.frameBytesWanted)
         }
+        if offset >= Self.sealBytesMin { input = Array(input[offset...]) } else if offset > 0 { input.removeFirst(offset) }
+        if phase == .open, input.count >= 4 { onPartOfFrame() }
     }
+
+    /// `input` holds the start of a frame, whose length has been checked.
+    private func onPartOfFrame() {
+        let length: Int = length(at: 0)
+        // The last read may bring the start of the next frame too. As with clients, a length that is only announced gets no memory.
+        if input.capacity < length, input.count >= length / 64 { input.reserveCapacity(length + 128 << 10) }
+        owner.link(self, receivedPartOfFrame: length)
+    }
+
+    private func length(at start: Int) -> Int { (0..<4).reduce(0) { $0 | Int(input[start + $1]) << (8 * $1) } }
 
     private struct LinkFault: Error {
         let text: String
@@ -188,7 +228,7 @@ final class PeerLink {
         let start = offset + (isHello ? 1 : 0)
         guard input.count >= start + 4 else { return nil }
         if isHello, input[offset] != Hello.magic { throw LinkFault("not a node") }
-        let length = (0..<4).reduce(0) { $0 | Int(input[start + $1]) << (8 * $1) }
+        let length: Int = length(at: start)
         let most = phase == .handshaking ? Hello.bytesMax : Limits.frameBytesMax
         guard length <= most else { throw LinkFault("a frame of \(length) bytes, over \(most)") }
         guard input.count >= start + 4 + length else { return nil }

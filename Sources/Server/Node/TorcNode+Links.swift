@@ -48,6 +48,13 @@ extension TorcNode: LinksOwner {
         ringNode.onMessage(message, from: node)
     }
 
+    func receivedPart(ofFrame bytes: Int, from node: NodeID) {
+        _ = now
+        ringNode.onPartOfMessage(of: bytes, from: node)
+    }
+
+    func isSending(bytes: Int) { ringNode.replicator.onTransfer(of: bytes) }
+
     func refused(by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64) {
         ringNode.onRefusal(by: whom, because: reason, isFinal: isFinal, introducedAs: incarnation)
     }

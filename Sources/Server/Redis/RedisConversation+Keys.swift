@@ -14,6 +14,8 @@ final class OpenSplit {
     let version: RESPVersion
     let isMuted: Bool
     let lastSequence: UInt64
+    /// Whether a `SplitJob` sends the parts.
+    let isInRounds: Bool
 
     init(_ split: SplitCommand, in transaction: QueuedTransaction?, of conversation: RedisConversation) {
         reply = MergedReply(split)
@@ -21,6 +23,7 @@ final class OpenSplit {
         version = conversation.session.version
         isMuted = conversation.session.muting != .none
         lastSequence = conversation.answers.tail + UInt64(split.parts.count - 1)
+        isInRounds = split.keyCount > SplitJob.keysPerRound || split.command.size > SplitJob.bytesPerRound
     }
 
     var retryableFault: RedisFault? { transaction == nil && !isMuted ? reply.retryableFault : nil }
@@ -47,7 +50,7 @@ extension RedisConversation {
 
     func send(_ split: SplitCommand, in transaction: QueuedTransaction?) {
         let open: OpenSplit = OpenSplit(split, in: transaction, of: self)
-        guard split.keyCount <= SplitJob.keysPerRound else { return schedule(SplitJob(open)) }
+        guard !open.isInRounds else { return schedule(SplitJob(open)) }
         let first: UInt64 = answers.tail
         for index in split.parts.indices { _ = answers.append(.part(open, Int32(index))) }
         let sent: Int = split.merge == .ok ? sendBareSets(of: split, from: first) : 0
@@ -69,7 +72,7 @@ extension RedisConversation {
     /// - Returns: how many parts were taken.
     private func sendBareSets(of split: SplitCommand, from sequence: UInt64) -> Int {
         guard split.database == .zero, split.parts.count == split.command.count / 2, !split.command.hasLargeWords,
-            clients.redis.takesPlain
+            !split.hasLongKeys, clients.redis.takesPlain
         else { return 0 }
         var (taken, written): (Int, [(sequence: UInt64, outcome: Outcome)]) = (0, [])
         split.command.withWords { arguments in
@@ -123,7 +126,7 @@ extension RedisConversation {
         default: note(outcome, slot)
         }
         open.reply.add(outcome, ofPart: part)
-        if open.reply.split.keyCount > SplitJob.keysPerRound {
+        if open.isInRounds {
             answers.answer(sequence) { _, _ in }
             return job?.take(outcome, of: part) ?? ()
         }

@@ -65,7 +65,7 @@ extension RedisConversation {
         if info.isWrite { flags.insert(info.addsData ? [.writes, .addsData] : .writes) }
         // The key serves only to prefetch, which needs the name of the entry.
         let key: UnsafeRawBufferPointer =
-            session.database == .zero && script == nil && arguments[1].count <= Limits.keyBytesMax
+            session.database == .zero && script == nil && arguments[1].count <= Limits.formerKeyBytesMax
             ? arguments[1] : UnsafeRawBufferPointer(start: nil, count: 0)
         return RequestView(
             .command(CommandView(resp, script: script, in: session.database, flags)), slot: slot, key: key,

@@ -34,7 +34,7 @@ struct DiskOpening {
                 throw error.error(log: folder, database: database.path)
             }
             if format < DiskStore.format {
-                do throws(RocksError) { try FormatUpgrade(database: database).run() } catch {
+                do throws(RocksError) { try FormatUpgrade(database: database).run(from: format) } catch {
                     throw .cannotOpen(error, at: database.path)
                 }
             }

@@ -18,8 +18,8 @@ import TorcModel
 package final class DiskStore: Store {
     /// Of the database: what this version writes. Format 3 had no log beside it, format 4 no digests of large values, format 5 no names
     /// longer than keys, format 6 no spaces and no replies of procedures, format 7 no locks and no users,
-    /// format 8 a record for each remembered request (`FormatUpgrade`).
-    static let format: UInt32 = 9
+    /// format 8 a record for each remembered request (`FormatUpgrade`), format 9 no keys above 4 KiB or values above 16 MiB.
+    static let format: UInt32 = 11
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 

@@ -1,14 +1,16 @@
 import TorcModel
 
-/// Brings a database of format 8 or earlier to format 9. It can be cut short at any point and run again.
+/// Brings a database of an earlier format to the present one. It can be cut short at any point and run again.
 struct FormatUpgrade {
     private static let recordsPerBatch: Int = 20_000
 
     let database: RocksDatabase
 
-    func run() throws(RocksError) {
-        try gatherRequests()
-        try removeExpiryIndex()
+    func run(from format: UInt32) throws(RocksError) {
+        if format < 9 {
+            try gatherRequests()
+            try removeExpiryIndex()
+        }
         // The new format is recorded only behind all this.
         try database.flush()
         try database.markFormat()

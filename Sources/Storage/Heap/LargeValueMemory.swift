@@ -6,7 +6,7 @@ import Glibc
 enum LargeValueMemory {
     static let valueBytesMin = 1 << 20
 
-    /// What is free at the end of the heap stays the process's up to this: four values of the largest size.
+    /// What is free at the end of the heap stays the process's up to this.
     private static let keptBytes: Int32 = 64 << 20
     /// Pieces beyond this have memory of their own, which goes back at once: the most that glibc takes here.
     private static let ownMemoryBytes: Int32 = 32 << 20

@@ -5,7 +5,7 @@ import TorcModel
 ///     first    bits 0-15 `BlockOwner`, 16-21 flags, 22-63 the low 42 bits of the time stamp
 ///     second   the version; of a short one bits 32-39 are the length of the value and 56-63 that of the key
 ///     checksum the low 32 bits of the entry's `EntryHash.sum`, taken when it was put
-///     third    of a long one: bits 0-15 length of the key, 16-31 of the value, 32-33 flags, 42-63 the rest of the time stamp
+///     third    of a long one: bits 0-16 length of the key, 17-32 of the value, 33-34 flags, 42-63 the rest of the time stamp
 ///
 /// Behind it come the key; the value, or the address of a shared one's `Content`; the expiry, 8 bytes, if there is one; the batch that
 /// changed it last, 5, unless that is 0.
@@ -17,8 +17,8 @@ struct EntryForm {
     private static var collectionFlag: UInt64 { 1 << 18 }
     private static var batchFlag: UInt64 { 1 << 19 }
     static var recencyFlag: UInt64 { 1 << 20 }
-    private static var sharedFlag: UInt64 { 1 << 32 }
-    private static var removalFlag: UInt64 { 1 << 33 }
+    private static var sharedFlag: UInt64 { 1 << 33 }
+    private static var removalFlag: UInt64 { 1 << 34 }
     /// The bits of a short one's version that have the lengths.
     private static var lentBits: UInt64 { 0xFF00_00FF_0000_0000 }
 
@@ -40,7 +40,7 @@ struct EntryForm {
         } else {
             let word = base.loadUnaligned(fromByteOffset: 20, as: UInt64.self)
             version = Version(rawValue: second)
-            (keyCount, valueCount, third) = (Int(word & 0xFFFF), Int(word >> 16 & 0xFFFF), word & ~0xFFFF_FFFF)
+            (keyCount, valueCount, third) = (Int(word & 0x1_FFFF), Int(word >> 17 & 0xFFFF), word & ~0x1_FFFF_FFFF)
         }
     }
 
@@ -65,7 +65,7 @@ struct EntryForm {
         base.storeBytes(of: first, as: UInt64.self)
         if isLong {
             base.storeBytes(of: version.rawValue, toByteOffset: 8, as: UInt64.self)
-            base.storeBytes(of: third | key | value << 16, toByteOffset: 20, as: UInt64.self)
+            base.storeBytes(of: third | key | value << 17, toByteOffset: 20, as: UInt64.self)
         } else {
             base.storeBytes(of: version.rawValue | key << 56 | value << 32, toByteOffset: 8, as: UInt64.self)
         }

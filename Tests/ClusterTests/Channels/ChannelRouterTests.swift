@@ -56,7 +56,7 @@ final class ChannelRouterTests: XCTestCase {
         XCTAssertTrue(here.router.isMonitored)
         here.router.onLinkClosed(with: there.id)
         XCTAssertFalse(here.router.isMonitored)
-        there.router.onLinkOpened(with: here.id, knowsMonitors: false)
+        there.router.onLinkOpened(with: here.id, features: .own.subtracting(.ringCommands))
         XCTAssertEqual(there.sent, [.interest(news, subscribers: 2)])
     }
 

@@ -129,7 +129,7 @@ final class RetryTests: XCTestCase {
         nodes = TestNodes()
         let node = nodes.found()
         nodes.run(for: .seconds(1))
-        let value = [UInt8](repeating: 1, count: Limits.valueBytesMax - 100)
+        let value = [UInt8](repeating: 1, count: Limits.formerValueBytesMax - 100)
         _ = try answer(.set(value: value, ttlMilliseconds: nil), at: node)
         nodes.turn(node) { node in
             for token in UInt64(1_000)..<1_020 {
@@ -137,7 +137,7 @@ final class RetryTests: XCTestCase {
             }
         }
         nodes.run(for: .seconds(1))
-        let (fit, all) = (Limits.pendingBytesPerSlotMax / Limits.valueBytesMax + 1, UInt64(1_000)..<1_020)
+        let (fit, all) = (Limits.pendingBytesPerSlotMax / Limits.formerValueBytesMax + 1, UInt64(1_000)..<1_020)
         XCTAssertEqual(all.filter { number(outcome($0)) != nil }.count, fit)
         XCTAssertEqual(all.filter { if case .busy = outcome($0) { true } else { false } }.count, 20 - fit)
     }

@@ -250,7 +250,8 @@ final class SettingsTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { ring[0].node?.sharedSettings != nil }))
         let slot = Slot(key: RingHistory.name)
         let query = SlotQuery.keys(after: nil, countMax: 10, withExpired: true)
-        XCTAssertEqual(nodes.ask(ring[0], .query(query), RingHistory.name), .answer(.keys([], after: nil, total: 0)), "\(slot)")
+        let neighbour = (0...).lazy.map { Array("\($0)".utf8) }.first { Slot(key: $0) == slot } ?? []
+        XCTAssertEqual(nodes.ask(ring[0], .query(query), neighbour), .answer(.keys([], after: nil, total: 0)), "\(slot)")
         XCTAssertEqual(ring[0].node?.replicator.keysLed().keys, 0)
         XCTAssertEqual(ring[0].node?.status().bytes, 0)
     }

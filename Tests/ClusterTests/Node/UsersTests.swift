@@ -22,7 +22,7 @@ final class UsersTests: XCTestCase {
     }
 
     func test_name_isNoKey_inTheSlotOfTheHistory() {
-        XCTAssertTrue((Limits.keyBytesMax + 1...Limits.nameBytesMax).contains(RingUsers.name.count))
+        XCTAssertTrue(OwnEntry.isName(RingUsers.name))
         XCTAssertEqual(RingUsers.slot, RingHistory.slot)
     }
 
@@ -61,9 +61,12 @@ final class UsersTests: XCTestCase {
     func test_entry_thatWasSetBack_isWrittenAgain() {
         let ring = nodes.makeRing(3, slots: Self.slots)
         change(at: [ring[0]])
-        _ = nodes.ask(ring[0], .write(Write(.delete, for: .forever)), RingUsers.name)
-        nodes.run(for: .seconds(3))
-        guard case .found(let entry) = nodes.ask(ring[0], .get, RingUsers.name) else { return XCTFail("lost") }
+        var outcomes: [Outcome] = []
+        for operation in [TorcModel.Operation.delete, .get] {
+            nodes.turn(ring[0]) { $0.coordinator.ask(operation, of: RingUsers.name) { outcomes.append($0) } }
+            nodes.run(for: .seconds(3))
+        }
+        guard case .written = outcomes.first, case .found(let entry) = outcomes.last else { return XCTFail("lost") }
         XCTAssertEqual(try RingUsers(entry: entry.value).book, [0])
     }
 

@@ -8,6 +8,7 @@ import XCTest
 
 /// Several writes of one slot as one.
 final class BatchTests: XCTestCase {
+    private let bytesMax = 1 << 20
     private let now = Timestamp(milliseconds: 1_000)
     private let version = Version(epoch: 2, sequence: 9)
     private let keys: [[UInt8]] = [[1], [2], [3]]
@@ -20,6 +21,7 @@ final class BatchTests: XCTestCase {
 
     private func computed(_ items: [KeyedWrite], on table: [[UInt8]: Entry]) -> Computation {
         var batch = Batch(version: version, at: now) { table[$0] }
+        batch.bytesMax = bytesMax
         return batch.compute(.batch(items), key: [])
     }
 
@@ -121,7 +123,7 @@ final class BatchTests: XCTestCase {
     }
 
     func test_batch_overTheLimit_changesNothing() {
-        let half = [UInt8](repeating: 1, count: Limits.batchBytesMax / 2)
+        let half = [UInt8](repeating: 1, count: bytesMax / 2)
         let result = computed(keys.map { KeyedWrite(key: $0, write: Write(.set(half), for: .forever)) }, on: [:])
         XCTAssertEqual(result, Computation(change: .nothing, answer: .aborted(at: 1, .refused(.batchTooLarge))))
     }

@@ -8,6 +8,7 @@ import XCTest
 
 /// Several batches of one slot as one.
 final class TransactionTests: XCTestCase {
+    private let bytesMax = 1 << 20
     private let now = Timestamp(milliseconds: 1_000)
     private let version = Version(epoch: 2, sequence: 9)
     private let old = Version(epoch: 1, sequence: 5)
@@ -19,6 +20,7 @@ final class TransactionTests: XCTestCase {
 
     private func computed(_ transaction: Transaction, on table: [[UInt8]: Entry]) -> Computation {
         var batch = Batch(version: version, at: now) { table[$0] }
+        batch.bytesMax = bytesMax
         return batch.compute(.transaction(transaction), key: [])
     }
 
@@ -128,7 +130,7 @@ final class TransactionTests: XCTestCase {
     }
 
     func test_batchOverTheLimit_isLeftOut_andTheOthersAreDone() {
-        let half = Write(.set([UInt8](repeating: 1, count: Limits.batchBytesMax / 2)), for: .forever)
+        let half = Write(.set([UInt8](repeating: 1, count: bytesMax / 2)), for: .forever)
         let small = KeyedWrite(key: keys[2], write: Write(.set([1]), for: .forever))
         let result = computed(
             Transaction(batches: [keys.prefix(2).map { KeyedWrite(key: $0, write: half) }, [small]]), on: [:])

@@ -168,8 +168,8 @@ final class HTTPMessageReaderTests: XCTestCase {
         XCTAssertEqual(many.messages.first?.body.count, 20_000)
         let long = String(repeating: "a", count: 1_000)
         for rest in [
-            "1;" + String(repeating: long, count: 40), String(repeating: "1;\(long)\r\na\r\n", count: 40),
-            "0\r\n" + String(repeating: "a: \(long)\r\n", count: 40),
+            "1;" + String(repeating: long, count: 400), String(repeating: "1;\(long)\r\na\r\n", count: 400),
+            "0\r\n" + String(repeating: "a: \(long)\r\n", count: 400),
         ] { XCTAssertEqual(read(chunkedHead + rest, pieces: 700).fault, .headTooLarge) }
     }
 
@@ -177,7 +177,7 @@ final class HTTPMessageReaderTests: XCTestCase {
         let long = String(repeating: "a", count: HTTPMessageReader.headBytesMax)
         XCTAssertEqual(read("GET /\(long)").fault, .uriTooLong)
         XCTAssertEqual(read("GET / HTTP/1.1\r\na: \(long)").fault, .headTooLarge)
-        XCTAssertEqual(read("GET / HTTP/1.1\r\n" + String(repeating: "a: b\r\n", count: 20_000)).fault, .headTooLarge)
+        XCTAssertEqual(read("GET / HTTP/1.1\r\n" + String(repeating: "a: b\r\n", count: 70_000)).fault, .headTooLarge)
         XCTAssertEqual(read("PUT / HTTP/1.1\r\nContent-Length: 18446744073709551619\r\n\r\nabc").fault, .contentTooLarge)
         // As soon as it is announced.
         XCTAssertEqual(read("PUT / HTTP/1.1\r\nContent-Length: 11\r\n\r\n", bodyMax: 10).fault, .contentTooLarge)

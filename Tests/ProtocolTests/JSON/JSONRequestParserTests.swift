@@ -239,10 +239,10 @@ final class JSONRequestParserTests: XCTestCase {
         }
     }
 
-    func test_parse_ofKeyAndValueAtTheirLimits_isSound() throws {
+    func test_parse_ofTheLongestKeyAndALargeValue_isSound() throws {
         let key = String(repeating: "é", count: Limits.keyBytesMax / 2)
         XCTAssertEqual(try parse("{\"type\":\"GET\",\"key\":\"\(key)\"}").key.count, Limits.keyBytesMax)
-        let value = String(repeating: "x", count: Limits.valueBytesMax)
+        let value = String(repeating: "x", count: Limits.formerValueBytesMax + 1)
         XCTAssertEqual(try parse("{\"type\":\"SET\",\"key\":\"k\",\"value\":\"\(value)\"}").kind, set(value))
     }
 
@@ -283,16 +283,15 @@ final class JSONRequestParserTests: XCTestCase {
         try assert(#"{"type":"GET"}"#, fails: "missing key")
         try assert(#"{"type":"GET","key":""}"#, fails: "empty key")
         let key = String(repeating: "x", count: Limits.keyBytesMax + 1)
-        try assert("{\"type\":\"GET\",\"key\":\"\(key)\"}", fails: "key of 4097 bytes is over the limit of 4096 bytes")
+        try assert("{\"type\":\"GET\",\"key\":\"\(key)\"}", fails: "key of 65537 bytes is over the limit of 65536 bytes")
         XCTAssertNil(try error(Array("{\"type\":\"GET\",\"key\":\"\(key)\"}".utf8)).key)
     }
 
     func test_parse_ofValue_missingOrTooLong_fails() throws {
         try assert(#"{"type":"SET","key":"k"}"#, fails: "missing value")
-        let value = String(repeating: "x", count: Limits.valueBytesMax + 1)
-        try assert(
-            "{\"type\":\"SET\",\"key\":\"k\",\"value\":\"\(value)\"}",
-            fails: "value of 16777217 bytes is over the limit of 16777216 bytes")
+        XCTAssertThrowsError(try JSONRequestDraft.checkValue([UInt8](repeating: 0, count: Limits.valueBytesMax + 1))) {
+            XCTAssertEqual(($0 as? JSONFault)?.message, "value of 134217729 bytes is over the limit of 134217728 bytes")
+        }
     }
 
     func test_parse_ofKnownFieldsWithAnotherType_fails() throws {

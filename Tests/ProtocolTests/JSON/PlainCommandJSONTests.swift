@@ -145,7 +145,7 @@ final class PlainCommandJSONTests: XCTestCase {
     }
 
     func test_whatIsTooLongOrEmpty_isLeftToTheReader() {
-        let long = String(repeating: "k", count: Limits.keyBytesMax + 1)
+        let long = String(repeating: "k", count: Limits.formerKeyBytesMax + 1)
         XCTAssertNil(plain(reader(#"{"type":"GET","key":"\#(long)"}"#)))
         XCTAssertNotNil(plain(reader(#"{"type":"GET","key":"\#(long.dropFirst())"}"#)))
         XCTAssertNil(plain(reader(#"{"type":"GET","key":""}"#)))

@@ -170,7 +170,7 @@ final class RESPReaderTests: XCTestCase {
             ("*x\r\n", "invalid multibulk length"), ("*\r\n", "invalid multibulk length"),
             ("*+1\r\n", "invalid multibulk length"), ("*01\r\n", "invalid multibulk length"),
             ("*-0\r\n", "invalid multibulk length"), ("*-9223372036854775809\r\n", "invalid multibulk length"),
-            ("* 1\r\n", "invalid multibulk length"), ("*1048577\r\n", "invalid multibulk length"),
+            ("* 1\r\n", "invalid multibulk length"), ("*16777217\r\n", "invalid multibulk length: over 16777216 words"),
             ("*9223372036854775808\r\n", "invalid multibulk length"), ("*-\r\n", "invalid multibulk length"),
             ("*\(long)", "too big mbulk count string"), ("*\(long)\r\n", "invalid multibulk length"),
             ("*1\r\nx\r\n", "expected '$', got 'x'"), ("*2\r\n$1\r\na\r\n:1\r\n", "expected '$', got ':'"),
@@ -200,15 +200,15 @@ final class RESPReaderTests: XCTestCase {
 
     /// Its client would not read an answer before all is written.
     func test_wordOverItsLimit_isPassedOver_andRefusedByName_andOthersFollow() throws {
-        let command = array([Array("SET".utf8), Array("key".utf8), [UInt8](repeating: 7, count: Limits.valueBytesMax + 1)])
+        let command = array([Array("SET".utf8), Array("key".utf8), [UInt8](repeating: 7, count: 1 << 20 + 1)])
         for piece in [1 << 16, 99_999, command.count] {
-            let reader = RESPReader()
+            let reader = RESPReader(bulkBytesMax: 1 << 20)
             var faults: [String] = []
             for start in stride(from: 0, to: command.count, by: piece) {
                 if let fault = fault(Array(command[start..<min(start + piece, command.count)]), reader) { faults.append(fault) }
                 XCTAssertLessThan(reader.pendingBytes, 200)
             }
-            XCTAssertEqual(faults, ["value of 16777217 bytes is over the limit of 16777216 bytes"])
+            XCTAssertEqual(faults, ["value of 1048577 bytes is over the limit of 1048576 bytes"])
             XCTAssertEqual(try all(reader).count, 0)
             reader.append(array([Array("PING".utf8)]))
             XCTAssertEqual(try all(reader).count, 1)

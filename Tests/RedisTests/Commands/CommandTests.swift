@@ -65,12 +65,12 @@ final class CommandTests: XCTestCase {
             ("GET a", "$6 aXYdef"), ("SETRANGE b 2 z", ":3"), ("GET b", "$3 \0\0z"), ("SETRANGE c 5 \"\"", ":0"),
             ("EXISTS c", ":0"),
             ("SETRANGE a -1 x", "-ERR offset is out of range"), ("GETRANGE a 0 -1", "$6 aXYdef"), ("SUBSTR a 1 2", "$2 XY"),
-            ("SETRANGE a 16777216 x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)"),
+            ("SETRANGE a 134217728 x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)"),
             ("SETRANGE a 9223372036854775807 x", "-ERR string exceeds maximum allowed size (proto-max-bulk-len)"),
             ("SETBIT d 7 1", ":0"), ("SETBIT d 7 0", ":1"), ("GETBIT d 7", ":0"), ("GETBIT d 100000000", ":0"),
             ("STRLEN d", ":1"),
             ("SETBIT d 4294967296 1", "-ERR bit offset is not an integer or out of range"),
-            ("SETBIT d 134217728 1", "-ERR bit offset is not an integer or out of range"),
+            ("SETBIT d 1073741824 1", "-ERR bit offset is not an integer or out of range"),
             ("SETBIT d 1 2", "-ERR bit is not an integer or out of range"), ("STRLEN d", ":1"),
         ])
     }
@@ -152,13 +152,11 @@ final class CommandTests: XCTestCase {
     func test_largeValuesAndKeys_areRefused() throws {
         let key = [UInt8](repeating: 1, count: Limits.keyBytesMax + 1)
         XCTAssertTrue(String(decoding: client.send([Array("GET".utf8), key]), as: UTF8.self).hasPrefix("-ERR key is over"))
-        let half = [UInt8](repeating: 1, count: Limits.valueBytesMax / 2 + 1)
-        for key in ["a", "{a}b"] { _ = client.send([Array("SET".utf8), Array(key.utf8), half]) }
-        XCTAssertEqual(
-            try client("APPEND a x"), ":\(half.count + 1)")
-        let append = client.send([Array("APPEND".utf8), Array("a".utf8), half])
-        XCTAssertTrue(String(decoding: append, as: UTF8.self).hasPrefix("-ERR string exceeds"))
-        let both = client.send(["MSET", "a", "", "{a}b", "", "b", "1"].map { $0.isEmpty ? half : Array($0.utf8) })
-        XCTAssertTrue(String(decoding: both, as: UTF8.self).hasPrefix("-ERR keys and values of one slot are over"))
+        XCTAssertEqual(client.send([Array("GET".utf8), Array(key.dropLast())]), Array("$-1\r\n".utf8))
+        XCTAssertTrue(try client("SETRANGE a \(Limits.valueBytesMax - 1) xy").hasPrefix("-ERR string exceeds"))
+        for name in ["GET", "INCR", "LLEN"] {
+            let reply = client.send([Array(name.utf8), RingHistory.name])
+            XCTAssertTrue(String(decoding: reply, as: UTF8.self).hasPrefix("-ERR this key is reserved"), name)
+        }
     }
 }

@@ -71,7 +71,8 @@ final class HTTPConversationTests: ClientsTestCase {
         for (bytes, status) in [
             ("GET / HTTP/1.1\r\nHost: a\r\n\r\nSET a b\r\n", ["200", "400"]),
             ("POST /kv/a HTTP/1.1\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n", ["400"]),
-            ("PUT /kv/a HTTP/1.1\r\nContent-Length: 99999999\r\n\r\n", ["413"]), ("GET / HTTP/1.1\r\n\r\nGET /", ["400", "400"]),
+            ("PUT /kv/a HTTP/1.1\r\nContent-Length: 999999999\r\n\r\n", ["413"]),
+            ("GET / HTTP/1.1\r\n\r\nGET /", ["400", "400"]),
         ] {
             let client = try connect()
             client.send(bytes)

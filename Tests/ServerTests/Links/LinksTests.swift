@@ -81,6 +81,26 @@ final class LinksTests: XCTestCase {
         XCTAssertNil(links.unsentBytes(to: Self.peerID))
     }
 
+    func test_burstAboveTheBound_isNoReasonToCutOff_andExtendsDeadlines() throws {
+        let message = try Self.append(bytes: 20 << 20)
+        for _ in 0..<14 { links.send(message, to: Self.peerID) }
+        XCTAssertGreaterThan(links.unsentBytes(to: Self.peerID) ?? 0, Limits.peerOutputBytesMax)
+        links.flush()
+        links.send(.keepAlive, to: Self.peerID)
+        XCTAssertTrue(links.link(to: Self.peerID)?.stream.isOpen == true)
+        XCTAssertGreaterThan(owner.sending, Limits.peerOutputBytesMax)
+    }
+
+    func test_partOfAFrame_isReportedWithTheSizeOfTheWhole() throws {
+        var frame = ByteWriter()
+        frame.writeFramed(try Self.append(bytes: 100_000))
+        peer.send(Array(frame.bytes[..<1_000]))
+        run { [unowned self] in !owner.partialFrames.isEmpty }
+        XCTAssertEqual([owner.partialFrames.first, owner.messages], [frame.count - 4, 0])
+        peer.send(Array(frame.bytes[1_000...]))
+        run { [unowned self] in owner.messages == 1 }
+    }
+
     func test_peerThatReads_isNotCutOff() throws {
         peer.reads = true
         let message = try Self.append(bytes: 1 << 20)

@@ -10,6 +10,9 @@ final class TestLinksOwner: LinksOwner {
     let log = Logger(level: .error, format: .text)
     let ownID = TestLinksOwner.id("here")
     private(set) var closed: [NodeID] = []
+    private(set) var messages = 0
+    private(set) var partialFrames: [Int] = []
+    private(set) var sending = 0
 
     static func id(_ text: String) -> NodeID {
         guard let id = NodeID(text) else { preconditionFailure(text) }
@@ -33,7 +36,9 @@ final class TestLinksOwner: LinksOwner {
     func linkOpened(with record: RingRecord, features: PeerFeatures) {}
     func linkClosed(with node: NodeID) { closed.append(node) }
     func connectionRefused(by node: NodeID) {}
-    func received(_ message: PeerMessage, from node: NodeID) {}
+    func received(_ message: PeerMessage, from node: NodeID) { messages += 1 }
+    func receivedPart(ofFrame bytes: Int, from node: NodeID) { partialFrames.append(bytes) }
+    func isSending(bytes: Int) { sending = max(sending, bytes) }
     func refused(by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64) {}
     func seedAnswered(_ respondents: [Respondent], at address: NodeAddress, askedAt: Instant) {}
 }

@@ -67,7 +67,7 @@ final class CommandViewTests: RedisTestCase {
     func test_pipelinedSubscriptions_shareTheirWaitForOtherNodes_andOtherCommandsWait() throws {
         let marks = Marks()
         let router = ChannelRouter(outbox: marks)
-        router.onLinkOpened(with: sink.server, knowsMonitors: true)
+        router.onLinkOpened(with: sink.server)
         clients.redis.channels.router = router
         let client = try connect()
         client.send("HELLO 3\r\n" + (0..<50).map { array("SUBSCRIBE c\($0)") }.joined() + array("SET a 1"))

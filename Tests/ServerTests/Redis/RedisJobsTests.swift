@@ -187,14 +187,16 @@ final class RedisJobsTests: RedisTestCase {
         XCTAssertEqual(reply(to: "SCAN 0 COUNT 0", from: client), "-ERR syntax error")
     }
 
-    func test_keys_moreThanAReplyMayHold_isRefused() throws {
-        let long = String(repeating: "x", count: 4_000)
-        put((0..<8_500).map { "k{\($0 % 50)}\($0)\(long)" })
+    func test_keys_ofManyPagesAndTurns_areAllInTheReply() throws {
+        let keys = (0..<12_000).map { "k{\($0 % 50)}\($0)" }
+        put(keys)
         sink.answerAtOnce = { [unowned self] in outcome($0) }
         let client = try connect()
         client.send("KEYS *\r\nPING\r\n")
         run { client.text.hasSuffix("+PONG\r\n") }
-        XCTAssertTrue(client.text.hasPrefix("-ERR more than 33554432 bytes of keys match: use SCAN\r\n"))
+        let lines = client.text.split(separator: "\r\n").map(String.init)
+        XCTAssertEqual(lines.first, "*12000")
+        XCTAssertTrue(lines.filter { $0.hasPrefix("k") }.sorted() == keys.sorted())
     }
 
     func test_flush_deletesAll_alsoManyKeysOfOneSlot() throws {

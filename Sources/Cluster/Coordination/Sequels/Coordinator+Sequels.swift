@@ -9,7 +9,7 @@ import TorcModel
 extension Coordinator {
     private static let sendsPerTurnMax = 64
     /// Of a reply for who takes no pieces.
-    private static let gatheredBytesMax = Limits.valueBytesMax
+    private static let gatheredBytesMax = Limits.replyBytesMax
 
     /// Tells the client, or goes on.
     func conclude(

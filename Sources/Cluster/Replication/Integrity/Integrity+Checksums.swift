@@ -30,7 +30,7 @@ extension Integrity {
 
     /// Whether one of the ring's own records may be read from the table. Nodes spread these, and write them back.
     func verifyRecord(_ name: [UInt8], in slot: Slot) -> Bool {
-        guard name.count > Limits.keyBytesMax, Space(of: name, in: slot) == nil else { return true }
+        guard OwnEntry.isName(name) else { return true }
         let replica = host.replica(slot)
         return !verifiesData(of: replica) || verify(name, in: replica)
     }

@@ -56,7 +56,7 @@ extension Integrity {
         host.watch(replica)
         guard replica.isHeld, replica.pull == nil else { return }
         if let scrub = replica.scrub, let source = scrub.source, host.session(with: source.node) == scrub.session,
-            host.now.since(scrub.lastHeard) <= settings.pullTimeout
+            host.now.since(scrub.lastHeard) <= settings.pullTimeout + host.sizeAllowance.span
         {
             if scrub.number == 0 { askForMend(of: replica) }
             return

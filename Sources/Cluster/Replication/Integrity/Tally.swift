@@ -84,7 +84,7 @@ package struct Tally: Equatable, Sendable {
             spaces.count(sign, in: space, valueBytes: valueBytes, expires: expires())
             if space == .pages { bytes &+= UInt64(truncatingIfNeeded: sign &* (name.count &+ valueBytes)) }
             guard space == .database else { return }
-        } else if name.count > Limits.keyBytesMax {
+        } else if OwnEntry.isName(name) {
             return
         }
         keys &+= UInt64(truncatingIfNeeded: sign)

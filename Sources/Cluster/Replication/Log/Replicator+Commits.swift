@@ -110,7 +110,7 @@ extension Replicator {
             }
             guard write.version <= reached else {
                 // Its coordinator has given it up: a write at `all` may wait for a member that is away.
-                return now.since(write.since) > settings.requestTimeout * 2
+                return now.since(write.since) > settings.requestTimeout * 2 + sizeAllowance.span
             }
             self.answer(write)
             return true

@@ -12,6 +12,7 @@ extension Replicator {
         for entry in entries {
             replica.log.append(entry)
             store.append(entry, to: replica.slot)
+            if entry.size >= SizeAllowance.bytesMin { onTransfer(of: entry.size) }
             if replica.mustRemember(entry) { remember(entry.remembered, in: replica) }
         }
         batch.noteChange()

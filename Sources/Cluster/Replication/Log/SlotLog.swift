@@ -45,6 +45,11 @@ package struct SlotLog: ~Copyable {
     /// What the pending entries take, roughly.
     package var pendingBytes: Int { Int(pendingSize) }
 
+    @inline(__always)
+    private static func pendingSize(of entry: LogEntry) -> UInt32 {
+        UInt32(truncatingIfNeeded: min(entry.size, Limits.countedBytesMax))
+    }
+
     package var count: Int { entries.count }
     /// Whether all that was written is committed and forgotten.
     package var isEmpty: Bool { entries.isEmpty && position == durable }
@@ -106,7 +111,7 @@ package struct SlotLog: ~Copyable {
         precondition(entry.version > position, "a log only grows")
         entries.append(entry)
         position = entry.version
-        pendingSize &+= UInt32(truncatingIfNeeded: entry.size)
+        pendingSize &+= Self.pendingSize(of: entry)
     }
 
     /// Goes on behind writes that are not kept here, since nobody will ask for them: the table has them. They count as
@@ -133,7 +138,7 @@ package struct SlotLog: ~Copyable {
         let committed = pending..<index(after: target)
         commit = target
         pending = committed.upperBound
-        for index in committed { pendingSize &-= UInt32(truncatingIfNeeded: entries[index].size) }
+        for index in committed { pendingSize &-= Self.pendingSize(of: entries[index]) }
         if commit == position { latest = LatestPending() }
         return committed
     }
@@ -145,7 +150,7 @@ package struct SlotLog: ~Copyable {
         let discarded = Array(entries(after: version))
         for entry in discarded {
             _ = entries.popLast()
-            pendingSize &-= UInt32(truncatingIfNeeded: entry.size)
+            pendingSize &-= Self.pendingSize(of: entry)
         }
         latest = LatestPending()
         position = entries.last?.version ?? start

@@ -8,6 +8,7 @@ protocol PartHost: AnyObject {
     var settings: ReplicatorSettings { get }
     var store: any Store { get }
     var now: Instant { get }
+    var sizeAllowance: SizeAllowance { get }
     /// Set once the store has failed.
     var failure: StoreError? { get }
 

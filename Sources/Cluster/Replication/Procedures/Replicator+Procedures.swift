@@ -55,7 +55,7 @@ extension Replicator {
     func settle(_ reply: [UInt8], ofWrite request: RequestID?) -> WriteAnswer {
         let isUnlogged: Bool = view.mayLeaveReplyUnlogged && reply.count >= Limits.largeValueBytes
         if let request, reply.count > Limits.rememberedReplyBytesMax, !isUnlogged { keep(reply, to: request) }
-        guard reply.count <= (isUnlogged ? Limits.procedureBytesMax : Limits.valueBytesMax),
+        guard reply.count <= (isUnlogged ? Limits.replyBytesMax : Limits.valueBytesMax), mayLogDraft(answerBytes: reply.count),
             view.draft.changedBytes <= Limits.procedureEntryBytesMax
         else { return .refused(.procedureTooLarge) }
         return .written(.reply(reply))

@@ -30,7 +30,7 @@ extension Replicator {
                 guard met == space else { return false }
                 guard view.version >= flushVersion else { return true }
                 bytesLeft -= view.key.count
-                guard space != nil || view.key.count <= Limits.keyBytesMax else { return true }
+                guard space != nil || !OwnEntry.isName(view.key) else { return true }
                 if withExpired || !view.isExpired(at: wallTime) { keys.append(Array(view.key)) }
                 return bytesLeft > 0 && (flushVersion == .zero || keys.count < countMax)
             }

@@ -72,7 +72,7 @@ extension Replicator {
         for key in keys {
             let entry = entry(key)
             bytes += 64 + (entry?.value.count ?? 0)
-            guard bytes <= Limits.valueBytesMax + Limits.chunkBytesMax else { return nil }
+            guard bytes <= Limits.replyBytesMax else { return nil }
             entries.append(entry)
         }
         return entries

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcWire
 
@@ -29,7 +30,9 @@ final class WaitingRead: AwaitsRound {
 
     var needsNobody: Bool { replica.memberCount == 1 }
 
-    var size: Int {
+    var size: Int { min(snapshotBytes, Limits.countedBytesMax) }
+
+    private var snapshotBytes: Int {
         switch snapshot {
         case .found(let entry): entry.value.count
         case .answer(.entries(let entries)), .answer(.entriesAt(let entries, _)):

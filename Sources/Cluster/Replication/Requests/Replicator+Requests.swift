@@ -111,7 +111,7 @@ extension Replicator {
     func takeUpHeld(of leadership: Leadership) {
         let held = leadership.held
         leadership.removeHeld { _ in true }
-        for item in held where now.since(item.since) < settings.requestTimeout {
+        for item in held where now.since(item.since) < settings.requestTimeout + sizeAllowance.span {
             take(item.request, from: item.origin)
         }
     }
@@ -140,9 +140,9 @@ extension Replicator {
     }
 
     func respond(_ result: ForwardedResponse.Result, to number: UInt64, at origin: Origin) {
-        let response = ForwardedResponse(number: number, result: result)
-        guard origin != .coordinator else { return loopback.append(response) }
-        if let node = peers[origin]?.member?.node { send(.response(response), to: node) }
+        guard origin != .coordinator else { return loopback.append(ForwardedResponse(number: number, result: result)) }
+        guard let node = peers[origin]?.member?.node else { return }
+        send(.response(ForwardedResponse(number: number, result: self.result(result, for: node))), to: node)
     }
 
     // MARK: When the slot changes hands

@@ -77,11 +77,11 @@ extension Replicator {
         return peer
     }
 
-    /// Reachable and heard of within `failoverAfter`.
+    /// Reachable and heard of within `silenceAllowed`.
     func isAlive(_ member: Member) -> Bool {
         if member == me { return true }
         guard isReachable(member), let peer = peers[member.node] else { return false }
-        return now.since(peer.lastHeard) < settings.failoverAfter
+        return now.since(peer.lastHeard) < silenceAllowed
     }
 
     /// The slot's other members that are alive.

@@ -59,6 +59,9 @@ extension Replicator {
             defer { view.draft.end() }
             view.batch.runner = procedures.runner
             let computation = view.batch.compute(operation, key: key)
+            guard mayLogDraft(answerBytes: view.batch.bytes) else {
+                return Computation(change: .nothing, answer: .refused(.batchTooLarge))
+            }
             return finishDraft(of: replica) ? Computation(change: view.draft.change, answer: computation.answer) : computation
         }
     }

@@ -14,7 +14,11 @@ final class RingWalk {
         var isAtEnd: Bool { slot >= Slot.count }
     }
 
-    enum Verdict { case goOn, stop }
+    enum Verdict {
+        case goOn, stop
+        /// No further page is shown until `resume` is called.
+        case pause
+    }
 
     /// A page: its keys, and where the next one begins. The last call of it, where it says stop.
     var onKeys: (_ slot: Slot, _ keys: [[UInt8]], _ next: Position) -> Verdict = { _, _, _ in .stop }
@@ -33,6 +37,7 @@ final class RingWalk {
     private var asked: Int
     private var window: Int
     private var isOver = false
+    private var isPaused: Bool = false
     /// Whether answers are being taken: one may come while its question is asked.
     private var isTaking = false
 
@@ -60,6 +65,11 @@ final class RingWalk {
         handlePages()
     }
 
+    func resume() {
+        isPaused = false
+        handlePages()
+    }
+
     func take(_ outcome: Outcome, of tag: Int) {
         guard !isOver, (tags..<(tags + Slot.count)).contains(tag) else { return }
         pages[tag - tags] = .some(outcome)
@@ -69,7 +79,7 @@ final class RingWalk {
     private func handlePages() {
         guard !isTaking else { return }
         isTaking = true
-        while !isOver, case .some(.some(let page)) = pages[position.slot] {
+        while !isOver, !isPaused, case .some(.some(let page)) = pages[position.slot] {
             pages[position.slot] = nil
             handle(page)
         }
@@ -84,7 +94,9 @@ final class RingWalk {
         } else {
             position = Position(slot: position.slot + 1 < scope.slots.upperBound ? position.slot + 1 : Slot.count)
         }
-        if case .stop = onKeys(slot, keys, position) {
+        let verdict: Verdict = onKeys(slot, keys, position)
+        isPaused = verdict == .pause
+        if verdict == .stop {
             isOver = true
         } else if position.isAtEnd {
             end(nil)

@@ -2,12 +2,13 @@ import TorcModel
 import TorcRedis
 import TorcUV
 
-/// Sends the parts of an MGET, MSET or DEL of very many keys in rounds.
+/// Sends the parts of an MGET, MSET or DEL of very many keys or bytes in rounds.
 ///
 /// Each round begins in a turn of its own, once the round before is answered. So a part's timeout covers only its own round, however
 /// large the command is, and other clients are served in between. After a failure no further round is sent.
 final class SplitJob: RedisJob {
     static let keysPerRound: Int = 16_384
+    static let bytesPerRound: Int = 16 << 20
 
     private let open: OpenSplit
     private weak var conversation: RedisConversation?
@@ -27,8 +28,9 @@ final class SplitJob: RedisJob {
         guard let conversation else { return }
         let split: SplitCommand = open.reply.split
         let first: Int = sent
-        var keys: Int = 0
-        while sent < split.parts.count, keys < Self.keysPerRound {
+        var (keys, bytes): (Int, Int) = (0, 0)
+        while sent < split.parts.count, keys < Self.keysPerRound, bytes < Self.bytesPerRound {
+            bytes += split.size(of: split.parts[sent])
             keys += split.parts[sent].keys.count
             sent += 1
         }

@@ -48,7 +48,7 @@ extension RedisNode {
 
     /// This node's rows for another node. Rows that would overflow a frame are left out.
     func answer(_ question: CommandQuestion) -> [ReplyRow] {
-        var bytesLeft: Int = Limits.procedureBytesMax
+        var bytesLeft: Int = Limits.formerProcedureBytesMax
         return ((try? rows(forPeer: question)) ?? []).filter { row in
             guard row.size <= bytesLeft else { return false }
             bytesLeft -= row.size

@@ -162,7 +162,9 @@ final class ProcedureTests: XCTestCase {
 
     func test_transaction_thatMeetsALimit_doesNothing() {
         _ = run("redis.call('rpush', 'list', string.rep('x', 9000000))")
-        guard case .procedure(var procedure) = commands("copy list a", "copy list b", "del list") else { return XCTFail() }
+        guard case .procedure(var procedure) = commands("copy list a", "copy list b", "copy list c", "del list") else {
+            return XCTFail()
+        }
         procedure.manner = .whole
         submit(.procedure(procedure), at: hosts[0])
         XCTAssertEqual(outcome(), .refused(.procedureTooLarge))

@@ -204,10 +204,9 @@ final class QueryTests: XCTestCase {
     }
 
     func test_entries_tooLargeForAFrame_areRefused() throws {
-        let half = [UInt8](repeating: 1, count: Limits.valueBytesMax / 2 + Limits.chunkBytesMax)
-        _ = try set(key, half)
-        _ = try set(tagged("b"), half)
-        let query = Operation.query(.entries([key, tagged("b")]))
+        let value = [UInt8](repeating: 1, count: 1 << 20)
+        _ = try set(key, value)
+        let query = Operation.query(.entries(Array(repeating: key, count: Limits.replyBytesMax / value.count)))
         XCTAssertEqual(nodes.ask(nodes.hosts[0], query, key), .refused(.batchTooLarge))
         XCTAssertEqual(nodes.ask(nodes.hosts[0], query, key, at: .one), .refused(.batchTooLarge))
     }
