@@ -112,7 +112,7 @@ let package = Package(
             "TorcServer",
             on: [
                 "TorcProcedures", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage",
-                "TorcUV", "TorcCrypto", "CTorcBoard",
+                "TorcEngine", "TorcUV", "TorcCrypto", "CTorcBoard",
                 "CTorcCommit",
             ]),
         layer("TorcHistory", on: ["TorcCluster"]),

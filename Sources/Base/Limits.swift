@@ -68,17 +68,16 @@ package enum Limits {
     package static let rememberedValueBytesMax = 128
     /// The words of one command, script or transaction, with the texts of its scripts.
     package static let procedureBytesMax = 512 * 1024 * 1024
-    /// Its effects and its reply together: they are one entry of the log, which has to fit into a frame with others.
+    /// What one command, script or transaction writes: names, values and pages.
+    package static let effectBytesMax: Int = 512 * 1024 * 1024
+    /// Several changes in one entry of the log. Larger effects are staged.
     package static let procedureEntryBytesMax = 24 * 1024 * 1024
-    /// Processor time of a script, and after which no further command of a procedure begins. Nothing else happens on the node
-    /// meanwhile, and its peers wait a second for it.
-    package static let procedureMillisecondsMax: UInt32 = 250
-    /// Pages of a collection that one write copies.
+    /// Pages of a collection that a COPY of JSON, HTTP or `TorcClient` copies.
     package static let procedureNamesMax = 100_000
     /// The reply of a procedure that is remembered with its request id; a longer one is an entry of the slot.
     package static let rememberedReplyBytesMax = 256
     /// Such entries of one slot; then `busy`.
-    package static let keptReplyBytesPerSlotMax = 64 * 1024 * 1024
+    package static let keptReplyBytesPerSlotMax = 512 * 1024 * 1024
     /// What one relocation takes elsewhere, where a key counts as `relocationBytesPerKey` at least: its slots wait meanwhile.
     package static let relocationBytesMax = 1024 * 1024 * 1024
     package static let relocationBytesPerKey = 4096

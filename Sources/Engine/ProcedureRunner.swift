@@ -8,8 +8,11 @@ package protocol ProcedureRunner: AnyObject {
     func run(_ procedure: Procedure, on view: any SlotView) throws(OperationFault) -> [UInt8]
 
     /// Runs one command after whatever the view's draft holds already. No member of the slot may be short of room.
-    /// - Returns: nil if nothing was done: the reply needs pieces, or the command needs a draft of its own.
+    /// - Returns: nil if nothing was done: the reply needs pieces, or the command needs a draft of its own or more time.
     func run(_ command: CommandView, on view: any SlotView) -> CommandResult?
+
+    /// A runner with an interpreter of its own, for the thread of one long command. It runs until the gate is abandoned.
+    func makeRunner(behind gate: Gate) -> any ProcedureRunner
 
     /// Changes a string as the command of the same meaning does, and keeps its expiry. Changes nothing if it throws.
     func edit(_ entry: DraftEntry, in draft: Draft, by action: Write.Action) throws(OperationFault) -> WriteResult

@@ -10,6 +10,8 @@ package protocol SlotView: AnyObject {
     func allowUnloggedReply()
     /// Whether others have waited so long for this node that what can be put off is to be.
     var isTurnLong: Bool { get }
+    /// The procedure has used up its share of the turn and is given up. It is to be run again, in slices.
+    func noteOverrun()
 
     /// The next names with a prefix, in order. The work grows with `countMax`, not with the slot.
     /// - Parameter after: nil to start at the first name.

@@ -9,16 +9,22 @@ package final class CommandRunner: ProcedureRunner {
     package enum Probe {
         case answered(Outcome)
         case needs(Slot)
+        /// It has used up its share of the turn.
+        case overran
     }
 
-    let lua = Lua()
+    let lua: Lua
     /// What PUBLISH answers in a script; the message leaves later.
     package var subscriberCount: (_ channel: [UInt8], _ isSharded: Bool) -> Int = { _, _ in 0 }
     /// `redis.log`, with Redis's levels from 0, debug, to 3, warning.
     package var log: (_ line: String, _ level: Int) -> Void = { _, _ in }
 
-    /// What this thread has used, in milliseconds.
-    package var processorTime: () -> UInt64 = { 0 }
+    /// Monotonic, in microseconds. With a clock a procedure gets one `TimeShare`, and is given up after that; without one it runs on.
+    package var clock: (() -> UInt64)?
+    /// Steps of work between two looks at the clock; nil: the usual number.
+    package var stepsPerLook: Int?
+    /// Nil: it runs on the node's loop.
+    let gate: Gate?
 
     /// Of a long reply, after which others are served.
     package var pieceBytes = 64 << 10
@@ -27,7 +33,16 @@ package final class CommandRunner: ProcedureRunner {
     private var editing: Context?
     private lazy var probing = ProcedureRun(of: self, on: nil)
 
-    package init() {}
+    package init() { (lua, gate) = (Lua(), nil) }
+
+    /// A runner for the thread of a long command. It reaches the node of `other` through `gate`.
+    package init(like other: CommandRunner, behind gate: Gate) {
+        (lua, self.gate, pieceBytes) = (Lua(bytesMax: Lua.memoryBytesMax), gate, other.pieceBytes)
+        subscriberCount = { [count = other.subscriberCount] channel, isSharded in gate.pass { count(channel, isSharded) } ?? 0 }
+        log = { [write = other.log] line, level in gate.pass { write(line, level) } }
+    }
+
+    package func makeRunner(behind gate: Gate) -> any ProcedureRunner { CommandRunner(like: self, behind: gate) }
 
     package var memoryBytes: Int { lua.memoryBytes }
 
@@ -59,7 +74,7 @@ package final class CommandRunner: ProcedureRunner {
             let reply = try probing.run(procedure, seed: seed)
             return probing.neededSlot.map { .needs($0) } ?? .answered(.answer(.reply(reply)))
         } catch {
-            return .answered(.refused(error))
+            return probing.share.isUsedUp ? .overran : .answered(.refused(error))
         }
     }
 }

@@ -5,11 +5,17 @@ import TorcRedis
 
 /// An interpreter with Redis's sandbox. It is made when the first script comes.
 final class Lua {
-
-    private static let memoryBytesMax = 128 << 20
+    /// On the loop a script that needs more is run again in slices.
+    static let memoryBytesMaxOnLoop: Int = 128 << 20
+    static let memoryBytesMax: Int = 1 << 30
+    /// A text is compiled on the loop, and peers wait a second for this node.
+    private static let compileMillisecondsMax: UInt32 = 250
     private static let noMemory = RedisFault("OOM no memory for scripts")
 
+    private let bytesMax: Int
     private var state: OpaquePointer?
+
+    init(bytesMax: Int = memoryBytesMaxOnLoop) { self.bytesMax = bytesMax }
 
     deinit {
         if let state { torc_lua_free(state) }
@@ -18,7 +24,7 @@ final class Lua {
     var memoryBytes: Int { state.map { torc_lua_memory($0) } ?? 0 }
 
     private func opened() throws(RedisFault) -> OpaquePointer {
-        if state == nil { state = torc_lua_new(Limits.procedureMillisecondsMax, Self.memoryBytesMax, Limits.valueBytesMax) }
+        if state == nil { state = torc_lua_new(Self.compileMillisecondsMax, bytesMax, Limits.replyBytesMax) }
         guard let state else { throw Self.noMemory }
         return state
     }
@@ -39,9 +45,9 @@ final class Lua {
     }
 
     /// - Parameter words: of its command.
-    /// - Returns: whether it came to its end, and its reply, which is valid until the next use.
+    /// - Returns: how it ended, and its reply, which is valid until the next use.
     func run(_ script: Script, _ words: Words, keyCount: Int, _ version: RESPVersion, seed: UInt64, for host: ProcedureRun)
-        throws(RedisFault) -> (hasReturned: Bool, reply: UnsafeRawBufferPointer)
+        throws(RedisFault) -> (hasReturned: Bool, hasExceeded: Bool, reply: UnsafeRawBufferPointer)
     {
         let state = try opened()
 
@@ -61,12 +67,13 @@ final class Lua {
                                 Lua.at(host)?.allows($0).map { $0 ? 1 : 0 } ?? -1
                             }
                         },
-                        log: { Lua.at($0)?.runner.log(String(decoding: $2.buffer.prefix(1_024), as: UTF8.self), Int($1)) })
+                        log: { Lua.at($0)?.runner.log(String(decoding: $2.buffer.prefix(1_024), as: UTF8.self), Int($1)) },
+                        must_end: { Lua.at($0)?.isLate(after: $1) ?? true })
                     return torc_lua_run(state, &run, &reply)
                 }
             }
         }
-        return (end == TORC_LUA_RETURNED, reply.buffer)
+        return (end == TORC_LUA_RETURNED, end == TORC_LUA_EXCEEDED, reply.buffer)
     }
 
     private func withArguments(of words: Words, _ body: (UnsafeBufferPointer<torc_lua_bytes>) -> Int32) -> Int32 {

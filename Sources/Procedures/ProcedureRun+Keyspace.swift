@@ -7,7 +7,7 @@ import TorcRedis
 /// SCAN, KEYS, DBSIZE, RANDOMKEY and FLUSHDB in scripts and transactions.
 extension ProcedureRun {
     /// Names that KEYS and FLUSHDB handle between two checks of the procedure's limits.
-    private static let pageCount: Int = 2_048
+    private static let pageCount: Int = 512
 
     func carryOut(onKeyspace kind: NodeCommand, _ command: RESPCommand) throws(RedisFault) {
         switch kind {
@@ -24,6 +24,7 @@ extension ProcedureRun {
     private func scan(_ request: ScanRequest) throws(RedisFault) {
         let prefix: [UInt8] = Self.literalPrefix(of: request.pattern ?? [])
         guard let view = try view(ofKeysFrom: prefix) else { return }
+        if request.count > 4 * Self.pageCount, leaveLoop() { throw RedisFault(.procedureTooSlow) }
         var after: [UInt8]? = request.cursor.mark.flatMap(view.resume)
         var names: [[UInt8]] = []
         var mark: KeyMark?
@@ -38,6 +39,7 @@ extension ProcedureRun {
             isKey(name) && request.matches(database.key(of: name))
                 && (request.type == nil || request.type == draft.entry(name).head?.typeName ?? "string")
         }
+        guard !isLate(after: 8 * names.count) else { throw RedisFault(.procedureTooSlow) }
         context.reply.array(2)
         context.reply.bulk(String(mark == nil ? 0 : ScanCursor(slot: draft.slot.index, mark: mark).rawValue))
         context.reply.bulks(keys.map(database.key))

@@ -13,11 +13,14 @@ extension ProcedureRun {
         if kind.isReadOnly, !text.isReadOnly, text.text.starts(with: "#!".utf8) {
             throw RedisFault("ERR Can not execute a script with write flag using *_ro command.")
         }
+        // Lua copies its arguments.
+        if words.reduce(0, { $0 + $1.count }) > Context.bytesAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
         script = (start, !kind.isReadOnly && !text.isReadOnly)
         defer { script = nil }
         (context.attempt, context.pieces.bytesMax) = (.only, .max)
         let (version, published) = (context.reply.version, reply.bytes.count)
         let end = try runner.lua.run(text, words, keyCount: keyCount, version, seed: UInt64(context.draw(below: .max)), for: self)
+        if end.hasExceeded { leaveLoop() }
         if !end.hasReturned {
             reply.truncate(to: published)
             view?.undo(to: start)
@@ -47,7 +50,7 @@ extension ProcedureRun {
             refuse(error, from: start)
         }
         if context.reply.output.hasShared { context.reply.output = Output(context.reply.output.whole) }
-        return neededSlot == nil ? context.reply.output.bytes.withUnsafeBytes { $0 } : nil
+        return neededSlot == nil && !share.isUsedUp ? context.reply.output.bytes.withUnsafeBytes { $0 } : nil
     }
 
     private func publish(_ command: RESPCommand, _ info: CommandInfo) throws(RedisFault) {

@@ -13,8 +13,11 @@ extension ProcedureRun {
         let (start, isFirst): (Draft.Mark, Bool) = (draft.mark(), draft.changedBytes == 0)
         let script: Script? = command.script?.takeUnretainedValue()
         guard let end = command.withArguments({ run($0, command.version, script: { script }, from: start) }) else { return nil }
+        if share.isUsedUp { view?.noteOverrun() }
         // In a draft of its own, a command that met a limit has all the room that there is.
-        guard context.wait.take() == nil, context.pieces.rest == nil, isFirst || end.fault == nil && !context.isTooLarge else {
+        guard context.wait.take() == nil, context.pieces.rest == nil, !share.isUsedUp,
+            isFirst || end.fault == nil && !context.isTooLarge
+        else {
             draft.undo(to: start)
             reply = ProcedureReply()
             return nil
@@ -29,6 +32,6 @@ extension ProcedureRun {
         return CommandResult(
             reply: context.reply.output.bytes.withUnsafeBytes { $0 }, withMessages: withMessages,
             lookups: (UInt16(clamping: context.lookups.all), UInt16(clamping: context.lookups.misses)),
-            wasQuick: end.isQuick && deadline == nil)
+            wasQuick: end.isQuick && !share.wasTested)
     }
 }

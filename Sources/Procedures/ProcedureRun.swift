@@ -11,7 +11,12 @@ typealias Words = UnsafeBufferPointer<Bytes>
 /// Invariant: a command that fails, or a script that does not come to its end, has written nothing and published nothing. Other commands of
 /// its procedure stay, unless it was a transaction's and met a limit that Redis has not.
 final class ProcedureRun {
-    private static let commandsBetweenLooks = 8
+    /// The work of a command beside what its handler counts.
+    private static let stepsPerCommand: Int = 32
+    /// A command with more words goes straight into slices.
+    private static let wordsAtOnceMax: Int = 8_192
+    /// Looks at the clock after which no further command that stands alone begins.
+    private static let seriesLooksMax: Int = 32
     /// Of replies or changes, after which no further command that stands alone begins.
     static let seriesBytesMax = 256 << 10
     /// A copy leaves longer replies of collections to the primary, which can make them in pieces.
@@ -35,8 +40,11 @@ final class ProcedureRun {
     private var knownRights = RightsCache()
     /// Where there is no view: that of the first key.
     var neededSlot: Slot?
-    /// In processor time. To ask for that takes a system call: not for one quick command.
-    private(set) var deadline: UInt64?
+    /// Of the transaction, or of the latest command that stands alone. Once it is used up, nothing that was computed in it counts.
+    private(set) var share: TimeShare = TimeShare()
+    private var looks: Int = 0
+    /// A later piece of a long reply is short, and is never given up.
+    private var isPiece: Bool = false
 
     init(of runner: CommandRunner, on view: (any SlotView)?) {
         self.runner = runner
@@ -44,6 +52,8 @@ final class ProcedureRun {
         draft = view?.draft ?? Draft { _, _ in }
         context = Context(on: draft, of: view)
         context.isLate = { [unowned self] in isLate() }
+        context.leaveLoop = { [unowned self] in leaveLoop() }
+        if let steps = runner.stepsPerLook { context.stepsPerLook = steps }
     }
 
     var database: Database { context.database }
@@ -51,7 +61,7 @@ final class ProcedureRun {
 
     func begin(in database: Database, seed: UInt64, hasRoom: Bool) {
         (context.database, context.seed, context.attempt, context.pieces) = (database, seed, .only, Pieces())
-        (neededSlot, deadline, context.hasRoom) = (nil, nil, hasRoom)
+        (neededSlot, share, looks, context.hasRoom) = (nil, TimeShare(), 0, hasRoom)
         (context.lookups, context.repliesWithOldString) = ((0, 0), false)
     }
 
@@ -72,28 +82,41 @@ final class ProcedureRun {
         return reply.bytes
     }
 
+    // MARK: Time
+
     private func isLate() -> Bool {
-        let time = runner.processorTime()
-        guard let deadline else {
-            deadline = time + UInt64(Limits.procedureMillisecondsMax)
-            return false
-        }
-        return time >= deadline
+        guard !isPiece else { return false }
+        looks += 1
+        if let clock = runner.clock { share.look(at: clock()) } else if runner.gate?.isAbandoned == true { share.useUp() }
+        return share.isUsedUp
     }
 
+    @inline(__always)
+    func isLate(after steps: Int) -> Bool { share.isUsedUp || context.isLate(after: steps) }
+
+    /// Gives the procedure up if it runs on the loop.
+    @discardableResult
+    func leaveLoop() -> Bool {
+        if runner.clock != nil, !isPiece { share.useUp() }
+        return share.isUsedUp
+    }
+
+    private func overrun() -> OperationFault {
+        view?.noteOverrun()
+        return .procedureTooSlow
+    }
+
+    // MARK: Commands
+
     private func runWhole(_ procedure: Procedure) throws(OperationFault) {
-        var (untilLook, scripts) = (procedure.commands.count > 1 && !procedure.scripts.isEmpty ? 0 : Self.commandsBetweenLooks, 0)
+        var scripts: Int = 0
         // With too long a reply nothing of it will count.
         for command in procedure.commands where neededSlot == nil && reply.bytes.count <= Limits.replyBytesMax {
-            if untilLook == 0 {
-                guard !isLate() else { throw .procedureTooSlow }
-                untilLook = Self.commandsBetweenLooks
-            }
             draft.settle()
             let end = run(command, of: procedure, &scripts, from: draft.mark())
+            guard !isLate(after: Self.stepsPerCommand) else { throw overrun() }
             // Redis would have done it, and what follows may count on that.
             if let limit = end.fault?.limit { throw limit }
-            untilLook = end.isQuick ? untilLook - 1 : 0
             appendReply()
         }
     }
@@ -101,9 +124,10 @@ final class ProcedureRun {
     private func runAlone(_ procedure: Procedure) throws(OperationFault) {
         let isOnly = procedure.commands.count == 1
         var (scripts, wasQuick) = (0, true)
-        if case .piece(let rest) = procedure.manner { context.pieces.done = Int(clamping: rest.done) }
+        if case .piece(let rest) = procedure.manner { (context.pieces.done, isPiece) = (Int(clamping: rest.done), true) }
+        defer { isPiece = false }
         for (index, command) in procedure.commands.enumerated() {
-            guard max(reply.bytes.count, draft.changedBytes) < Self.seriesBytesMax, deadline == nil,
+            guard max(reply.bytes.count, draft.changedBytes) < Self.seriesBytesMax, !share.wasTested, looks < Self.seriesLooksMax,
                 wasQuick || view?.isTurnLong != true
             else { break }
             context.pieces.bytesMax =
@@ -111,10 +135,12 @@ final class ProcedureRun {
             context.attempt = procedure.manner == .woken ? .again : .first
             draft.settle()
             let start = (draft: draft.mark(), reply: reply.bytes.count)
+            share = TimeShare()
             let end = run(command, of: procedure, &scripts, from: start.draft)
+            if share.isUsedUp, index == 0 { throw overrun() }
             // By itself it may wait, has pieces, and all the room that there is.
             let isCramped =
-                end.fault != nil || context.isTooLarge
+                end.fault != nil || context.isTooLarge || share.isUsedUp
                 || reply.bytes.count + context.reply.output.count > Limits.formerValueBytesMax / 2
             if !isOnly, context.wait.take() != nil || context.pieces.rest != nil || index > 0 && isCramped {
                 draft.undo(to: start.draft)
@@ -175,6 +201,7 @@ final class ProcedureRun {
         var isQuick: Bool = false
         do throws(RedisFault) {
             let info: CommandInfo = try info(of: words)
+            if words.count > Self.wordsAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
             if case .script(let kind) = info.kind {
                 // Its commands have other arguments.
                 context.largeArguments = nil

@@ -69,6 +69,8 @@ package struct ForwardedResponse: Equatable, Sendable {
         case redirect(Configuration)
         /// The slot changed hands meanwhile: send it again, as a resend.
         case again
+        /// No answer yet: the slot is busy with a long command, so wait as long again (`PeerFeatures.largeJobsAndCaches`).
+        case running
     }
 
     /// That of the request.
@@ -92,6 +94,7 @@ extension ForwardedResponse: WireFormat {
             writer.write(UInt8(2))
             writer.write(configuration)
         case .again: writer.write(UInt8(3))
+        case .running: writer.write(UInt8(4))
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -100,6 +103,7 @@ extension ForwardedResponse: WireFormat {
         case 1: self.init(number: number, result: .outcome(try reader.read()))
         case 2: self.init(number: number, result: .redirect(try reader.read()))
         case 3: self.init(number: number, result: .again)
+        case 4: self.init(number: number, result: .running)
         default: throw .invalid("response")
         }
     }

@@ -119,6 +119,8 @@ class Server:
         with open(f'/proc/{self.pid}/status') as file:
             return next(int(line.split()[1]) << 10 for line in file if line.startswith(f'{kind}:'))
 
+    def thread_count(self): return len(os.listdir(f'/proc/{self.pid}/task'))
+
     def processor_seconds(self):
         """Of its first thread, which runs the loop."""
         with open(f'/proc/{self.pid}/schedstat') as file: return int(file.read().split()[0]) / 1e9

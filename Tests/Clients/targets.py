@@ -37,9 +37,12 @@ def addresses():
 
 
 @functools.cache
-def lone_address():
-    """Of a node without peers, which has short ways of its own."""
-    return Ring(settings.binaries, 1).nodes[0].address if is_torc() else addresses()[0]
+def lone_node():
+    """A node without peers, which has short ways of its own."""
+    return Ring(settings.binaries, 1).nodes[0]
+
+
+def lone_address(): return lone_node().address if is_torc() else addresses()[0]
 
 
 def is_torc(): return settings.target == 'torc'

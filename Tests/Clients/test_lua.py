@@ -8,6 +8,7 @@ import lua_scripts
 import settings
 import targets
 from lua_scripts import SHOW
+from processes import until
 from wire import Errand, Link, encode, exchange, tree
 
 KEY = b'lua'
@@ -63,15 +64,25 @@ class Bounds(unittest.TestCase):
     def assert_ended(self, script, why):
         with self.subTest(script):
             ended, after = results(f"redis.call('set', KEYS[1], 1) {script}", "return redis.call('exists', KEYS[1])")
-            self.assertRegex(ended, why + b' and was ended: nothing has happened')
+            self.assertRegex(ended, b'(%s).*(nothing has happened|nothing was done)' % why)
             self.assertEqual(after, b'0')
 
+    def assert_all_end_in_time(self, scripts, why):
+        """Their threads too, which the node does not wait for."""
+        node = targets.lone_node()
+        threads = node.thread_count()
+        self.addCleanup(node.ask, 'CONFIG', 'SET', 'script-time-limit', 60_000)
+        node.ask('CONFIG', 'SET', 'script-time-limit', 200)
+        for script in scripts:
+            self.assert_ended(script, why)
+            until(lambda: node.thread_count() <= threads, 30, f'the thread of {script} ends')
+
     def test_endless_scripts_are_ended_and_nothing_has_happened(self):
-        for script in lua_scripts.ENDLESS: self.assert_ended(script, b'processor time')
+        self.assert_all_end_in_time(lua_scripts.ENDLESS, b'took too long')
 
     def test_greedy_scripts_are_ended_and_nothing_has_happened(self):
-        self.assert_ended("return #('abcd'):rep(2^30)", b'bytes of memory')
-        for script in lua_scripts.GREEDY: self.assert_ended(script, b'')
+        self.assert_ended("local s = 'a' while true do s = s .. s end", b'bytes of memory')
+        self.assert_all_end_in_time(lua_scripts.GREEDY, b'took too long|was ended')
 
     def test_garbage_is_collected_before_the_memory_is_gone(self):
         script = """collectgarbage('stop') local s = ('a'):rep(2^18)

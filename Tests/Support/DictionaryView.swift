@@ -39,6 +39,7 @@ package final class DictionaryView: SlotView {
     package var isOfCopy: Bool { false }
     package func allowUnloggedReply() {}
     package var isTurnLong: Bool { false }
+    package func noteOverrun() {}
     package var level = FeatureLevel.five
     package func obstacle(to wanted: FeatureLevel) -> String? { wanted > level ? "upgrade n3" : nil }
     package func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage { NamePage(names: [], next: nil) }

@@ -96,7 +96,7 @@ extension Replicator {
         }
     }
 
-    private func reachesMajority(of configuration: Configuration) -> Bool {
+    func reachesMajority(of configuration: Configuration) -> Bool {
         configuration.members.count(where: isReachable) >= configuration.majority
     }
 
@@ -147,6 +147,8 @@ extension Replicator {
         else { return }
         // A slot must not lose a copy because this node has yet to hear of a member. New targets bring it here again.
         guard next.count >= present.count || present.allSatisfy({ next.contains($0) || areTargetsCurrent($0) }) else { return }
+        // The next primary would have to run it from the start.
+        if let command = leadership.longCommand, !isStopping { return command.delaysHandover = true }
         guard now >= leadership.nextPlanAt else {
             agenda.watch(replica.slot)
             return

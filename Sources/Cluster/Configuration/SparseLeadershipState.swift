@@ -7,9 +7,10 @@ final class SparseLeadershipState: SparseState {
     var nextPlanAt = Instant.zero
     var proven: Vouch?
     var held: [HeldRequest] = []
+    var longCommand: LongCommand?
 
     var isEmpty: Bool {
-        handOver == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil && held.isEmpty
+        handOver == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil && held.isEmpty && longCommand == nil
     }
 }
 
@@ -20,6 +21,24 @@ extension Leadership {
     func hold(_ request: HeldRequest) {
         SparseLeadershipState.change(&sparse, isNeeded: true) { $0.held.append(request) }
         replica.unsettle()
+    }
+
+    func holdFirst(_ request: HeldRequest) {
+        SparseLeadershipState.change(&sparse, isNeeded: true) { $0.held.insert(request, at: 0) }
+        replica.unsettle()
+    }
+
+    /// Restarts the timeout of those that match.
+    func renewHeld(at now: Instant, where matches: (HeldRequest) -> Bool) {
+        for (index, item) in held.enumerated() where matches(item) { sparse?.held[index].since = now }
+    }
+
+    var longCommand: LongCommand? {
+        get { sparse?.longCommand }
+        set {
+            SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.longCommand = newValue }
+            replica.unsettle()
+        }
     }
 
     func removeHeld(where isOver: (HeldRequest) -> Bool) {

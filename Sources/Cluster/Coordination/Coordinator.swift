@@ -301,6 +301,10 @@ package final class Coordinator {
         case .again:
             guard request.target == node else { return }
             retry(number)
+        case .running:
+            guard request.target == node else { return }
+            request.deadline = max(request.deadline, nextDeadline)
+            inFlight.setAside(number)
         }
     }
 

@@ -16,7 +16,8 @@ final class RequestInFlight {
     private var contents: Contents
     let isWrite: Bool
     private(set) var consistency: Consistency
-    let deadline: Instant
+    /// It moves while the slot's primary is busy with a long command.
+    var deadline: Instant
     /// The epoch of its first sending that may have been taken up, 0 where a client's was at another
     /// coordinator; nil: there was none.
     var firstEpoch: Epoch?

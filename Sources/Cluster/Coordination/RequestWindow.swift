@@ -5,14 +5,18 @@
 ///      | first | gone | … | last |
 ///
 /// Invariant: of those that are here the first number is `base`; `places`, a ring, has room for all from there on. So it
-/// takes room for as many as came since the oldest one that is still here.
+/// takes room for as many as came since the oldest one that is still here, unless that one is set aside.
 struct RequestWindow<Element> {
     private var places: [Element?] = Array(repeating: nil, count: 16)
     /// The lowest number that may be here.
     private var base: UInt64 = 1
     /// The number of the next.
     private(set) var next: UInt64 = 1
-    private(set) var count = 0
+    /// Those in `places`.
+    private var placed: Int = 0
+    private var aside: [UInt64: Element] = [:]
+
+    var count: Int { placed + aside.count }
 
     private func index(_ number: UInt64) -> Int { Int(number & UInt64(places.count - 1)) }
 
@@ -21,12 +25,12 @@ struct RequestWindow<Element> {
         if next - base == UInt64(places.count) { grow() }
         places[index(next)] = element
         next += 1
-        count += 1
+        placed += 1
     }
 
     /// Reserves the number `next`: an element may be given to it later (`fill`).
     mutating func reserve() {
-        if count == 0 { base = next }
+        if placed == 0 { base = next }
         if next - base == UInt64(places.count) { grow() }
         next += 1
     }
@@ -36,29 +40,38 @@ struct RequestWindow<Element> {
         while next - min(base, number) > UInt64(places.count) { grow() }
         base = min(base, number)
         places[index(number)] = element
-        count += 1
+        placed += 1
     }
 
     /// To set one that is not here does nothing.
     subscript(number: UInt64) -> Element? {
-        get { number >= base && number < next ? places[index(number)] : nil }
-        set { if self[number] != nil { places[index(number)] = newValue } }
+        get { (number >= base && number < next ? places[index(number)] : nil) ?? aside[number] }
+        set {
+            if aside[number] != nil { aside[number] = newValue } else if self[number] != nil { places[index(number)] = newValue }
+        }
     }
 
-    mutating func remove(_ number: UInt64) -> Element? {
+    /// For an element that will stay long: it no longer keeps the window open.
+    mutating func setAside(_ number: UInt64) { if let element = removePlaced(number) { aside[number] = element } }
+
+    mutating func remove(_ number: UInt64) -> Element? { removePlaced(number) ?? aside.removeValue(forKey: number) }
+
+    @inline(__always)
+    private mutating func removePlaced(_ number: UInt64) -> Element? {
         guard number >= base, number < next else { return nil }
         // Taken out of its place, not copied.
         var element: Element?
         swap(&element, &places[index(number)])
         guard element != nil else { return nil }
-        count -= 1
+        placed -= 1
         while base < next, places[index(base)] == nil { base += 1 }
         return element
     }
 
     /// The numbers of those that match, ascending.
     func numbers(where matches: (Element) -> Bool) -> [UInt64] {
-        (base..<next).filter { self[$0].map(matches) ?? false }
+        let numbers: [UInt64] = (base..<next).filter { places[index($0)].map(matches) ?? false }
+        return aside.isEmpty ? numbers : (numbers + aside.filter { matches($0.value) }.keys).sorted()
     }
 
     private mutating func grow() {

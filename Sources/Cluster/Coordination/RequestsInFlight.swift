@@ -37,6 +37,7 @@ struct RequestsInFlight {
 
     /// See `RequestWindow`.
     mutating func reserve() { items.reserve() }
+    mutating func setAside(_ number: UInt64) { items.setAside(number) }
     mutating func fill(_ number: UInt64, with request: RequestInFlight) { items.fill(number, with: .opened(request)) }
 
     subscript(number: UInt64) -> RequestInFlight? {

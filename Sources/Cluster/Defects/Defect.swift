@@ -117,6 +117,12 @@ package enum Defect: String, CaseIterable, Sendable {
     case forgetDecisions = "forget-decisions"
     case decideWithoutTheLock = "decide-without-the-lock"
 
+    // Long commands
+    case servePastLongCommands = "serve-past-long-commands"
+    case applyUndecidedEffects = "apply-undecided-effects"
+    case showHalfAppliedEffects = "show-half-applied-effects"
+    case forgetStagedRequests = "forget-staged-requests"
+
     // Settings of the ring
     case changeSettingsBlindly = "change-settings-blindly"
     case changeUsersBlindly = "change-users-blindly"

@@ -9,13 +9,16 @@ import TorcWire
 /// nothing by itself. A lock leaves `open` once, and a step changes nothing but through the open lock that it names. A lock or a
 /// decision that is corrupt is never acted on, because the home may have committed: the slot stays locked until the entry is repaired.
 extension Replicator {
-    func isLocked(_ replica: Replica) -> Bool {
+    /// True if the slot belongs to a relocation or a long command.
+    func isLocked(_ replica: Replica) -> Bool { hasLock(replica) || replica.leadership?.longCommand != nil }
+
+    func hasLock(_ replica: Replica) -> Bool {
         replica.tally.spaces.locks > 0 || replica.leadership?.lockedAt ?? .zero > replica.log.commit
     }
 
     /// After all writes in the log. Nil also if it is corrupt (`hasCorruptEntry`).
     func lock(of replica: Replica) -> SlotLock? {
-        guard isLocked(replica), case let name = SlotLock.name(in: replica.slot), let entry = latestEntry(name, of: replica)
+        guard hasLock(replica), case let name = SlotLock.name(in: replica.slot), let entry = latestEntry(name, of: replica)
         else { return nil }
         return decodeLock(entry, isFromTable: replica.log.lastPending(of: name) == nil, of: replica)
     }
@@ -38,7 +41,7 @@ extension Replicator {
 
     /// For every slot once in a second, and where somebody waits.
     func noticeLock(in replica: Replica) {
-        if replica.leadership != nil, isLocked(replica) || replica.tally.spaces.decisions > 0 { locks.slots.insert(replica.slot) }
+        if replica.leadership != nil, hasLock(replica) || replica.tally.spaces.decisions > 0 { locks.slots.insert(replica.slot) }
     }
 
     var hasLocks: Bool { !locks.slots.isEmpty }
@@ -55,10 +58,10 @@ extension Replicator {
             noticeLock(in: replica)
             guard replica.leadership?.phase == .open, replica.isTrusted else { continue }
             for (home, others) in decisions(of: replica) where isAbandoned(home) { decision(home, others) }
-            guard let lock = lock(of: replica) else { continue }
+            guard let lock = lock(of: replica).map({ settled($0, in: replica) }) else { continue }
             if lock.state != .open {
                 locks.noteEnding(replica.slot, now: now)
-            } else if isAbandoned(lock.id) {
+            } else if lock.relocation != nil, isAbandoned(lock.id) {
                 onLock(lock)
             }
         }
@@ -68,18 +71,21 @@ extension Replicator {
 
     /// Whether it waits neither for a lock nor for those who do.
     func passesLock(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
-        guard case .relocation(let step) = request.operation else { return false }
+        guard case .relocation(let step) = request.operation, replica.leadership?.longCommand == nil else { return false }
         guard case .lock(let relocation, let home) = step else { return true }
         // Two slots are locked in their order, all slots in any: who has one of two must not wait for who wants all.
         return replica.requests?.find(request.request) != nil
-            || home != nil && !relocation.isWide && lock(of: replica)?.relocation.isWide == true
+            || home != nil && !relocation.isWide && lock(of: replica)?.relocation?.isWide == true
     }
 
     /// Nil: the slot has no lock.
     func lockReason(_ replica: Replica) -> String? {
-        guard let lock = lock(of: replica) else { return nil }
+        let lock: SlotLock? = lock(of: replica)
+        guard let lock, let relocation = lock.relocation else {
+            return lock == nil && replica.leadership?.longCommand == nil ? nil : "slot \(replica.slot) waits for a long command"
+        }
         let work = lock.state == .open && lock.home != lock.id ? ", which slot \(lock.home.slot) has to decide" : ""
-        return "slot \(replica.slot) waits for the end of a \(lock.relocation.commandName) between databases\(work)"
+        return "slot \(replica.slot) waits for the end of a \(relocation.commandName) between databases\(work)"
     }
 
     // MARK: Steps

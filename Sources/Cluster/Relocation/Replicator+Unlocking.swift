@@ -17,27 +17,39 @@ extension Replicator {
     func workOffLocks() {
         var (budget, isAnyFree) = (WalkBudget(settings), false)
         for replica in locks.takeEnding().map(replica) where replica.leadership != nil {
-            if !isLocked(replica) {
+            if !hasLock(replica) {
                 isAnyFree = true
                 continue
             }
-            if !budget.isSpent, replica.log.pendingCount == 0 {
+            if !budget.isSpent, replica.log.pendingCount < Self.stagedEntriesMax {
                 // Where it is not this primary's to do now, `LockWatch` brings it up again.
-                guard replica.leadership?.phase == .open, replica.isTrusted, !replica.isSealed, !replica.isDisputed,
-                    let lock = lock(of: replica), lock.state != .open, let version = replica.log.position.next(in: replica.epoch)
-                else { continue }
-                let draft = beginDraft(version, of: replica).draft
-                _ = workOff(lock, replica, draft, &budget)
-                finishDraft(of: replica)
-                let change = draft.change
-                draft.end()
-                guard failure == nil else { return }
-                if integrity.stopIfCorrupt(replica) { continue }
-                enterOwn(change, version, in: replica)
+                guard replica.leadership?.phase == .open, replica.isTrusted, !replica.isSealed, !replica.isDisputed else {
+                    continue
+                }
+                if let lock = lock(of: replica).map({ settled($0, in: replica) }), lock.state != .open {
+                    if lock.relocation == nil {
+                        workOffEffects(under: lock, replica)
+                    } else {
+                        workOffRelocation(lock, replica, &budget)
+                    }
+                    guard failure == nil else { return }
+                } else if replica.log.pendingCount == 0 {
+                    continue
+                }
             }
             locks.noteEnding(replica.slot, now: now)
         }
         if isAnyFree { takeUpProcedures() }
+    }
+
+    private func workOffRelocation(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
+        guard replica.log.pendingCount == 0, let version = replica.log.position.next(in: replica.epoch) else { return }
+        let draft = beginDraft(version, of: replica).draft
+        _ = workOff(lock, replica, draft, &budget)
+        finishDraft(of: replica)
+        let change = draft.change
+        draft.end()
+        if failure == nil, !integrity.stopIfCorrupt(replica) { enterOwn(change, version, in: replica) }
     }
 
     /// - Returns: whether that was all.
@@ -74,7 +86,8 @@ extension Draft {
     fileprivate func unstage(_ name: [UInt8], by lock: SlotLock) {
         let staged = copy(of: entry(name))
         remove(entry(name))
-        guard lock.state == .committed, let place = Relocation.Place(stagedAs: name, in: slot, layout: lock.relocation.layout)
+        guard lock.state == .committed,
+            let place = Relocation.Place(stagedAs: name, in: slot, layout: lock.relocation?.layout ?? .sharded)
         else { return }
         let target = place.name.withUnsafeBytes(unread)
         // It has expired on its way.

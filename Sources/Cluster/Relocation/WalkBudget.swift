@@ -7,6 +7,7 @@ struct WalkBudget {
     private var bytes = Limits.piecePayloadMax
 
     init(_ settings: ReplicatorSettings) { entries = settings.relocationEntriesMax }
+    init(entries: Int) { self.entries = entries }
 
     var isSpent: Bool { entries <= 0 || bytes <= 0 }
 

@@ -44,6 +44,7 @@ package final class Replicator {
     var metaBuffer: ByteWriter = ByteWriter()
     package var procedures = Procedures()
     var locks = Locks()
+    /// The view in use: the node's own, or during a slice that of a long command.
     private(set) lazy var view = ProcedureView(at: self)
     private(set) lazy var copier: Copier = Copier(host: self, sync: sync)
     private(set) lazy var supplier: Supplier = Supplier(host: self, sync: sync)
@@ -167,6 +168,13 @@ package final class Replicator {
 
     package func configuration(of slot: Slot) -> Configuration? { replica(slot).configuration }
 
+    func showing<Result>(_ other: ProcedureView, _ body: () -> Result) -> Result {
+        let own: ProcedureView = view
+        view = other
+        defer { view = own }
+        return body()
+    }
+
     // MARK: Time
 
     /// To be called about every 50 ms.
@@ -183,6 +191,7 @@ package final class Replicator {
         sweep()
         doHousekeeping()
         integrity.stopCorruptCopies()
+        attendToBusySlots()
         takeUpProcedures()
         passOverSilentWaiters()
         procedures.snapshots.removeUnused(for: settings.requestTimeout, now: now)

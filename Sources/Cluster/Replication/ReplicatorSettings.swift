@@ -1,3 +1,5 @@
+import TorcEngine
+
 /// What may be set of replication. The defaults are those of `torc-node`.
 package struct ReplicatorSettings: Sendable {
     /// After how long without a word from it a primary is taken over.
@@ -78,6 +80,13 @@ package struct ReplicatorSettings: Sendable {
     package var flushedKeysPerWriteMax: Int = 512
     /// Entries that one step of a relocation goes through.
     package var relocationEntriesMax = 1_024
+    /// Changes of a long command that one log entry stages or applies.
+    package var stagedChangesMax: Int = 512
+    /// How long the loop waits for a long command in one turn, and how long after that it may do so again.
+    package var slice: Gate.Slice = .time(.microseconds(400))
+    package var slicePause: Duration = .zero
+    /// How long requests wait for a script before they get `BUSY`, as in Redis.
+    package var busyAfter: Duration = .seconds(5)
 
     package init() {}
 

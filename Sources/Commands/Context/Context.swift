@@ -19,9 +19,9 @@ package final class Context {
         case again
     }
 
-    /// Steps between two looks at the clock.
-    private static let stepsPerLook = 4_096
-    private static let draftBytesMax = 256 << 20
+    /// All that a procedure has read and written, with what is kept to take it back.
+    private static let draftBytesMax: Int = 2 << 30
+    package static let bytesAtOnceMax: Int = 512 << 10
 
     package let draft: Draft
     /// Nil while a procedure is probed for its slot.
@@ -49,7 +49,11 @@ package final class Context {
 
     /// Whether the procedure has used up its time.
     package var isLate: () -> Bool = { false }
-    private var stepsLeft = stepsPerLook
+    /// Gives the procedure up if it runs on the node's loop, so that it is run in slices; returns whether it did.
+    package var leaveLoop: () -> Bool = { false }
+    /// Steps between two looks at the clock.
+    package var stepsPerLook: Int = 1_024 { didSet { stepsLeft = stepsPerLook } }
+    private var stepsLeft: Int = 1_024
 
     package init(on draft: Draft, of view: (any SlotView)? = nil) {
         self.draft = draft
@@ -109,15 +113,30 @@ package final class Context {
     @inline(__always)
     func spend(bytes: Int) throws(RedisFault) { try spend(1 + bytes / 100) }
 
+    /// Before work on so many bytes that cannot be interrupted.
+    func expect(bytes: Int) throws(RedisFault) {
+        guard bytes <= Self.bytesAtOnceMax || !leaveLoop() else { throw RedisFault(.procedureTooSlow) }
+    }
+
+    /// Counts work outside of handlers.
+    /// - Returns: whether the procedure has used up its time.
+    @inline(__always)
+    package func isLate(after steps: Int) -> Bool {
+        stepsLeft -= steps
+        guard stepsLeft < 0 else { return false }
+        stepsLeft = stepsPerLook
+        return isLate()
+    }
+
     private func checkBounds() throws(RedisFault) {
-        stepsLeft = Self.stepsPerLook
+        stepsLeft = stepsPerLook
         guard !isTooLarge else { throw RedisFault(.procedureTooLarge) }
         guard !isLate() else { throw RedisFault(.procedureTooSlow) }
     }
 
     package var isTooLarge: Bool {
-        draft.memoryBytes > Self.draftBytesMax || draft.changedBytes > Limits.procedureBytesMax
-            || reply.output.count > Limits.procedureBytesMax
+        draft.memoryBytes > Self.draftBytesMax || draft.changedBytes > Limits.effectBytesMax
+            || reply.output.count > Limits.replyBytesMax
     }
 
     /// So many elements are left to those who came before a blocking command.

@@ -54,8 +54,9 @@ enum KeyCommands {
         guard let original = context.draft.copy(of: source), options.replaces || !target.isThere else {
             return context.reply.integer(0)
         }
+        try context.expect(bytes: Int(clamping: original.content.head?.pageBytes ?? 0))
         guard let content = original.content.head?.id == nil ? original.content : context.view?.duplicate(original.content)
-        else { throw RedisFault(.batchTooLarge) }
+        else { throw RedisFault(.procedureTooLarge) }
         context.draft.put(content, expiry: original.expiry, at: target)
         // Redis deletes what a copy replaces, so the key is always new.
         context.draft.note(.new, of: target)

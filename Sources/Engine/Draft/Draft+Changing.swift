@@ -40,6 +40,12 @@ extension Draft {
         (cell.pointee.state.count, cell.pointee.state.kind, cell.pointee.state.expiry) = (0, .nothing, nil)
     }
 
+    /// Makes a change that was computed elsewhere. Nothing is read.
+    package func make(_ item: LogEntry.KeyedChange) {
+        let entry: DraftEntry = item.key.withUnsafeBytes(unread)
+        if case .set(let content, let expiry) = item.change { put(content, expiry: expiry, at: entry) } else { remove(entry) }
+    }
+
     @inline(__always)
     private func willChange(_ entry: DraftEntry, toCount count: Int) {
         if entry.cell.pointee.savedAt != journal.marks { journal.save(entry) }
@@ -94,11 +100,21 @@ extension Draft {
         }
     }
 
+    package func change(of entry: DraftEntry) -> LogEntry.KeyedChange {
+        LogEntry.KeyedChange(
+            key: Array(entry.name), change: entry.isThere ? .set(content(of: entry), expiry: entry.expiry) : .delete)
+    }
+
+    /// True if it changes more than one entry.
+    package var hasSeveralChanges: Bool {
+        var count: Int = 0
+        forEachChanged { _ in count += 1 }
+        return count > 1
+    }
+
     package var change: LogEntry.Change {
         var changes: [LogEntry.KeyedChange] = []
-        forEachChanged {
-            changes.append(.init(key: Array($0.name), change: $0.isThere ? .set(content(of: $0), expiry: $0.expiry) : .delete))
-        }
+        forEachChanged { changes.append(change(of: $0)) }
         if changes.count > Limits.batchWritesMax { changes.sort { $0.key.lexicographicallyPrecedes($1.key) } }
         return changes.isEmpty ? .nothing : .several(changes)
     }

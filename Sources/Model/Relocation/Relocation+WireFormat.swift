@@ -81,17 +81,24 @@ extension SlotLock.ID: WireFormat {
 }
 
 extension SlotLock: WireFormat {
+    /// Stands in the place of a relocation, whose first byte is its kind.
+    private static let effectsKind: UInt8 = 0x20
+
     package func write(to writer: inout ByteWriter) {
         writer.write(id)
         writer.write(home)
-        writer.write(relocation)
+        if let relocation { writer.write(relocation) } else { writer.write(Self.effectsKind) }
         writer.write(state.rawValue)
         writer.write(rangesDone)
         writer.write(after)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        try self.init(reader.read(), home: reader.read(), for: reader.read())
+        let (id, home): (ID, ID) = try (reader.read(), reader.read())
+        var ahead: ByteReader = reader
+        let isOfEffects: Bool = try ahead.readUInt8() == Self.effectsKind
+        if isOfEffects { reader = ahead }
+        self.init(id, home: home, for: isOfEffects ? nil : try Relocation(from: &reader))
         guard let state = State(rawValue: try reader.readUInt8()) else { throw .invalid("lock") }
         self.state = state
         rangesDone = try reader.readUInt8()

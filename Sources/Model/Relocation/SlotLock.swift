@@ -1,4 +1,4 @@
-/// The entry by which a slot belongs to a `Relocation`. While it is there the primary serves nobody else.
+/// The entry by which a slot belongs to a `Relocation`, or to the staged effects of a long command. While it is there the primary serves nobody else.
 package struct SlotLock: Equatable, Sendable {
     /// No two locks ever have the same, so a step that comes late or twice finds none.
     package struct ID: Hashable, Sendable {
@@ -29,13 +29,14 @@ package struct SlotLock: Equatable, Sendable {
     package let id: ID
     /// Where it is decided.
     package let home: ID
-    package let relocation: Relocation
+    /// Nil: what is staged are the effects of a command (`StagedEffect`).
+    package let relocation: Relocation?
     package var state = State.open
     /// How many of `ranges` are done, and how far the next one.
     package var rangesDone: UInt8 = 0
     package var after: [UInt8]?
 
-    package init(_ id: ID, home: ID, for relocation: Relocation) {
+    package init(_ id: ID, home: ID, for relocation: Relocation?) {
         self.id = id
         self.home = home
         self.relocation = relocation
@@ -45,7 +46,8 @@ package struct SlotLock: Equatable, Sendable {
 
     /// What has to be gone through before it goes.
     package var ranges: [NameRange] {
+        guard let relocation, state == .committed else { return [.space(.staged)] }
         if case .copy = relocation { return [.space(.staged)] }
-        return (state == .committed ? relocation.sources(in: id.slot) : []) + [.space(.staged)]
+        return relocation.sources(in: id.slot) + [.space(.staged)]
     }
 }

@@ -16,6 +16,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
     case wrongType = 11
     case damaged = 12
     case relocationTooLarge = 13
+    case killed = 20
     /// Only a coordinator says this, so it is in no log and no message.
     case reservedKey = 32
 
@@ -30,9 +31,10 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
         case .otherSlot: "keys of one write must be of one slot: give them one {tag}"
         case .interrupted: "the node that was to run it went away; nothing was done"
         case .procedureTooLarge:
-            "a command, script or transaction may have 512 MiB each of arguments, effects and reply; nothing was done"
+            "a command, script or transaction may have 512 MiB each of arguments, effects and reply, and work on 2 GiB; nothing was done"
         case .procedureTooSlow:
-            "the command or transaction took more than \(Limits.procedureMillisecondsMax) ms of processor time: split it; nothing was done"
+            "the command, script or transaction took too long: split it, or raise script-time-limit; nothing was done"
+        case .killed: "Script killed by user with SCRIPT KILL; nothing was done"
         case .damaged: "part of this collection is missing or damaged; DEL removes the key"
         case .relocationTooLarge:
             "at most 1 GiB and 262144 keys go to another database in one step, since both wait meanwhile: move them in parts; nothing was done"

@@ -36,6 +36,9 @@ extension Outcome {
     /// Part of the reason that a node gives while it is cut off. Clients look for it and try another node.
     package static let cutOff: String = "this node is cut off"
 
+    /// The reason of `busy` while a script holds the slot. Redis clients get it as `BUSY`.
+    package static let busyScript: String = "a script is running in the slot of this key; SCRIPT KILL ends it"
+
     /// Whether a write took effect, or may have.
     package var mayHaveWritten: Bool {
         switch self {

@@ -16,6 +16,8 @@ extension RedisFault {
     /// The error for an outcome that carries no result.
     package init(_ outcome: Outcome) {
         switch outcome {
+        case .busy(Outcome.busyScript):
+            self.init("BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.")
         case .busy(let reason): self.init("TRYAGAIN busy: \(reason)")
         // Redis's word at `maxmemory`.
         case .full(let reason): self.init("OOM \(reason)")

@@ -59,8 +59,8 @@ package struct RedisFault: Error, Equatable, Sendable {
         case .wrongType: self = .wrongType
         case .otherSlot: self = .crossSlot
         case .interrupted: self = RedisFault("TRYAGAIN \(fault.message)")
-        case .reservedKey: self = RedisFault("ERR \(fault.message)")
-        case .damaged, .procedureTooLarge, .relocationTooLarge, .procedureTooSlow: self = RedisFault("ERR \(fault.message)")
+        case .damaged, .procedureTooLarge, .relocationTooLarge, .procedureTooSlow, .killed, .reservedKey:
+            self = RedisFault("ERR \(fault.message)")
         case .batchTooLarge:
             self = RedisFault(
                 "ERR keys and values of one slot are over the limit of \(Limits.batchBytesMax) bytes together")

@@ -17,10 +17,9 @@ extension TorcNode {
         redis.hasFlushMarkers = { [unowned replicator] in replicator.obstacle(.five) == nil }
         redis.slotOfEachLeader = { [unowned replicator, unowned redis] in replicator.slotOfEachLeader.filter(redis.walksOver) }
         redis.databases = { [unowned replicator] in replicator.databasesLed() }
-        redis.runner.processorTime = {
-            let usage = Process.usage(of: .thread)
-            return UInt64(usage.userTime + usage.systemTime) / 1_000
-        }
+        redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
+        redis.scriptTimeLimit = { [unowned replicator] in replicator.scriptTimeLimit }
+        redis.killLongScripts = { [unowned replicator] in replicator.killScripts() }
         redis.runner.log = { [log] line, level in
             let text = "a script says: " + line
             if level < 2 { log.debug(text) } else if level == 2 { log.info(text) } else { log.warning(text) }

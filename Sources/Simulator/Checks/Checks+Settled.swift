@@ -6,7 +6,8 @@ extension Checks {
     /// What is not yet as it should be, in words; nil: all is.
     func unsettled(in world: World) -> String? {
         misplaced(in: world) ?? expiring(in: world) ?? world.collections?.unsettled ?? world.relocations?.unsettled
-            ?? world.flushes?.unsettled ?? world.channels?.unsettled ?? unsettledGateways(in: world)
+            ?? world.flushes?.unsettled ?? world.longCommands?.unsettled ?? world.channels?.unsettled
+            ?? unsettledGateways(in: world)
     }
 
     /// Where the workload has ttls of days, they are some seconds longer than this.

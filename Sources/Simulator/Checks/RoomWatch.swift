@@ -31,8 +31,11 @@ struct RoomWatch {
         var growth: Int = 0
         var setsString: Bool = false
         var unstages: Bool = false
+        // The pieces of a long command that adds nothing take room for a moment too.
+        let stagesEffects: Bool = entry.request.isOwn || SlotLock.name(in: replica.slot).withUnsafeBytes(entry.changes)
         entry.forEachChange { name, new in
             let space: Space? = Space(of: name, in: replica.slot)
+            if space == .staged, new != nil, stagesEffects { return }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
             if new?.isCollection == false, space != .pages { setsString = true }
             if new == nil, space == .staged { unstages = true }

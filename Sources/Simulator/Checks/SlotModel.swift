@@ -1,3 +1,4 @@
+import TorcBase
 import TorcCluster
 import TorcModel
 
@@ -172,14 +173,23 @@ struct SlotModel {
         if let problem = flushed.follow(entry, in: slot), !hasLost {
             return (.flush, "after \(entry.words) slot \(slot) \(problem)")
         }
-        guard let problem = owners.takeProblem(), !hasLost else { return nil }
+        guard !hasStagedEffects, let problem = owners.takeProblem(), !hasLost else { return nil }
         return (.pages, "after \(entry.words) slot \(slot) has \(problem)")
+    }
+
+    /// The pages of a long command have their heads once all its effects are applied.
+    private var hasStagedEffects: Bool {
+        guard let entry = states[SlotLock.name(in: slot)]?.last?.entry else { return false }
+        var reader: ByteReader = ByteReader(entry.value)
+        return (try? SlotLock(from: &reader)).map { $0.relocation == nil } ?? false
     }
 
     /// What a primary removes by itself has expired, was flushed, or is garbage (`PageOwners`).
     private func removalProblem(_ entry: LogEntry) -> (Failure.Law, String)? {
-        // Or it works a lock off (`RelocationWorkload`).
-        guard entry.request.isOwn, states[SlotLock.name(in: slot)]?.last?.entry == nil else { return nil }
+        // Or it takes a lock, or works one off (`RelocationWorkload`, `LongWorkload`).
+        guard entry.request.isOwn, case let lock = SlotLock.name(in: slot), states[lock]?.last?.entry == nil,
+            !lock.withUnsafeBytes(entry.changes)
+        else { return nil }
         var problem: (Failure.Law, String)?
         entry.forEachChange { key, new in
             let (space, present) = (Space(of: key, in: slot), states[key]?.last?.entry)

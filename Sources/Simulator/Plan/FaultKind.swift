@@ -55,4 +55,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case lease
     /// No fault: clients flush and swap two more databases.
     case flush
+    /// No fault: commands run in slices, their effects are staged, and one more database has long scripts.
+    case long
 }

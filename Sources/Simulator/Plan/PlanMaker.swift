@@ -8,7 +8,7 @@ struct PlanMaker {
     private static let rareKinds: [(kind: FaultKind, permille: Int)] = [
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
-        (.flush, 100),
+        (.flush, 100), (.long, 150),
     ]
 
     private let request: PlanRequest
@@ -97,7 +97,18 @@ struct PlanMaker {
         settings.replication.scrubInterval = random.duration(in: .seconds(1) ... .seconds(10))
         drawVigilance(&settings.replication)
         if kinds.contains(.lease) { drawLeases(&settings.replication) }
+        if kinds.contains(.long) { drawSlices(&settings) }
         return settings
+    }
+
+    /// From scripts of some milliseconds to those that outlast a request's timeout and make others hear `BUSY`.
+    private func drawSlices(_ settings: inout WorldSettings) {
+        var random: Random = Random(seed: request.seed, purpose: 40)
+        settings.hasLongCommands = true
+        settings.replication.slice = .passes(Int.random(in: 1...8, using: &random))
+        settings.replication.slicePause = .milliseconds([1, 5, 20, 100][Int.random(in: 0..<4, using: &random)])
+        settings.replication.stagedChangesMax = Int.random(in: 2...5, using: &random)
+        settings.replication.busyAfter = .seconds(1)
     }
 
     /// Mostly longer than a failover waits, or no vote would ever meet a lease.

@@ -14,6 +14,7 @@ package struct WorldSettings: Sendable {
     package var hasCollections = false
     package var hasRelocations = false
     package var hasFlushes: Bool = false
+    package var hasLongCommands: Bool = false
     /// True if the members found the ring together; otherwise the first founds it and the others join.
     package var isFoundedFromList: Bool = false
     package var hasChannels = false

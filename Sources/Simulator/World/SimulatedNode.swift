@@ -1,6 +1,5 @@
 import TorcCluster
 import TorcModel
-import TorcProcedures
 
 /// One machine of the world: a process that runs the real `RingNode`, or does not, on its disk and clocks.
 ///
@@ -177,9 +176,7 @@ package final class SimulatedNode {
         let process = RingNode(
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
-        let runner = CommandRunner()
-        runner.pieceBytes = 1_000
-        process.replicator.procedures.runner = runner
+        process.replicator.procedures.runner = makeRunner()
         // A real ring knows that by its history, which most worlds have not.
         process.replicator.procedures.olderNode = { nil }
         return process

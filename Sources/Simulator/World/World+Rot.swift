@@ -7,7 +7,9 @@ extension World {
     func rot(_ node: SimulatedNode, draw: UInt64) {
         guard !losesDisks, settings.replicas >= 3 else { return }
         var random = Random(seed: draw)
-        if settings.hasRelocations, random.chance(permille: 500) { return rotRelocation(at: node, &random, triesLeft: 100) }
+        if settings.hasRelocations || settings.hasLongCommands, random.chance(permille: 500) {
+            return rotRelocation(at: node, &random, triesLeft: 100)
+        }
         let prefersExpiring = random.chance(permille: 200)
         if prefersExpiring, rot(node, &random, where: { _, entry in entry.expiry != nil }) { return }
         rot(node, &random) { _, _ in true }

@@ -17,6 +17,7 @@ extension World {
         collections?.start()
         flushes?.start()
         channels?.start()
+        longCommands?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {
             schedule(after: step.at) { [unowned self] in perform(step.fault) }
@@ -32,6 +33,7 @@ extension World {
         if failure == nil { workload.checkHistories() }
         if failure == nil { collections?.checkJobs() }
         if failure == nil { relocations?.checkWhatIsLeft() }
+        if failure == nil { longCommands?.checkWhatIsLeft() }
         return failure
     }
 

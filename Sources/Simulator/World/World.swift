@@ -23,9 +23,12 @@ package final class World {
     private(set) lazy var workload = Workload(self)
     private(set) lazy var collections = settings.hasCollections ? CollectionWorkload(self) : nil
     private(set) lazy var relocations = settings.hasRelocations ? RelocationWorkload(self) : nil
+    private(set) lazy var longCommands: LongWorkload? = settings.hasLongCommands ? LongWorkload(self) : nil
     private(set) lazy var flushes: FlushWorkload? = settings.hasFlushes ? FlushWorkload(self) : nil
     private(set) lazy var channels = settings.hasChannels ? ChannelWorkload(self) : nil
-    var sideClients: [SideClients] { [collections?.clients, relocations?.clients, flushes?.clients].compactMap { $0 } }
+    var sideClients: [SideClients] {
+        [collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients].compactMap { $0 }
+    }
     let targets = TargetTables()
     /// The slots that exist, and the keys that clients use, by slot.
     let slots: [Slot]
@@ -70,6 +73,7 @@ package final class World {
         if settings.hasSettings { slots.insert(Slot(key: RingHistory.name)) }
         if settings.hasRelocations { slots.formUnion(RelocationWorkload.databases.compactMap(\.slot)) }
         if settings.hasFlushes { slots.formUnion(FlushWorkload.databases.compactMap(\.slot)) }
+        if settings.hasLongCommands { slots.insert(LongWorkload.database.slot(of: [])) }
         return (slots.sorted(), keys)
     }
 

@@ -9,13 +9,14 @@ enum {
     // One instruction can compare or copy a whole string, or search a whole table.
     INSTRUCTIONS_BETWEEN_CHECKS_WITH_LARGE_BLOCKS = 8,
     LARGE_BLOCK_BYTES = 256 << 10,
+    // What the host is told of the work between two checks.
+    HOST_STEPS = 32,
+    HOST_STEPS_OF_BULK_WORK = 256,
     MALLOC_OVERHEAD_BYTES = 16,
 };
 
 // The processor time takes a system call, so it is read only when the coarse clock, which takes none, has ticked.
-bool clua_has_ended(torc_lua *lua) {
-    if (lua->end) return true;
-    lua->steps_left = CLUA_STEPS_BETWEEN_CHECKS;
+static bool has_compiled_too_long(torc_lua *lua) {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
     if (now.tv_nsec == lua->last_tick.tv_nsec && now.tv_sec == lua->last_tick.tv_sec) return false;
@@ -23,7 +24,18 @@ bool clua_has_ended(torc_lua *lua) {
     clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
     int64_t ns = now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
     if (!lua->deadline_ns) lua->deadline_ns = ns + lua->milliseconds_max * INT64_C(1000000);
-    if (ns >= lua->deadline_ns) lua->end = CLUA_END_TIME;
+    return ns >= lua->deadline_ns;
+}
+
+bool clua_has_ended(torc_lua *lua) {
+    if (lua->end) return true;
+    size_t steps = lua->steps_left < 0 || lua->large_blocks ? HOST_STEPS_OF_BULK_WORK : HOST_STEPS;
+    lua->steps_left = CLUA_STEPS_BETWEEN_CHECKS;
+    if (lua->is_compiled) {
+        if (lua->script->must_end(lua->script->host, steps)) lua->end = CLUA_END_HOST;
+    } else if (has_compiled_too_long(lua)) {
+        lua->end = CLUA_END_TIME;
+    }
     return lua->end;
 }
 
@@ -62,7 +74,8 @@ void clua_watch(torc_lua *lua, lua_State *thread) {
 
 static bool may_grow(torc_lua *lua, size_t more) {
     if (!lua->running) return true;
-    if ((lua->steps_left -= (ptrdiff_t)more) < 0 && clua_has_ended(lua)) return false;
+    // The host never ends a script by a refused allocation, since the interpreter outlives that end.
+    if ((lua->steps_left -= (ptrdiff_t)more) < 0 && !lua->is_compiled && clua_has_ended(lua)) return false;
     lua->bytes_ever += more;
     return more <= lua->ceiling_bytes - lua->used_bytes;
 }
@@ -93,6 +106,7 @@ void *clua_allocate(void *context, void *block, size_t old_size, size_t size) {
 void clua_begin_bounds(torc_lua *lua) {
     lua->end = CLUA_GOES_ON;
     lua->steps_left = CLUA_STEPS_BETWEEN_CHECKS;
+    lua->is_compiled = false;
     lua->deadline_ns = 0;
     clock_gettime(CLOCK_MONOTONIC_COARSE, &lua->last_tick);
     lua->ceiling_bytes = lua->used_bytes + lua->memory_bytes_max;
@@ -109,7 +123,7 @@ static int describe_end(torc_lua *lua) {
     case CLUA_GOES_ON:
     case CLUA_END_HOST: return snprintf(lua->end_message, sizeof lua->end_message, "-ERR The script was ended\r\n");
     case CLUA_END_MEMORY: break;
-    case CLUA_END_TIME: bound = lua->milliseconds_max, unit = "ms of processor time"; break;
+    case CLUA_END_TIME: bound = lua->milliseconds_max, unit = "ms to compile"; break;
     case CLUA_END_REPLY_SIZE: what = "made a reply of more than", bound = lua->reply_bytes_max, unit = "bytes"; break;
     case CLUA_END_REPLY_DEPTH: what = "made a reply of more than", bound = CLUA_DEPTH_MAX, unit = "levels"; break;
     }

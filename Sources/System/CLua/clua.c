@@ -66,6 +66,7 @@ static int refuse(lua_State *L) {
 static int run(lua_State *L) {
     const torc_lua_script *script = clua_of(L)->script;
     if (!clua_push_script(L, lua_upvalueindex(CACHE))) return refuse(L);
+    clua_of(L)->is_compiled = true;
     set_words(L, KEYS_NAME, script->words, 0, script->key_count);
     set_words(L, ARGV_NAME, script->words, script->key_count, script->word_count);
     lua_call(L, 0, 1);

@@ -49,6 +49,7 @@ struct torc_lua {
     // Of one run.
     const torc_lua_script *script;
     clua_end end;
+    bool is_compiled; // from then on the host keeps the time
     ptrdiff_t steps_left;
     struct timespec last_tick;
     int64_t deadline_ns; // of the thread's processor time; 0 until that was read

@@ -16,7 +16,7 @@ final class RequestWindowTests: XCTestCase {
             var model: [UInt64: UInt64] = [:]
             var reserved: Set<UInt64> = []
             for _ in 0..<Int.random(in: 1...300, using: &random) {
-                switch Int.random(in: 0..<8, using: &random) {
+                switch Int.random(in: 0..<9, using: &random) {
                 case 0..<4:
                     model[window.next] = window.next
                     window.append(Item(window.next))
@@ -25,6 +25,7 @@ final class RequestWindowTests: XCTestCase {
                         reserved.insert(window.next)
                         window.reserve()
                     }
+                case 8: if let number = model.keys.randomElement(using: &random) { window.setAside(number) }
                 case 5:
                     guard let number = reserved.randomElement(using: &random) else { continue }
                     reserved.remove(number)

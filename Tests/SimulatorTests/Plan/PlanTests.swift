@@ -64,22 +64,16 @@ final class PlanTests: XCTestCase {
     func test_plan_ofOneKindOfFault_hasThatKind() {
         for kind in FaultKind.allCases {
             let plans = (UInt64(0)..<8).map { plan($0, faults: [kind]) }
-            if kind == .script || kind == .collection || kind == .relocation {
-                XCTAssertTrue(
-                    plans.allSatisfy {
-                        $0.steps.isEmpty
-                            && (kind == .script
-                                ? $0.settings.hasScripts
-                                : kind == .collection ? $0.settings.hasCollections : $0.settings.hasRelocations)
-                    })
+            let workloads: [FaultKind: KeyPath<WorldSettings, Bool>] = [
+                .script: \.hasScripts, .collection: \.hasCollections, .relocation: \.hasRelocations, .long: \.hasLongCommands,
+                .flush: \.hasFlushes,
+            ]
+            if let isOn = workloads[kind] {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings[keyPath: isOn] })
                 continue
             }
             if kind == .founding {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isFoundedFromList })
-                continue
-            }
-            if kind == .flush {
-                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasFlushes })
                 continue
             }
             if kind == .pubsub {
@@ -108,7 +102,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush: []
+        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long: []
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

@@ -40,6 +40,9 @@ final class Snapshots {
         return snapshot
     }
 
+    /// Requests for their next pieces are being held.
+    func renew(in slot: Slot, now: Instant) { for snapshot in all where snapshot.slot == slot { snapshot.usedAt = now } }
+
     func remove(_ snapshot: Snapshot) { all.removeAll { $0 === snapshot } }
     func removeUnused(for patience: Duration, now: Instant) { all.removeAll { now.since($0.usedAt) > patience } }
     func need(_ id: CollectionID, in slot: Slot) -> Bool { all.contains { $0.id == id && $0.slot == slot } }

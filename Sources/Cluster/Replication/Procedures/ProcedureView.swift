@@ -14,9 +14,15 @@ final class ProcedureView: SlotView {
     var isOfCopy: Bool = false
     var mayLeaveReplyUnlogged: Bool = false
 
-    init(at replicator: Replicator) {
+    /// - Parameter gate: through which the draft reads, if it is that of a long command.
+    init(at replicator: Replicator, behind gate: Gate? = nil) {
         self.replicator = replicator
-        draft = Draft { [unowned(unsafe) replicator] in replicator.read($0, into: $1) }
+        if let gate {
+            let node: Unmanaged<Replicator> = Unmanaged.passUnretained(replicator)
+            draft = Draft { entry, draft in gate.pass { node.takeUnretainedValue().read(entry, into: draft) } }
+        } else {
+            draft = Draft { [unowned(unsafe) replicator] in replicator.read($0, into: $1) }
+        }
         batch = Batch(draft: draft)
         batch.names = { [unowned self] in allNames(withPrefix: $0) }
     }
@@ -26,6 +32,7 @@ final class ProcedureView: SlotView {
 
     func draw() -> UInt64 { replicator.random.next() }
     var isTurnLong: Bool { replicator.procedures.isTurnLong() }
+    func noteOverrun() { if !isOfCopy { replicator.procedures.long.overrun = slot } }
     func obstacle(to level: FeatureLevel) -> String? { replicator.obstacle(level) }
     var hasRoom: Bool { replicator.takesAtOnce }
     func shortage(for write: Write) -> String? { hasRoom ? nil : replicator.shortage(in: replica, for: .write(write)) }

@@ -9,6 +9,7 @@ package struct Procedures: ~Copyable {
     package var isTurnLong: () -> Bool = { false }
     /// A node of the ring that could not keep what procedures and databases leave in a slot.
     package var olderNode: () -> NodeID? = { nil }
+    var long: LongCommands = LongCommands()
     /// Slots that hold some.
     var holding = SlotSet()
     let waiters = WaiterTable()

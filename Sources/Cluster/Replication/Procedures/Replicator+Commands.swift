@@ -9,7 +9,9 @@ extension Replicator {
     private static let sharedDraftBytesMax: Int = 64 << 10
 
     private func runner(for command: CommandView, in replica: Replica) -> (any ProcedureRunner)? {
-        guard takesAtOnce, command.database.slot ?? replica.slot == replica.slot, !procedures.isTurnLong() else { return nil }
+        guard takesAtOnce, command.database.slot ?? replica.slot == replica.slot, procedures.long.overrun != replica.slot,
+            !procedures.isTurnLong()
+        else { return nil }
         return procedures.runner
     }
 

@@ -5,9 +5,10 @@ import TorcWire
 
 /// Procedures at the primary (docs/design/procedures.md).
 ///
-/// Invariant: the effects of a procedure and its whole reply are one entry of the log. A short reply is remembered with the request id. A
+/// Invariant: the effects of a procedure and its whole reply take effect with one entry of the log. A short reply is remembered with the request id. A
 /// long one is one more effect, an entry of `Space.replies`, until its coordinator deletes it or it expires. So whoever has the effects
-/// can give the reply. The exception is a large string that a lone GETSET or GETDEL replaced, which is not written a second time.
+/// can give the reply. The exception is a large string that a lone GETSET or GETDEL replaced, which is not written a second time, and a reply that
+/// is longer than any value.
 extension Replicator {
     /// Longer than a request id is sent again.
     private static let replyLifetime = RequestTable.age * 3
@@ -44,22 +45,32 @@ extension Replicator {
         if snapshot != nil { view.draft.flushVersion = .zero }
         if isPlainRead { view.verifiesEntries = false }
         if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure, replica) { return answer }
+        guard procedures.long.overrun != replica.slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
         let reply: [UInt8]
         do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
         guard !procedure.isWrite else { return settle(reply, ofWrite: request) }
-        return reply.count <= Limits.procedureBytesMax ? .written(.reply(reply)) : .refused(.procedureTooLarge)
-    }
-
-    /// Adds a long reply to the draft's effects, and checks that they fit into a log entry.
-    /// - Parameter request: nil if the write cannot come again.
-    func settle(_ reply: [UInt8], ofWrite request: RequestID?) -> WriteAnswer {
-        let isUnlogged: Bool = view.mayLeaveReplyUnlogged && reply.count >= Limits.largeValueBytes
-        if let request, reply.count > Limits.rememberedReplyBytesMax, !isUnlogged { keep(reply, to: request) }
-        guard reply.count <= (isUnlogged ? Limits.replyBytesMax : Limits.valueBytesMax), mayLogDraft(answerBytes: reply.count),
-            view.draft.changedBytes <= Limits.procedureEntryBytesMax
-        else { return .refused(.procedureTooLarge) }
         return .written(.reply(reply))
     }
+
+    /// Adds a long reply to the draft's effects, and checks that they can be logged.
+    /// - Parameters:
+    ///   - request: nil if the write cannot come again.
+    ///   - mayStage: whether the effects may take several log entries.
+    func settle(_ reply: [UInt8], ofWrite request: RequestID?, mayStage: Bool = false) -> WriteAnswer {
+        let isUnlogged: Bool =
+            view.mayLeaveReplyUnlogged && reply.count >= Limits.largeValueBytes || reply.count > Limits.valueBytesMax
+        if let request, reply.count > Limits.rememberedReplyBytesMax, !isUnlogged { keep(reply, to: request) }
+        guard reply.count <= Limits.replyBytesMax, mayLogDraft(answerBytes: reply.count) else {
+            return .refused(.procedureTooLarge)
+        }
+        guard mayStage || view.draft.changedBytes <= Limits.procedureEntryBytesMax || !view.draft.hasSeveralChanges else {
+            if obstacle(.five) == nil { view.noteOverrun() }
+            return .refused(.procedureTooLarge)
+        }
+        return .written(.reply(reply))
+    }
+
+    var expiryOfReplies: Timestamp { Timestamp(milliseconds: wallTime.milliseconds &+ Self.replyLifetime.wholeMilliseconds) }
 
     func hasRoomForReplies(_ replica: Replica) -> Bool { replica.tally.spaces.replyBytes < Limits.keptReplyBytesPerSlotMax }
 
@@ -67,9 +78,9 @@ extension Replicator {
         // A node of the first release could not store it.
         guard procedures.olderNode() == nil, !has(.forgetLongReplies) else { return }
         let draft: Draft = view.draft
-        let expiry: Timestamp = Timestamp(milliseconds: wallTime.milliseconds &+ Self.replyLifetime.wholeMilliseconds)
         draft.put(
-            Content(digesting: reply), expiry: expiry, at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
+            Content(digesting: reply), expiry: expiryOfReplies,
+            at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
     }
 
     private func unmetExpectation(of procedure: Procedure, _ replica: Replica) -> WriteAnswer? {
@@ -95,11 +106,17 @@ extension Replicator {
         let answer = run(procedure, as: nil, replica.log.position, replica, on: snapshot, isPlainRead: true)
         view.snapshot = nil
         guard failure == nil else { return .unavailable(failureReason) }
+        if let snapshot, case .written(.reply(let reply?)) = answer, ProcedureReply(reply).sequel == nil {
+            procedures.snapshots.remove(snapshot)
+        }
+        return outcome(ofRead: answer, replica)
+    }
+
+    func outcome(ofRead answer: WriteAnswer, _ replica: Replica) -> Outcome {
         guard case .written(.reply(let reply?)) = answer else {
             return Outcome(answer, version: replica.log.position, timestamp: wallTime)
         }
-        if let snapshot, ProcedureReply(reply).sequel == nil { procedures.snapshots.remove(snapshot) }
-        return .answer(.reply(reply))
+        return reply.count <= Limits.replyBytesMax ? .answer(.reply(reply)) : .refused(.procedureTooLarge)
     }
 
     /// Runs a read at `one` on the committed writes of this node's copy.
@@ -123,13 +140,16 @@ extension Replicator {
     /// The same where nobody has to be asked; nil: somebody has.
     func readAtOnce(_ procedure: Procedure, in slot: Slot) -> Outcome? {
         guard mayReadAtOnce(slot, .quorum), procedure.isOf(slot), !procedures.isTurnLong() else { return nil }
-        return read(procedure, of: replica(slot))
+        let outcome: Outcome = read(procedure, of: replica(slot))
+        if case .refused = outcome, procedures.long.overrun == slot { return nil }
+        return outcome
     }
 
     // MARK: Holding
 
     /// Where no majority answers, clients that try again and again would have their work done, into replies that nobody hears.
     func mustHold(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
+        if has(.servePastLongCommands), case .write = request.operation, !hasLock(replica) { return false }
         if isLocked(replica), !has(.servePastLocks) { return !passesLock(request, replica) }
         guard case .procedure(let procedure) = request.operation else { return false }
         return procedure.isWrite && isStuck(replica) || procedures.isTurnLong()

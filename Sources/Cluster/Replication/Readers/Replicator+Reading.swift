@@ -10,7 +10,9 @@ extension Replicator {
 
     /// Whether a read at `one` may be answered from the copy here.
     @inline(__always)
-    func mayShow(_ replica: Replica) -> Bool { replica.isTrusted && (copyAges == nil || isYoung(replica)) }
+    func mayShow(_ replica: Replica) -> Bool {
+        replica.isTrusted && (copyAges == nil || isYoung(replica)) && (replica.tally.spaces.locks == 0 || !isHalfApplied(replica))
+    }
 
     package func mayShow(_ slot: Slot) -> Bool { mayShow(replica(slot)) }
 

@@ -140,11 +140,20 @@ extension Replicator {
         guard reads.single.bytes < Limits.heldReadBytesMax else {
             return respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
         }
+        let outcome: Outcome? = snapshot(for: request, of: replica)
+        if case .refused = outcome, hasOverrun(request) { return beginLongCommand(request, from: origin, leadership) }
+        awaitConfirmation(of: request, from: origin, replica, leadership, outcome: outcome)
+    }
+
+    /// - Parameter outcome: nil if it is to be read from the table once it is confirmed.
+    func awaitConfirmation(
+        of request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, outcome: Outcome?
+    ) {
         let after = has(.readUncommitted) ? .zero : pendingWrite(beneath: request, of: replica)
         reads.single.append(
             WaitingRead(
                 request, from: origin, of: replica, after: after, round: readRounds.next, since: now,
-                snapshot: snapshot(for: request, of: replica)))
+                snapshot: outcome))
         wantConfirmations(of: leadership)
         if case .query(.emptySlots) = request.operation { wantConfirmationsOfAllPeers() }
     }

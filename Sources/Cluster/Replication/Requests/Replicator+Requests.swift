@@ -81,7 +81,7 @@ extension Replicator {
 
     func hold(_ request: ForwardedRequest, from origin: Origin, _ leadership: Leadership) {
         guard leadership.held.count < Limits.pendingWritesPerSlotMax else {
-            let reason = "slot \(request.slot) is changing hands and too many requests wait for it"
+            let reason = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
             return respond(.outcome(.busy(reason)), to: request.number, at: origin)
         }
         leadership.hold(HeldRequest(request: request, origin: origin, since: now))
@@ -150,6 +150,7 @@ extension Replicator {
     /// Hands back everything that waits for this slot: its coordinators send it again.
     func handBack(_ leadership: Leadership, of slot: Slot, to next: Configuration) {
         leadership.waiting.removeAll { respond(.again, to: $0.number, at: $0.origin) }
+        putBackLongCommand(of: leadership)
         // With these nothing has been done: their next sending may be their first.
         for item in leadership.held { respond(.redirect(next), to: item.request.number, at: item.origin) }
         leadership.removeHeld { _ in true }

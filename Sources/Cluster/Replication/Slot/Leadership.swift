@@ -184,5 +184,5 @@ extension WaitingWrite {
 struct HeldRequest {
     let request: ForwardedRequest
     let origin: Origin
-    let since: Instant
+    var since: Instant
 }

@@ -4,7 +4,7 @@ extension Replicator {
     package var nextTurnAt: Instant? {
         if agenda.isReviewing || spreading.isAnyLagging { return now }
         let flushes: Instant? = census.flushing.isEmpty ? nil : flushCollector.nextStepAt
-        let ownWrites = earliest(earliest(collector.nextStepAt, flushes), locks.nextStepAt)
+        let ownWrites = earliest(earliest(collector.nextStepAt, flushes), earliest(locks.nextStepAt, procedures.long.nextStepAt))
         let changes: Instant? = earliest(leases.nextDueAt, earliest(closings.nextAt, copier.places.nextAt))
         return earliest(earliest(outgoing.settledDueAt, ownWrites), changes).map { max(now, $0) }
     }

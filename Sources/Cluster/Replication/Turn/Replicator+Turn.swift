@@ -6,6 +6,7 @@ extension Replicator {
         if !census.flushing.isEmpty, let time = flushCollector.nextStepAt, time <= now { flushCollector.step() }
         if let time = collector.nextStepAt, time <= now { collector.step() }
         if let time = locks.nextStepAt, time <= now { workOffLocks() }
+        if let time = procedures.long.nextStepAt, time <= now { stepLongCommands() }
         if let time = leases.nextDueAt, time <= now { releaseHeldAccepts() }
         guard !isQuiet || !batch.isSettled || !passed.areNone else { return }
         proposals.beginTurn()

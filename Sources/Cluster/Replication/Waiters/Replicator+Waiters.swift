@@ -50,7 +50,10 @@ extension Replicator {
     private func served(in line: [WaiterTable.Waiter], of replica: Replica) -> ArraySlice<WaiterTable.Waiter> {
         // The version is one that no page has yet.
         let view: ProcedureView = beginDraft(replica.log.position.next(in: replica.epoch) ?? .zero, of: replica)
-        defer { view.draft.end() }
+        defer {
+            view.draft.end()
+            procedures.long.overrun = nil
+        }
         func isServed(_ waiter: WaiterTable.Waiter) -> Bool {
             guard let reply = try? procedures.runner?.run(waiter.procedure, on: view) else { return true }
             return !reply.isEmpty && ProcedureReply(reply).sequel == nil

@@ -36,9 +36,10 @@ extension Replicator {
     private var showsPendingWrites: Bool { view.isOfCopy ? has(.showPendingOnCopies) : !has(.runOnTheTable) }
 
     /// The draft is to be the slot's next write.
+    /// - Parameter findsGarbage: false if its changes name the pages that lose their heads already.
     /// - Returns: whether this has added to its changes.
     @discardableResult
-    func finishDraft(of replica: Replica) -> Bool {
+    func finishDraft(of replica: Replica, findsGarbage: Bool = true) -> Bool {
         let draft = view.draft
         note(draft.events, draft.version, in: replica)
         if procedures.waiters.areAny(in: replica.slot) {
@@ -50,7 +51,7 @@ extension Replicator {
         if !procedures.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
             procedures.snapshots.keepPages(changedBy: draft) { latestEntry($0, of: replica) }
         }
-        guard draft.noteGarbage() else { return changesMarker }
+        guard findsGarbage, draft.noteGarbage() else { return changesMarker }
         collector.note(replica.slot, behind: draft.version)
         return true
     }

@@ -48,10 +48,11 @@ extension Replicator {
         return Outcome(computation.answer, version: version, timestamp: wallTime)
     }
 
-    private func runAtOnce(_ procedure: Procedure, _ version: Version, _ replica: Replica) -> Outcome {
+    private func runAtOnce(_ procedure: Procedure, _ version: Version, _ replica: Replica) -> Outcome? {
         defer { view.draft.end() }
         let answer = run(procedure, as: nil, version, replica)
         guard failure == nil else { return .unavailable(failureReason) }
+        if case .refused = answer, procedures.long.overrun == replica.slot { return nil }
         if case .written = answer {
             finishDraft(of: replica)
             applyDraft(to: replica)

@@ -29,6 +29,9 @@ extension Replicator {
             return respond(.outcome(.unavailable(failureReason)), to: request.number, at: origin)
         }
         if integrity.stopIfCorrupt(replica) { return hold(request, from: origin, leadership) }
+        if procedures.long.overrun != nil, hasOverrun(request), case .refused = answer {
+            return beginLongCommand(request, from: origin, leadership)
+        }
         if has(.forgetIdleProcedures), case .procedure = request.operation, entry.change == .nothing {
             return wait(replica.log.position, wallTime, answer, request, from: origin, replica, leadership)
         }
@@ -115,7 +118,7 @@ extension Replicator {
         }
     }
 
-    private func wait(
+    func wait(
         _ version: Version, _ timestamp: Timestamp, _ answer: WriteAnswer, _ request: ForwardedRequest,
         from origin: Origin, _ replica: Replica, _ leadership: Leadership
     ) {

@@ -29,14 +29,28 @@ extension RedisNode {
                 scripts.removeAll()
                 peers.ask(CommandQuestion(command)) { [weak conversation] _ in conversation?.finish { $0.ok() } }
             }
-        // While a script runs nothing is read.
-        default: throw RedisFault("NOTBUSY No scripts in execution right now.")
+        default:
+            return ClosureJob { [self] conversation in
+                let killed: Int = killScripts()
+                peers.ask(CommandQuestion(command)) { [weak conversation] rows in
+                    conversation?.finish { writer in
+                        guard killed > 0 || rows.sum() > 0 else {
+                            return writer.refuse(RedisFault("NOTBUSY No scripts in execution right now."))
+                        }
+                        writer.ok()
+                    }
+                }
+            }
         }
     }
 
-    /// SCRIPT as another node passes it on. FLUSH empties the cache; EXISTS gives a row with the text of each script that is in it.
+    private func killScripts() -> Int { killLongScripts() + longProbes.all.count { $0.kill() } }
+
+    /// SCRIPT as another node passes it on. FLUSH empties the cache; EXISTS gives a row with the text of each script that is in it;
+    /// KILL a row with the number of scripts that it has ended.
     func scriptRows(for command: RESPCommand) -> [ReplyRow] {
         guard command.count >= 2 else { return [] }
+        if command.slice(1).means("kill") { return [ReplyRow([Int64(killScripts())])] }
         if command.slice(1).means("flush") { scripts.removeAll() }
         guard command.slice(1).means("exists") else { return [] }
         return (2..<command.count).compactMap { scripts.find(sha: command.slice($0)) }.map { ReplyRow(bytes: $0.script.text) }

@@ -54,6 +54,10 @@ final class RedisNode {
     var orphans: [UInt64: RedisConversation.Open] = [:]
     /// As `Procedures.isTurnLong`.
     var isTurnLong: () -> Bool = { false }
+    var longProbes: LongProbes = LongProbes()
+    var scriptTimeLimit: () -> Duration = { .seconds(60) }
+    /// Ends the scripts that hold a slot here; returns how many there were.
+    var killLongScripts: () -> Int = { 0 }
     /// Why the ring has no databases but 0 yet; nil: it has.
     var obstacle: () -> String? = { nil }
     /// Whether all members understand a `FlushMarker`.

@@ -13,7 +13,7 @@ enum { TORC_LUA_SHEBANG = 1, TORC_LUA_NO_WRITES = 2, TORC_LUA_ALLOW_OOM = 4 };
 enum {
     TORC_LUA_RETURNED, // also where it returned an error as its value
     TORC_LUA_FAILED,   // it raised an error, did not compile, or the host ended it
-    TORC_LUA_EXCEEDED, // its time or its memory
+    TORC_LUA_EXCEEDED, // its memory, the size of its reply, or the time to compile it
 };
 
 typedef struct {
@@ -29,9 +29,11 @@ typedef struct {
     // redis.acl_check_cmd: 1 or 0; -1: there is no such command.
     int (*allows)(void *host, const torc_lua_bytes *words, size_t count);
     void (*log)(void *host, int level, torc_lua_bytes line);
+    // Hears of the script's work, in steps of about a hundred instructions. True ends the script, whatever it catches.
+    bool (*must_end)(void *host, size_t steps);
 } torc_lua_script;
 
-// NULL: no memory.
+// `milliseconds_max` bounds the processor time of compiling a script; how long it runs is the host's matter. NULL: no memory.
 torc_lua *torc_lua_new(uint32_t milliseconds_max, size_t memory_bytes_max, size_t reply_bytes_max);
 void torc_lua_free(torc_lua *lua);
 size_t torc_lua_memory(const torc_lua *lua);

@@ -161,6 +161,7 @@ final class ProcedureTests: XCTestCase {
     }
 
     func test_transaction_thatMeetsALimit_doesNothing() {
+        hosts[0].node?.replicator.obstacle = { $0 > .four ? "upgrade node3" : nil }
         _ = run("redis.call('rpush', 'list', string.rep('x', 9000000))")
         guard case .procedure(var procedure) = commands("copy list a", "copy list b", "copy list c", "del list") else {
             return XCTFail()
@@ -242,20 +243,6 @@ final class ProcedureTests: XCTestCase {
         nodes.run(for: .seconds(3))
         XCTAssertEqual(replica(hosts[0])?.log.pendingCount, 1)
         XCTAssertEqual(outcome(), .busy("writes of slot 3217 wait for their majority"))
-    }
-
-    func test_transaction_thatTakesTooLong_leavesNothing() {
-        let runner = CommandRunner()
-        var time: UInt64 = 0
-        runner.processorTime = {
-            time += 100
-            return time
-        }
-        hosts[0].node?.replicator.procedures.runner = runner
-        let commands = Array(repeating: RESPCommand(["incr", "n"].map { Array($0.utf8) }), count: 100)
-        submit(.procedure(Procedure(commands, in: database, .two, isWrite: true)), at: hosts[1])
-        XCTAssertEqual(outcome(), .refused(.procedureTooSlow))
-        XCTAssertEqual(run("return redis.call('dbsize')"), ":0")
     }
 
     func test_script_inALongTurn_waitsForAnother() {

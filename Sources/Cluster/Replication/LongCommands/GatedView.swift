@@ -1,0 +1,60 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+
+/// A slot as the thread of a long command sees it: whatever is not in the command's own draft is fetched through the gate.
+///
+/// Once the command is abandoned the slot looks empty. Nobody reads what is computed from that.
+final class GatedView: SlotView {
+    /// Names that one pass lists.
+    private static let namesPerPass: Int = 256
+
+    private let view: ProcedureView
+    private let gate: Gate
+    let draft: Draft
+
+    /// - Parameter view: one whose draft reads through the same gate.
+    init(_ view: ProcedureView, behind gate: Gate) { (self.view, self.gate, draft) = (view, gate, view.draft) }
+
+    deinit { draft.end() }
+
+    var isOfCopy: Bool { false }
+    var isTurnLong: Bool { false }
+    func noteOverrun() {}
+    func draw() -> UInt64 { gate.pass(view.draw) ?? 0 }
+    func allowUnloggedReply() { gate.pass(view.allowUnloggedReply) }
+    func mark(of name: [UInt8]) -> KeyMark? { gate.pass { view.mark(of: name) } ?? nil }
+    func resume(at mark: KeyMark) -> [UInt8]? { gate.pass { view.resume(at: mark) } ?? nil }
+    func keyCount() -> Int { gate.pass(view.keyCount) ?? 0 }
+    func randomName() -> [UInt8]? { gate.pass(view.randomName) ?? nil }
+    func obstacle(to level: FeatureLevel) -> String? { gate.pass { view.obstacle(to: level) } ?? nil }
+    var hasRoom: Bool { gate.pass { view.hasRoom } ?? true }
+    func shortage(for write: Write) -> String? { gate.pass { view.shortage(for: write) } ?? nil }
+    func keep(_ head: DraftEntry) -> UInt64 { gate.pass { view.keep(head) } ?? 0 }
+    func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
+
+    var waiters: ((Wait.Line) -> Int)? {
+        guard let count = gate.pass({ view.waiters }) ?? nil else { return nil }
+        return { [gate] line in gate.pass { count(line) } ?? 0 }
+    }
+
+    func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage {
+        var (names, next, left): ([[UInt8]], [UInt8]?, Int) = ([], after, countMax)
+        // Sorting the names that the draft has added needs nothing of the node.
+        draft.newNames?.update(from: draft)
+        repeat {
+            let count: Int = min(left, Self.namesPerPass)
+            let page: NamePage? = gate.pass { view.names(withPrefix: prefix, after: next, countMax: count) }
+            names += page?.names ?? []
+            (next, left) = (page?.next, left - count)
+        } while next != nil && left > 0
+        return NamePage(names: names, next: next)
+    }
+
+    func duplicate(_ head: Content) -> Content? {
+        var batch: Batch = Batch(draft: draft)
+        batch.names = { self.names(withPrefix: $0, after: nil, countMax: .max).names }
+        batch.bytesMax = Limits.effectBytesMax
+        return batch.withOwnPages(head)
+    }
+}

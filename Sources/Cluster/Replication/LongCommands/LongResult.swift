@@ -1,0 +1,36 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+
+/// What the thread of a long command hands back to the loop.
+struct LongResult {
+    let answer: WriteAnswer
+    /// In pieces of one log entry each, the first one last.
+    private(set) var effects: [[LogEntry.KeyedChange]] = []
+    private(set) var events: [NameEvent] = []
+
+    init(_ answer: WriteAnswer) { self.answer = answer }
+
+    /// - Parameter countMax: the changes in one piece; nil if all must go into one.
+    init(_ answer: WriteAnswer, changesOf draft: Draft, countMax: Int?) {
+        self.answer = answer
+        events = draft.events ?? []
+        var (piece, bytes): ([LogEntry.KeyedChange], Int) = ([], 0)
+        // A flush comes first: the keys that the command has left are set after it.
+        if draft.hasFlushed {
+            piece.append(LogEntry.KeyedChange(key: FlushMarker.name(in: draft.slot), change: .set(.plain([]), expiry: nil)))
+        }
+        draft.forEachChanged { entry in
+            guard Space(of: entry.name, in: draft.slot) != .flush else { return }
+            let size: Int = entry.name.count + entry.bytes.count
+            if let countMax, !piece.isEmpty, piece.count >= countMax || bytes + size > Limits.piecePayloadMax {
+                effects.append(exchange(&piece, with: []))
+                bytes = 0
+            }
+            piece.append(draft.change(of: entry))
+            bytes += size
+        }
+        if !piece.isEmpty { effects.append(piece) }
+        effects.reverse()
+    }
+}

@@ -1,0 +1,121 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+
+/// Puts the effects of a long command into the log. Those that do not fit one entry are staged under a `SlotLock`, as the keys of a
+/// relocation are, and the last piece carries the decision and the request id.
+///
+/// Invariants: no key changes before the decision is committed. After it every primary of the slot applies all staged effects before it
+/// serves anything, and no copy is read meanwhile. An open lock whose command is gone is aborted: only that command could have decided it.
+extension Replicator {
+    /// Entries of one command that may be uncommitted.
+    static let stagedEntriesMax: Int = 4
+
+    func enterEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
+        guard let version = replica.log.position.next(in: replica.epoch) else { return putBackLongCommand(of: leadership) }
+        guard command.effects.count <= 1 else {
+            let id: SlotLock.ID = SlotLock.ID(slot: replica.slot, version: version)
+            return stage(command, answer, under: SlotLock(id, home: id, for: nil), replica, leadership)
+        }
+        let draft: Draft = beginDraft(version, of: replica).draft
+        for change in command.effects.joined() { draft.replay(change) }
+        draft.events = command.takeEvents(countMax: .max)
+        finishDraft(of: replica, findsGarbage: false)
+        let entry: LogEntry = LogEntry(
+            draft, request: command.request.request, key: command.request.key, answer: BriefAnswer(answer.remembered))
+        draft.end()
+        enter(entry, in: replica, leadership)
+        self.answer(command, with: answer, replica, leadership)
+    }
+
+    func stage(_ command: LongCommand, _ answer: WriteAnswer, under lock: SlotLock, _ replica: Replica, _ leadership: Leadership)
+    {
+        let isFirst: Bool = lock.id.version > replica.log.position
+        guard replica.log.pendingCount < Self.stagedEntriesMax else { return }
+        guard let version = replica.log.position.next(in: replica.epoch) else { return putBackLongCommand(of: leadership) }
+        var changes: [LogEntry.KeyedChange] = (command.effects.popLast() ?? []).map { StagedEffect.staging($0, in: replica.slot) }
+        let isLast: Bool = command.effects.isEmpty
+        var lock: SlotLock = lock
+        if isLast { lock.state = .committed }
+        if isFirst || isLast { changes.append(lock.change) }
+        if isFirst { leadership.lockedAt = version }
+        guard isLast else {
+            (command.phase, command.dueAt) = (.staging(answer, lock), now + settings.slicePause)
+            return enterOwn(.several(changes), version, in: replica)
+        }
+        let request: RequestID = has(.forgetStagedRequests) ? RequestID(own: version) : command.request.request
+        let decision: LogEntry = LogEntry(
+            version: version, request: request, timestamp: wallTime, key: command.request.key, change: .several(changes),
+            answer: answer.remembered)
+        enter(decision, in: replica, leadership)
+        command.phase = .applying(answer)
+        locks.noteEnding(replica.slot, now: now)
+    }
+
+    // MARK: Applying
+
+    /// The lock as it is to be worked off.
+    func settled(_ lock: SlotLock, in replica: Replica) -> SlotLock {
+        guard lock.relocation == nil, lock.state == .open, replica.leadership?.longCommand == nil else { return lock }
+        var lock: SlotLock = lock
+        lock.state = has(.applyUndecidedEffects) ? .committed : .aborted
+        return lock
+    }
+
+    /// Enters the next piece of staged effects, or their removal.
+    func workOffEffects(under lock: SlotLock, _ replica: Replica) {
+        // A walk does not see what is pending. Once it has begun, pending entries change only what it has passed.
+        guard replica.log.pendingCount < (lock.after == nil ? 1 : Self.stagedEntriesMax),
+            let version = replica.log.position.next(in: replica.epoch)
+        else { return }
+        var (lock, budget, staged): (SlotLock, WalkBudget, [KeyedEntry]) = (
+            lock, WalkBudget(entries: settings.stagedChangesMax), []
+        )
+        lock.after = walk(.space(.staged), after: lock.after, of: replica, &budget) {
+            staged.append(KeyedEntry(key: Array($0.key), entry: $0.entry))
+        }
+        if integrity.verifiesData(of: replica) { for item in staged { _ = integrity.verify(item.key, in: replica) } }
+        guard failure == nil, !integrity.stopIfCorrupt(replica) else { return }
+        let draft: Draft = beginDraft(version, of: replica).draft
+        defer { draft.end() }
+        for item in staged {
+            draft.make(LogEntry.KeyedChange(key: item.key, change: .delete))
+            if lock.state == .committed { draft.replay(renewed(StagedEffect.change(stagedAs: item), in: replica.slot)) }
+        }
+        draft.make(lock.after == nil ? LogEntry.KeyedChange(key: SlotLock.name(in: replica.slot), change: .delete) : lock.change)
+        draft.events = replica.leadership?.longCommand?.takeEvents(countMax: lock.after == nil ? .max : 2 * staged.count)
+        // The command has named its garbage already. A piece may show a renamed collection without its head, or with two.
+        finishDraft(of: replica, findsGarbage: false)
+        enterOwn(draft.change, version, in: replica)
+    }
+
+    /// A kept reply gets its whole lifetime from now on.
+    private func renewed(_ item: LogEntry.KeyedChange, in slot: Slot) -> LogEntry.KeyedChange {
+        guard Space(of: item.key, in: slot) == .replies, case .set(let content, _) = item.change else { return item }
+        return LogEntry.KeyedChange(key: item.key, change: .set(content, expiry: expiryOfReplies))
+    }
+
+    /// True if this copy may hold some effects of a command and lack others.
+    func isHalfApplied(_ replica: Replica) -> Bool {
+        guard let entry = tableEntry(SlotLock.name(in: replica.slot), of: replica), !has(.showHalfAppliedEffects) else {
+            return false
+        }
+        var reader: ByteReader = ByteReader(entry.value)
+        return (try? SlotLock(from: &reader)).map { $0.relocation == nil && $0.state == .committed } ?? false
+    }
+}
+
+extension Draft {
+    /// A flush gets its marker from the write that applies it.
+    fileprivate func replay(_ effect: LogEntry.KeyedChange) {
+        if Space(of: effect.key, in: slot) == .flush { flushDatabase() } else { make(effect) }
+    }
+}
+
+extension SlotLock {
+    fileprivate var change: LogEntry.KeyedChange {
+        var writer: ByteWriter = ByteWriter()
+        writer.write(self)
+        return LogEntry.KeyedChange(key: Self.name(in: id.slot), change: .set(.plain(writer.bytes), expiry: nil))
+    }
+}
