@@ -13,6 +13,7 @@ ROOT = os.path.dirname(os.path.dirname(HERE))
 sys.path.insert(0, os.path.join(os.path.dirname(HERE), 'Clients'))
 
 import alone  # noqa: E402
+import asynchronous  # noqa: E402
 import chart  # noqa: E402
 import processes  # noqa: E402
 import reference  # noqa: E402
@@ -24,7 +25,7 @@ import upkeep  # noqa: E402
 from stores import Redis8, Valkey  # noqa: E402
 
 # What docs/performance.md shows.
-PAGE = {'reference': reference.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
+PAGE = {'reference': reference.scene, 'async': asynchronous.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
 SCENES = PAGE | scenes.ALL | {'security': security.scene}
 
 

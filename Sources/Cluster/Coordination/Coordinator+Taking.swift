@@ -73,6 +73,7 @@ extension Coordinator {
         }
         let isLed = replicator.replica(request.slot).leadership != nil
         if !isBehind, isLed {
+            if replicator.asyncDatabases.areAny, let takesMore = replicator.readEarly(request, hear) { return takesMore }
             if case .get = request.kind {
                 if let takesMore = read(request, token: token, &reads, hear) { return takesMore }
             } else if request.isWrite, enter(request, token: token) {

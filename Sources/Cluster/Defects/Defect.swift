@@ -96,6 +96,11 @@ package enum Defect: String, CaseIterable, Sendable {
     case dropFlushMarkersEarly = "drop-flush-markers-early"
     case swapFlushedKeys = "swap-flushed-keys"
 
+    // Async databases
+    case answerWholeSlotsEarly = "answer-whole-slots-early"
+    case writeEarlyWithoutBound = "write-early-without-bound"
+    case readEarlyOutOfContact = "read-early-out-of-contact"
+
     // Founding
     case foundAlone = "found-alone"
 

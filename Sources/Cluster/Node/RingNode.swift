@@ -43,6 +43,9 @@ package final class RingNode {
         didSet {
             replicator.leases.isOn = sharedSettings?.readLeases == true || settings.replication.alwaysUsesLeases
             replicator.parameters = sharedSettings?.parameters ?? Parameters()
+            if settings.replication.alwaysAsync == nil {
+                replicator.asyncDatabases = AsyncDatabases(replicator.parameters, in: sharedSettings?.layout ?? .sharded)
+            }
             onSettings()
         }
     }

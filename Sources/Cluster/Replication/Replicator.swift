@@ -91,6 +91,8 @@ package final class Replicator {
     var reads = WaitingReads()
     var readRounds = ReadRounds()
     var leases: Leases
+    package internal(set) var asyncDatabases: AsyncDatabases
+    var unsent: UnsentWrites = UnsentWrites()
     /// Nil: this is no reader.
     var copyAges: CopyAges?
     var readerQuestions = ReaderQuestions()
@@ -142,6 +144,7 @@ package final class Replicator {
         lastTick = now
         spreading = Spreading(now: now)
         leases = Leases(settings)
+        asyncDatabases = AsyncDatabases(settings.alwaysAsync.map { [$0] } ?? [])
         agenda = SlotAgenda(reviewsPerTurnMax: settings.reviewsPerTurnMax)
         proposals = ProposalPlaces(countMax: settings.proposalsMax, startsPerTurnMax: settings.startsPerTurnMax)
         use = ClientUse(now: now)
@@ -201,6 +204,7 @@ package final class Replicator {
         reportSync()
         reportHandOvers(quietFor: .seconds(1))
         expireReads()
+        renewContacts()
         if isReader { askForFreshness() }
         if readerQuestions.isAnyOverdue(now: now) { reads.hurry() }
         supplier.tellWaiting()

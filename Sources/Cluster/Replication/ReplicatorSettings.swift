@@ -1,4 +1,5 @@
 import TorcEngine
+import TorcModel
 
 /// What may be set of replication. The defaults are those of `torc-node`.
 package struct ReplicatorSettings: Sendable {
@@ -13,6 +14,12 @@ package struct ReplicatorSettings: Sendable {
     package var leaseTime: Duration = .milliseconds(100)
     /// For simulated rings, most of which have no settings.
     package var alwaysUsesLeases: Bool = false
+    /// For simulated rings too: the one async database.
+    package var alwaysAsync: Database?
+    /// How long writes that were answered early are gathered before they are synced and sent.
+    package var asyncDelay: Duration = .milliseconds(4)
+    /// How far an async database may be ahead of its majority: the span of the writes that it can lose, and the age of what it can show.
+    package var asyncLagMax: Duration = .milliseconds(500)
     /// Slots of which a node gets itself a copy at a time.
     package var pullsMax = 32
     /// Slots that a primary has closed for a planned change at a time: each waits for the turns that all of them take.

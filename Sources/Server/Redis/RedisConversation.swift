@@ -45,7 +45,11 @@ final class RedisConversation: Conversation {
     /// It waits until all before it is answered.
     var nextJob: (any RedisJob)?
     /// The latest write that took effect.
-    var lastWrite: (slot: Slot, version: Version)?
+    var lastWrite: (slot: Slot, version: Version)? {
+        didSet { if earlyWrites.databases.areAny { noteEarlyWrite() } }
+    }
+    let earlyWrites: EarlyWrites
+    var ownEarlyWrites: EarlyWrites.Record?
     /// The sequence after that of the latest write that was sent.
     var writesEnd: UInt64 = 0
     /// What a client that reads from copies has seen; nil: it asks who leads the key.
@@ -74,6 +78,7 @@ final class RedisConversation: Conversation {
     init(clients: Clients, place: Int, firstSequence: UInt64) {
         self.clients = clients
         self.place = place
+        earlyWrites = clients.redis.earlyWrites
         answers = AnswerQueue(first: firstSequence)
         session = RedisSession(id: clients.redis.nextClientID())
         session.obstacle = { [unowned clients] in clients.redis.obstacle() }

@@ -57,4 +57,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case flush
     /// No fault: commands run in slices, their effects are staged, and one more database has long scripts.
     case long
+    /// No fault: an async database shares the first slot with the keys of the other clients.
+    case async
 }

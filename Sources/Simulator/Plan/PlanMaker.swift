@@ -8,7 +8,7 @@ struct PlanMaker {
     private static let rareKinds: [(kind: FaultKind, permille: Int)] = [
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
-        (.flush, 100), (.long, 150),
+        (.flush, 100), (.long, 150), (.async, 150),
     ]
 
     private let request: PlanRequest
@@ -98,6 +98,7 @@ struct PlanMaker {
         drawVigilance(&settings.replication)
         if kinds.contains(.lease) { drawLeases(&settings.replication) }
         if kinds.contains(.long) { drawSlices(&settings) }
+        if kinds.contains(.async) { prepareAsyncDatabase(&settings) }
         return settings
     }
 
@@ -109,6 +110,12 @@ struct PlanMaker {
         settings.replication.slicePause = .milliseconds([1, 5, 20, 100][Int.random(in: 0..<4, using: &random)])
         settings.replication.stagedChangesMax = Int.random(in: 2...5, using: &random)
         settings.replication.busyAfter = .seconds(1)
+    }
+
+    /// Where the other clients use database 1, database 0 is the async one, and they have no key in it.
+    private func prepareAsyncDatabase(_ settings: inout WorldSettings) {
+        settings.replication.alwaysAsync = settings.hasScripts ? .zero : AsyncWorkload.oneSlotDatabase
+        if settings.hasScripts { settings.slots = 1 }
     }
 
     /// Mostly longer than a failover waits, or no vote would ever meet a lease.

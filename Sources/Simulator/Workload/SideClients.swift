@@ -45,14 +45,17 @@ final class SideClients {
         }
     }
 
+    /// - Parameter slot: if given, the request goes to a node that takes itself for its leader, if there is one.
     func send(
-        pause: Duration, isForEver: Bool = false, _ submit: @escaping (SimulatedNode, UInt64) -> Void,
-        hear: @escaping (Outcome?) -> Void
+        pause: Duration, isForEver: Bool = false, toLeaderOf slot: Slot? = nil,
+        _ submit: @escaping (SimulatedNode, UInt64) -> Void, hear: @escaping (Outcome?) -> Void
     ) {
         token += 1
         world.schedule(after: random.duration(in: .zero...pause)) { [unowned self, token] in
             guard isForEver || !isStopped else { return }
-            guard let node = world.servingNodes.randomElement(using: &random) else {
+            let leaders: [SimulatedNode] =
+                slot.map { slot in world.servingNodes.filter { $0.process?.replicator.replica(slot).leadership != nil } } ?? []
+            guard let node = (leaders.isEmpty ? world.servingNodes : leaders).randomElement(using: &random) else {
                 return send(pause: .milliseconds(200), isForEver: isForEver, submit, hear: hear)
             }
             pending[token] = (node.number, hear)

@@ -34,6 +34,7 @@ package struct Failure: Equatable, Sendable {
         case relocation = "keys go from one database to another in one step"
         case flush = "what was flushed is gone at once, and nothing else"
         case longCommand = "a long command is one step, and takes effect at most once"
+        case early = "an async database loses little, and shows nothing that is long out of date"
         case publication = "a subscriber hears a publisher's messages in order, each at most once"
         case delivery = "over a working link, a confirmed subscriber hears every message"
         case undecided = "the order of quorum operations can be found"

@@ -16,6 +16,7 @@ extension World {
         workload.start()
         collections?.start()
         flushes?.start()
+        early?.start()
         channels?.start()
         longCommands?.start()
         // What would come later than the mending is left out.
@@ -34,6 +35,7 @@ extension World {
         if failure == nil { collections?.checkJobs() }
         if failure == nil { relocations?.checkWhatIsLeft() }
         if failure == nil { longCommands?.checkWhatIsLeft() }
+        if failure == nil { early?.checkBounds() }
         return failure
     }
 

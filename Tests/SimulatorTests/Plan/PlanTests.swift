@@ -102,7 +102,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long: []
+        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async: []
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

@@ -9,12 +9,22 @@ extension Replicator {
     func append(_ entries: some Collection<LogEntry>, to replica: Replica) {
         guard !entries.isEmpty else { return }
         replica.share()
-        for entry in entries {
-            replica.log.append(entry)
-            store.append(entry, to: replica.slot)
-            if entry.size >= SizeAllowance.bytesMin { onTransfer(of: entry.size) }
-            if replica.mustRemember(entry) { remember(entry.remembered, in: replica) }
-        }
+        for entry in entries { addToLog(entry, of: replica) }
+        awaitDurability(of: replica)
+    }
+
+    /// The store has it in its open batch. `awaitDurability` has to follow.
+    @inline(__always)
+    func addToLog(_ entry: LogEntry, of replica: Replica) {
+        replica.log.append(entry)
+        store.append(entry, to: replica.slot)
+        if entry.size >= SizeAllowance.bytesMin { onTransfer(of: entry.size) }
+        if replica.mustRemember(entry) { remember(entry.remembered, in: replica) }
+    }
+
+    /// Has the whole log made durable with the batch of this turn.
+    @inline(__always)
+    func awaitDurability(of replica: Replica) {
         batch.noteChange()
         if !isPersistent || has(.acknowledgeBeforeDurable) {
             return onDurablePosition(replica, generation: replica.generation, version: replica.log.position)

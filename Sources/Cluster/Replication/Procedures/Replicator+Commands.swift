@@ -44,7 +44,12 @@ extension Replicator {
     /// Runs a command that reads, if nothing in the slot is pending. The caller sees to the confirmation of the leadership.
     /// - Returns: whether `see` was called.
     func show(_ command: CommandView, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
-        guard mayReadTogether(replica), let runner = runner(for: command, in: replica) else { return false }
+        mayReadTogether(replica) && showLatest(command, of: replica, see)
+    }
+
+    /// The same behind all writes in the log.
+    func showLatest(_ command: CommandView, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
+        guard let runner = runner(for: command, in: replica) else { return false }
         let view: ProcedureView = beginDraft(replica.log.position, of: replica)
         defer { view.draft.end() }
         view.verifiesEntries = false
@@ -62,7 +67,8 @@ extension Replicator {
     /// - Returns: how many were run.
     func runAtOnce(_ requests: UnsafeBufferPointer<RequestView>, _ hear: (_ index: Int, ReplyView?, Outcome?) -> Void) -> Int {
         let slot: Slot = requests[0].slot
-        guard mayPassLog, isSole(slot), case .command(let first) = requests[0].kind, let replica = replicasBySlot[slot.index],
+        guard mayPassLog(in: slot), isSole(slot), case .command(let first) = requests[0].kind,
+            let replica = replicasBySlot[slot.index],
             let runner = runner(for: first, in: replica), let version = replica.log.position.next(in: replica.epoch)
         else { return 0 }
         let view: ProcedureView = beginDraft(version, of: replica)

@@ -36,6 +36,12 @@ extension Replicator {
         guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed), mayReadTogether(replica) else {
             return false
         }
+        return showCommitted(request, see)
+    }
+
+    /// Shows what the table has for a GET, unless that is large or on disk only.
+    @inline(__always)
+    func showCommitted(_ request: RequestView, _ see: (EntryView?) -> Void) -> Bool {
         if mayBeFlushing(request.slot), isFlushed(request.key, in: request.slot) {
             see(nil)
             return true

@@ -31,6 +31,7 @@ extension Replicator {
         if case .procedure(let procedure) = request.operation { return read(procedure, of: replica) }
         if case .relocation(let step) = request.operation { return read(step, of: replica) }
         guard case .query(let query) = request.operation else { return readEntry(request.key, in: replica.slot) }
+        if case .holders(let version) = query, isUndone(version, in: replica) { return .notFound }
         let answer = answer(to: query, of: replica)
         guard failure == nil else { return .unavailable(failureReason) }
         return answer.map { .answer($0) } ?? .refused(.batchTooLarge)
@@ -137,6 +138,10 @@ extension Replicator {
     func startRead(
         _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership
     ) {
+        if mayAnswerEarly(request, in: replica), let outcome = snapshot(for: request, of: replica) {
+            return respond(.outcome(outcome), to: request.number, at: origin)
+        }
+        unsent.hurry(replica.slot, now: now)
         guard reads.single.bytes < Limits.heldReadBytesMax else {
             return respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
         }
@@ -183,7 +188,10 @@ extension Replicator {
 
     func onConfirmation(_ round: UInt64, from node: NodeID) {
         if leases.isOn { peers[node]?.lease.onConfirmation(round, usableFor: usableLeaseTime) }
-        if let peer = peers[node], readRounds.hear(round, from: peer) { reads.hurry() }
+        if let peer = peers[node] {
+            peer.contact.onConfirmation(round, usableFor: settings.asyncLagMax)
+            if readRounds.hear(round, from: peer) { reads.hurry() }
+        }
         // A lease may have confirmed a later round already, but only an answer shows that the member is alive.
         for slot in closings.takeUnheard() { agenda.attend(slot) }
     }

@@ -32,6 +32,10 @@ extension Replicator {
             // It may have been sent again meanwhile, by another way.
             return replica.requests?.find(id) == nil && enter(request, as: id, number: address.number, from: origin) != nil
         }
+        if mayAnswerEarly(request, in: replica) {
+            defer { sendIfMany(responsesTo: peer) }
+            return showEarly(request, of: replica) { outgoing.answer($0, number: address.number, to: peer) }
+        }
         if isConfirmed(by: peer, replica) { return answer(request, number: address.number, of: replica, to: peer) }
         guard !request.isCommand else { return false }
         let group = reads ?? makeReadGroup(for: origin)
@@ -68,12 +72,15 @@ extension Replicator {
             } else {
                 show(request, of: replica) { outgoing.answer(.value($0), number: number, to: peer) }
             }
-        guard isShown else { return false }
-        if peer.responses.size > Self.answerBytesMax, let node = peer.member?.node {
-            send(.responses(peer.responses), to: node)
-            peer.responses.removeAll()
-        }
-        return true
+        sendIfMany(responsesTo: peer)
+        return isShown
+    }
+
+    @inline(__always)
+    private func sendIfMany(responsesTo peer: PeerConnection) {
+        guard peer.responses.size > Self.answerBytesMax, let node = peer.member?.node else { return }
+        send(.responses(peer.responses), to: node)
+        peer.responses.removeAll()
     }
 
     /// Of the values that one message answers with, one more or less.

@@ -26,6 +26,7 @@ package final class Leadership {
     var sparse: SparseLeadershipState?
     /// Of the latest `SlotLock` that it has entered: no tally counts that while it is pending.
     var lockedAt = Version.zero
+    var earlyWindow: EarlyWindow = EarlyWindow()
     /// What the primary's own copy added up to when it opened, before any write of its epoch: other copies that stand
     /// there must add up to the same.
     var opened: Vouch?

@@ -28,6 +28,8 @@ final class PeerConnection {
     var requestedRound: UInt64 = 0
     var confirmedRound: UInt64 = 0
     var lease: Lease = Lease()
+    /// Kept as a lease is, but nothing is promised: it only says how lately the peer has confirmed (`Replicator+Async`).
+    var contact: Lease = Lease()
 
     /// Groups of slots whose epochs there are others than here, and of which it has not been told.
     var unlikeGroups: [Int] = []
@@ -64,7 +66,7 @@ final class PeerConnection {
 
     func closeSession() {
         session = 0
-        lease = Lease()
+        (lease, contact) = (Lease(), Lease())
         unlikeGroups.removeAll()
         appends.removeAll()
         appendBytes = 0

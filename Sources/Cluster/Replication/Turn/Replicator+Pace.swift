@@ -6,7 +6,7 @@ extension Replicator {
         let flushes: Instant? = census.flushing.isEmpty ? nil : flushCollector.nextStepAt
         let ownWrites = earliest(earliest(collector.nextStepAt, flushes), earliest(locks.nextStepAt, procedures.long.nextStepAt))
         let changes: Instant? = earliest(leases.nextDueAt, earliest(closings.nextAt, copier.places.nextAt))
-        return earliest(earliest(outgoing.settledDueAt, ownWrites), changes).map { max(now, $0) }
+        return earliest(earliest(earliest(outgoing.settledDueAt, unsent.dueAt), ownWrites), changes).map { max(now, $0) }
     }
 
     private func earliest(_ one: Instant?, _ other: Instant?) -> Instant? {

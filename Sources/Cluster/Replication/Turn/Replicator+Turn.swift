@@ -8,6 +8,7 @@ extension Replicator {
         if let time = locks.nextStepAt, time <= now { workOffLocks() }
         if let time = procedures.long.nextStepAt, time <= now { stepLongCommands() }
         if let time = leases.nextDueAt, time <= now { releaseHeldAccepts() }
+        sendUnsentWritesIfDue()
         guard !isQuiet || !batch.isSettled || !passed.areNone else { return }
         proposals.beginTurn()
         if suspicions.isLookDue { watchPrimaries() }
@@ -40,6 +41,7 @@ extension Replicator {
             }
             askForConfirmations()
             if !readerQuestions.isEmpty { answerReaders() }
+            sendUnsentWritesIfDue()
             emitStreams()
             if !readerQuestions.isEmpty { sendAnswersToReaders() }
             if !unsaved.areNone { flushUnsaved() }
@@ -53,6 +55,7 @@ extension Replicator {
     /// The node ends in the midst of a turn: what clients were told in it is kept, whole as every batch.
     func endTurnEarly() {
         guard failure == nil else { return }
+        sendUnsentWrites()
         unsaved.hurryAll()
         flushUnsaved()
         commitBatch()

@@ -11,19 +11,23 @@ extension Replicator {
     ///   - number: under which that will hear of the outcome, not before the turn ends.
     /// - Returns: its entry; nil: nothing was done.
     func enter(_ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin) -> LogEntry? {
-        guard let replica = replicasBySlot[request.slot.index], takesData(replica), isLedSteadily(replica),
+        guard let replica = replicasBySlot[request.slot.index], takesData(replica),
+            case let isEarly = mayAnswerEarly(request, in: replica), isEarly || isLedSteadily(replica),
             let leadership = replica.leadership, leadership.phase == .open, hasRoom(replica),
             let version = replica.log.position.next(in: replica.epoch),
             // Who waits for all members may be answered long after the commit.
             let (entry, answer) = makeEntry(
                 for: request, as: id, isOfPrimary: request.consistency != .all && origin == .coordinator, version, replica)
         else { return nil }
-        enter(entry, in: replica, leadership)
-        wait(
-            WaitingWrite(
-                version: version, timestamp: wallTime, answer: answer, number: number, consistency: request.consistency,
-                isOfCommandView: request.isCommand, origin: origin, since: now),
-            replica, leadership)
+        let write: WaitingWrite = WaitingWrite(
+            version: version, timestamp: wallTime, answer: answer, number: number, consistency: request.consistency,
+            isOfCommandView: request.isCommand, origin: origin, since: now)
+        if isEarly {
+            enterEarly(entry, answering: write, in: replica, leadership)
+        } else {
+            enter(entry, in: replica, leadership)
+            wait(write, replica, leadership)
+        }
         return entry
     }
 

@@ -32,7 +32,7 @@ extension Replicator {
 
     /// - Returns: what the write came to; nil: it is to be sent to the primary.
     func writeAtOnce(_ operation: Operation, key: [UInt8], in slot: Slot) -> Outcome? {
-        guard mayPassLog, isSole(slot), operation.isOf(slot) else { return nil }
+        guard mayPassLog(in: slot), isSole(slot), operation.isOf(slot) else { return nil }
         if case .procedure = operation, procedures.isTurnLong() { return nil }
         let replica = replica(slot)
         guard takesData(replica), let version = replica.log.position.next(in: replica.epoch) else { return nil }
@@ -101,7 +101,7 @@ extension Replicator {
     private func writeAtOnce(
         _ value: UnsafeRawBufferPointer, at key: UnsafeRawBufferPointer, in slot: Slot
     ) -> Version? {
-        guard mayPassLog, isSole(slot), let replica = replicasBySlot[slot.index], takesData(replica),
+        guard mayPassLog(in: slot), isSole(slot), let replica = replicasBySlot[slot.index], takesData(replica),
             mayReplaceUnseen(key, in: replica),
             let version = replica.log.position.next(in: replica.epoch)
         else { return nil }
@@ -116,11 +116,12 @@ extension Replicator {
     }
 
     /// Where it takes time to be durable, messages would wait for that: not where this node has heard of another one
-    /// since it started.
-    var mayPassLog: Bool {
+    /// since it started. Nor for an async database, whose answers must not wait for the sync.
+    @inline(__always)
+    func mayPassLog(in slot: Slot) -> Bool {
         switch store.logBypass {
         case .never: false
-        case .whileAlone: peers.isEmpty
+        case .whileAlone: peers.isEmpty && !asyncDatabases.mayHaveKeys(in: slot)
         case .always: true
         }
     }

@@ -35,6 +35,10 @@ extension Replicator {
         if has(.forgetIdleProcedures), case .procedure = request.operation, entry.change == .nothing {
             return wait(replica.log.position, wallTime, answer, request, from: origin, replica, leadership)
         }
+        if mayAnswerEarly(request, in: replica) {
+            return enterEarly(
+                entry, answering: waitingWrite(version, wallTime, answer, request, from: origin), in: replica, leadership)
+        }
         enter(entry, in: replica, leadership)
         wait(version, wallTime, answer, request, from: origin, replica, leadership)
     }
@@ -122,10 +126,15 @@ extension Replicator {
         _ version: Version, _ timestamp: Timestamp, _ answer: WriteAnswer, _ request: ForwardedRequest,
         from origin: Origin, _ replica: Replica, _ leadership: Leadership
     ) {
-        let write = WaitingWrite(
+        wait(waitingWrite(version, timestamp, answer, request, from: origin), replica, leadership)
+    }
+
+    private func waitingWrite(
+        _ version: Version, _ timestamp: Timestamp, _ answer: WriteAnswer, _ request: ForwardedRequest, from origin: Origin
+    ) -> WaitingWrite {
+        WaitingWrite(
             version: version, timestamp: timestamp, answer: BriefAnswer(answer), number: request.number,
             consistency: request.consistency, origin: origin, since: now)
-        wait(write, replica, leadership)
     }
 }
 

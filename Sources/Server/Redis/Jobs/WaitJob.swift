@@ -5,10 +5,15 @@ import TorcUV
 /// WAIT: how many members beside the primary have the connection's last write durably; where it wrote nothing, how many
 /// there are. Asks again until there are enough or the patience is over. In a transaction it asks once, before that is
 /// carried out.
+///
+/// In an async database the last write says nothing about earlier ones, so it asks for those too (`EarlyWrites`), and answers the
+/// lowest count. If a failover has undone one of them it answers 0 at once.
 final class WaitJob: RedisJob {
     private static let pause = Duration.milliseconds(2)
     /// What stands for `without end`.
     private static let patienceMax = Duration.seconds(3_600)
+
+    private static let questionsMax: Int = 256
 
     private let wanted: Int64
     private let patience: Duration
@@ -16,6 +21,16 @@ final class WaitJob: RedisJob {
     private let goOn: ((Int64) -> Void)?
     private var deadline = ContinuousClock.now
     private var timer: Timer?
+    /// Those that this round asks for, and those of them that too few members have.
+    private var writes: [EarlyWrites.Write] = []
+    private var lacking: [EarlyWrites.Write] = []
+    private var asked: Int = 0
+    private var answered: Int = 0
+    private var fewestLacking: Int64 = .max
+    private var fewestSatisfied: Int64 = .max
+    private var isAnyUndone: Bool = false
+    /// An answer may come while its question is asked.
+    private var isAsking: Bool = false
     private weak var conversation: RedisConversation?
 
     init(_ wanted: Int64, _ patience: Duration?) {
@@ -33,31 +48,67 @@ final class WaitJob: RedisJob {
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
         deadline = ContinuousClock.now + patience
-        ask()
+        // Who wrote nothing waits for no write: as many count as there are, of whatever slot.
+        let last: EarlyWrites.Write = conversation.lastWrite ?? (Slot(key: []), .zero)
+        writes = conversation.ownEarlyWrites.map(conversation.earlyWrites.writes) ?? []
+        if !writes.contains(where: { $0 == last }) { writes.append(last) }
+        beginRound()
     }
 
-    private func ask() {
-        guard let conversation else { return }
-        // Who wrote nothing waits for no write: as many count as there are, of whatever slot.
-        let (slot, version) = conversation.lastWrite ?? (Slot(key: []), .zero)
-        conversation.ask(.query(.holders(version)), slot: slot, tag: 0)
+    private func beginRound() {
+        (asked, answered, lacking, fewestLacking) = (0, 0, [], .max)
+        goOnAsking()
+    }
+
+    private func goOnAsking() {
+        guard !isAsking, let conversation else { return }
+        isAsking = true
+        while asked < writes.count, asked - answered < Self.questionsMax, !isAnyUndone {
+            asked += 1
+            conversation.ask(.query(.holders(writes[asked - 1].version)), slot: writes[asked - 1].slot, tag: asked - 1)
+        }
+        isAsking = false
+        if answered == asked { endRound(conversation) }
     }
 
     func take(_ outcome: Outcome, of tag: Int) {
-        guard let conversation else { return }
-        var holders: UInt64 = 0
-        if case .answer(.count(let count)) = outcome { holders = count }
-        guard Int64(clamping: holders) < wanted, ContinuousClock.now < deadline else {
+        var holders: Int64 = 0
+        if case .answer(.count(let count)) = outcome { holders = Int64(clamping: count) }
+        if outcome == .notFound { isAnyUndone = true }
+        if holders < wanted {
+            lacking.append(writes[tag])
+            fewestLacking = min(fewestLacking, holders)
+        } else {
+            fewestSatisfied = min(fewestSatisfied, holders)
+        }
+        answered += 1
+        goOnAsking()
+    }
+
+    private func endRound(_ conversation: RedisConversation) {
+        guard !lacking.isEmpty, !isAnyUndone, ContinuousClock.now < deadline else {
             timer?.close()
-            let count = Int64(clamping: holders)
+            let count: Int64 = min(fewestLacking, fewestSatisfied)
+            // The client knows now what became of them.
+            if isAnyUndone || lacking.isEmpty && wanted > 0 { conversation.ownEarlyWrites = nil }
             if let goOn { return conversation.end { goOn(count) } }
             return conversation.finish { $0.integer(count) }
         }
-        let timer = timer ?? Timer(conversation.clients.loop) { [weak self] in self?.ask() }
+        writes = lacking
+        let timer = timer ?? Timer(conversation.clients.loop) { [weak self] in self?.beginRound() }
         self.timer = timer
         timer.start(after: Self.pause)
     }
 
     func hurry() { deadline = ContinuousClock.now }
     func cancel() { timer?.close() }
+}
+
+extension RedisConversation {
+    @inline(never)
+    func noteEarlyWrite() {
+        if let lastWrite, earlyWrites.databases.mayHaveKeys(in: lastWrite.slot) {
+            earlyWrites.note(lastWrite, in: &ownEarlyWrites)
+        }
+    }
 }

@@ -38,6 +38,7 @@ final class RedisNode {
     var places = PlaceMemory()
     var counters = CommandCounters()
     var rate = CommandRate()
+    let earlyWrites: EarlyWrites = EarlyWrites()
     let channels = Channels()
     let diagnosis = Diagnosis()
     private(set) lazy var peers: PeerAsker = PeerAsker(of: self)
