@@ -50,6 +50,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no room for more data"
           description: Writes that add data are refused. Make room, or add nodes.
+      - alert: TorcMemoryOverLimit
+        expr: torc_memory_excess_bytes > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes {{ $value | humanize1024 }}B more memory than -memory allows"
+          description: Look for large commands, clients that do not read, or a node that is behind; or raise -memory.
+      - alert: TorcDiskOverloaded
+        expr: rate(torc_requests_shed_total[5m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses requests that wait too long for its disk"
+          description: Its keys do not fit into -memory, and the disk cannot keep up. Raise -memory, or add nodes.
       - alert: TorcDiskSlow
         expr: histogram_quantile(0.99, rate(torc_log_sync_duration_seconds_bucket[5m])) > 0.1
         for: 10m

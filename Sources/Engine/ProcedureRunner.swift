@@ -16,6 +16,9 @@ package protocol ProcedureRunner: AnyObject {
 
     /// Changes a string as the command of the same meaning does, and keeps its expiry. Changes nothing if it throws.
     func edit(_ entry: DraftEntry, in draft: Draft, by action: Write.Action) throws(OperationFault) -> WriteResult
+
+    /// The names of the keys that the procedure's commands and scripts declare.
+    func declaredNames(of procedure: Procedure) -> [[UInt8]]
 }
 
 package struct CommandResult {

@@ -56,6 +56,8 @@ enum FileSystem {
         try syncFolder(parent)
     }
 
+    static func removeEmptyFolder(_ path: String) { rmdir(path) }
+
     /// The whole of a small file; nil when there is none.
     static func read(_ path: String, bytesMax: Int) throws(Failure) -> [UInt8]? {
         let file = open(path, O_RDONLY | O_CLOEXEC)

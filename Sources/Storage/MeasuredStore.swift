@@ -5,23 +5,31 @@ package protocol MeasuredStore {
     func measure(_ text: inout MetricsText)
     /// The addresses of what it has of memory beside `malloc`'s.
     var ownMemory: [Range<UInt>] { get }
+    /// `-memory`.
+    var memoryBytesMax: Int { get }
+    /// What the entries in memory take.
+    var tableBytes: Int { get }
 }
 
 extension MemoryStore: MeasuredStore {
+    package var memoryBytesMax: Int { bytesMax }
+    package var tableBytes: Int { table.bytes }
     package var ownMemory: [Range<UInt>] { table.slabs.ranges }
 
     package func measure(_ text: inout MetricsText) { table.measure(limit: bytesMax == .max ? 0 : bytesMax, &text) }
 }
 
 extension DiskStore: MeasuredStore {
+    package var tableBytes: Int { table.bytes }
     package var ownMemory: [Range<UInt>] { table.slabs.ranges }
 
     package func measure(_ text: inout MetricsText) {
         table.measure(limit: memoryBytesMax, &text)
         text.add(
             "torc_disk_lookups_total", .counter, "Keys that were looked up on disk, since they are not in memory.",
-            loopLookUps + lookUps.count)
+            loopLookUps + writeLookUps.count + readLookUps.count)
         text.add("torc_disk_blocking_lookups_total", .counter, "Those during which the node did nothing else.", loopLookUps)
+        text.add("torc_disk_expiring_entries", .gauge, "Entries with a ttl that are on disk only.", expiries.count)
         text.add(
             "torc_log_sync_duration_seconds", "Syncs of the log, each for all writes that waited.", [([], syncTimes)])
         text.add("torc_log_written_bytes_total", .counter, "Bytes that have come to the log.", logBytes)

@@ -59,6 +59,24 @@ enum StorageKey {
 
     static func isExpiry(_ key: UnsafeRawBufferPointer) -> Bool { key.count >= dataPrefixBytes && key[2] == expiries }
 
+    /// A record of the `ExpiryIndex`: slot, expiry, key.
+    static func expiry(_ time: Timestamp, of key: UnsafeRawBufferPointer, in slot: Slot) -> [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(expiryPrefixBytes + key.count)
+        bytes.append(bigEndian: slot.rawValue)
+        bytes.append(bigEndian: time.milliseconds)
+        bytes.append(contentsOf: key)
+        return bytes
+    }
+
+    private static let expiryPrefixBytes: Int = 10
+
+    static func expiry(_ key: UnsafeRawBufferPointer) -> Expiry? {
+        guard key.count >= expiryPrefixBytes else { return nil }
+        let time: Timestamp = Timestamp(milliseconds: key.loadUnaligned(fromByteOffset: 2, as: UInt64.self).bigEndian)
+        return Expiry(at: time, key: Array(key.dropFirst(expiryPrefixBytes)))
+    }
+
     static func log(_ slot: Slot, _ version: Version) -> [UInt8] { ShortKey(log: slot, version).withBytes { Array($0) } }
 
     /// A key of the families `log` and `meta`, which needs no allocation.

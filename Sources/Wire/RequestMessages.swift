@@ -17,10 +17,11 @@ package struct ForwardedRequest: Equatable, Sendable {
     package let consistency: Consistency
     package let key: [UInt8]
     package let operation: Operation
+    package let lane: Lane
 
     package init(
         number: UInt64, request: RequestID, slot: Slot, epoch: Epoch, firstEpoch: Epoch, isResend: Bool,
-        consistency: Consistency, key: [UInt8], operation: Operation
+        consistency: Consistency, key: [UInt8], operation: Operation, lane: Lane = .shared
     ) {
         self.number = number
         self.request = request
@@ -31,12 +32,13 @@ package struct ForwardedRequest: Equatable, Sendable {
         self.consistency = consistency
         self.key = key
         self.operation = operation
+        self.lane = lane
     }
 }
 
 extension ForwardedRequest: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(number)
+        writer.write(lane.packed(with: number))
         writer.write(request)
         writer.write(slot)
         writer.write(epoch)
@@ -47,7 +49,7 @@ extension ForwardedRequest: WireFormat {
         writer.write(operation)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let number = try reader.readUInt64()
+        let (lane, number): (Lane, UInt64) = Lane.unpack(try reader.readUInt64())
         let request: RequestID = try reader.read()
         let slot: Slot = try reader.read()
         let epoch = try reader.readUInt32()
@@ -57,7 +59,7 @@ extension ForwardedRequest: WireFormat {
         let key = try reader.readBytes(max: Limits.nameBytesMax)
         self.init(
             number: number, request: request, slot: slot, epoch: epoch, firstEpoch: firstEpoch,
-            isResend: isResend, consistency: consistency, key: key, operation: try reader.read())
+            isResend: isResend, consistency: consistency, key: key, operation: try reader.read(), lane: lane)
     }
 }
 

@@ -11,10 +11,12 @@ package struct RequestRun: Equatable, Sendable {
         package let number: UInt64
         /// The epoch that the coordinator knows.
         package let epoch: Epoch
+        package let lane: Lane
 
-        package init(number: UInt64, epoch: Epoch) {
+        package init(number: UInt64, epoch: Epoch, lane: Lane = .shared) {
             self.number = number
             self.epoch = epoch
+            self.lane = lane
         }
     }
 
@@ -24,7 +26,7 @@ package struct RequestRun: Equatable, Sendable {
     ///     1    consistency, 1
     ///     2    slot, 2
     ///     4    epoch, 4
-    ///     8    number, 8
+    ///     8    number, 6, and lane, 2
     ///     16   length of the key, 4, and of the value, 4: of an addition 8, its number
     ///     24   key, then value
     ///
@@ -87,7 +89,7 @@ package struct RequestRun: Equatable, Sendable {
             start.storeBytes(of: request.consistency.rawValue, toByteOffset: 1, as: UInt8.self)
             start.storeBytes(of: request.slot.rawValue.littleEndian, toByteOffset: 2, as: UInt16.self)
             start.storeBytes(of: address.epoch.littleEndian, toByteOffset: 4, as: UInt32.self)
-            start.storeBytes(of: address.number.littleEndian, toByteOffset: 8, as: UInt64.self)
+            start.storeBytes(of: address.lane.packed(with: address.number).littleEndian, toByteOffset: 8, as: UInt64.self)
             start.storeBytes(of: UInt32(request.key.count).littleEndian, toByteOffset: 16, as: UInt32.self)
             start.storeBytes(of: UInt32(valueCount).littleEndian, toByteOffset: 20, as: UInt32.self)
             let body = start + Self.headBytes
@@ -165,7 +167,8 @@ package struct RequestRun: Equatable, Sendable {
                     in: isZeroInOneSlot ? .zeroInOneSlot : Database(number: value[0]),
                     CommandView.Flags(rawValue: value[1] & 0x7F)))
         }
-        let address = Address(number: bytes.littleEndian(at: offset + 8), epoch: bytes.littleEndian(at: offset + 4))
+        let (lane, number): (Lane, UInt64) = Lane.unpack(bytes.littleEndian(at: offset + 8))
+        let address = Address(number: number, epoch: bytes.littleEndian(at: offset + 4), lane: lane)
         offset = key + keyCount + valueCount
         let view = RequestView(
             asked, slot: slot, key: UnsafeRawBufferPointer(rebasing: bytes[key..<(key + keyCount)]), consistency: consistency)

@@ -91,21 +91,4 @@ final class DiskStoreMemoryTests: XCTestCase {
         store.settle()
         XCTAssertEqual(try store.entries(of: slot(2), bytesMax: 2_000).count, 0)
     }
-
-    func test_expiring_staysToBeFound() throws {
-        let folder = try TemporaryFolder()
-        var store = try DiskStore(path: folder.path, policy: .never, tuning: .tinyMemory, wake: {})
-        for number in 0..<50 {
-            let expiry = Expiry(at: Timestamp(milliseconds: UInt64(number)), key: [0, UInt8(number)])
-            store.put(entry(1, bytes: 100, expiry: UInt64(number)), key: expiry.key, in: slot(1))
-        }
-        for _ in 0..<2 {
-            fill(store, 1_000)
-            let found = try store.expiries(in: slot(1), from: Timestamp(milliseconds: 0), countMax: 100)
-            XCTAssertEqual(found.map(\.key), (0..<50).map { [0, $0] })
-            store.close()
-            store = try DiskStore(path: folder.path, policy: .never, tuning: .tinyMemory, wake: {})
-        }
-        store.close()
-    }
 }

@@ -32,7 +32,7 @@ final class DiskStorePreparingTests: XCTestCase {
         let folder = try TemporaryFolder()
         var tuning = DiskTuning.tinyMemory
         tuning.memoryBytesMax = Table().bytes + (1 << 20)
-        tuning.stretchBytes = 2_000
+        (tuning.stretchBytes, tuning.findingBytesMax) = (2_000, 100_000)
         tuning.onReadAhead = { [gate] in gate.pass() }
         let store = try DiskStore(path: folder.path, policy: .never, tuning: tuning) { [gate] in
             gate.wakes.add(1, ordering: .relaxed)
@@ -80,7 +80,7 @@ final class DiskStorePreparingTests: XCTestCase {
                 // One stays behind, and the findings of the others wait for it.
                 gate.allow(numbers.count - 1)
                 store.prepare(numbers.map(key), in: place)
-                waitUntil("the others are found") { store.lookUps.rounds.first?.findings.count == numbers.count - 1 }
+                waitUntil("the others are found") { store.writeLookUps.rounds.first?.findingCount == numbers.count - 1 }
                 for number in numbers where change == "put" { store.put(entry(2), key: key(number), in: place) }
                 for number in numbers where change == "remove" { store.remove(key: key(number), in: place) }
                 if change == "removeAll" { store.removeAll(in: place) }
@@ -97,8 +97,8 @@ final class DiskStorePreparingTests: XCTestCase {
         }
     }
 
-    func test_findings_beyondWhatARoundKeeps_areReadByTheLoop() throws {
-        let bytes = LookUpRound.keptBytesMax / 3
+    func test_findings_beyondWhatMayWait_areReadByTheLoop() throws {
+        let bytes = 60_000
         try withStore(valueBytes: bytes) { store in
             store.prepare((0..<5).map(key), in: place)
             waitUntil("all are read") { !store.isPreparing(place) }
@@ -107,12 +107,42 @@ final class DiskStorePreparingTests: XCTestCase {
         }
     }
 
+    func test_fetch_heldUpByTheDisk_delaysNoBatch_andEndsWithTheKeysInMemory() throws {
+        try withStore { store in
+            gate.allow(0)
+            let number = try XCTUnwrap(store.fetch([key(1), key(200)], in: place))
+            store.put(entry(2), key: key(2), in: slot(2))
+            XCTAssertEqual(store.commit(mustSync: false), store.durable)
+            XCTAssertLessThan(store.takeFetched(), number)
+            gate.open()
+            waitUntil("the fetch ends") { store.takeFetched() == number }
+            XCTAssertEqual(try [1, 200].map { try store.entry(in: place, key: key($0)) }, [entry(1, bytes: 100), nil])
+            XCTAssertEqual(store.loopLookUps, 0)
+        }
+    }
+
+    func test_store_isOverloaded_whileManyWritesAwaitTheirLookUps() throws {
+        try withStore { store in
+            gate.allow(0)
+            for number in 1...300 {
+                XCTAssertEqual(store.isOverloaded, number > 256)
+                store.append(logEntry(UInt64(number), key: key(number)), to: place)
+            }
+            _ = store.commit(mustSync: false)
+            gate.open()
+            waitUntil("the look-ups end") {
+                _ = store.takeFetched()
+                return !store.isOverloaded
+            }
+        }
+    }
+
     func test_slotThatIsWhole_needsNoThread() throws {
         try withStore { store in
             store.append(logEntry(1), to: slot(2))
             XCTAssertEqual(store.commit(mustSync: false), store.durable)
             XCTAssertTrue(store.prepareChunk(of: slot(2), after: key(0)))
-            XCTAssertEqual(store.lookUps.count, 0)
+            XCTAssertEqual(store.writeLookUps.count, 0)
         }
     }
 

@@ -23,7 +23,8 @@ final class RequestRunTests: XCTestCase {
         return Asked(
             operation: operations.randomElement()!, key: key, slot: Slot(key: key),
             consistency: Consistency.allCases.randomElement()!,
-            address: RequestRun.Address(number: .random(in: 0 ... .max), epoch: .random(in: 0 ... .max)))
+            address: RequestRun.Address(
+                number: .random(in: 0..<1 << 48), epoch: .random(in: 0 ... .max), lane: Lane(ofToken: .random(in: 0 ... .max))))
     }
 
     private func append(_ asked: Asked, to run: inout RequestRun) -> Int {

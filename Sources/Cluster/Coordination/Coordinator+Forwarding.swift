@@ -29,7 +29,8 @@ extension Coordinator {
 
     private func gather(_ request: RequestView, token: UInt64, for peer: PeerConnection, epoch: Epoch) -> Bool {
         guard peer.takesCommandsInRuns || !request.isCommand, let sent = peer.requests ?? begin(peer) else { return false }
-        let place = sent.run.append(request, RequestRun.Address(number: inFlight.next, epoch: epoch))
+        let lane: Lane = peer.takesLanes ? Lane(ofToken: token) : .shared
+        let place = sent.run.append(request, RequestRun.Address(number: inFlight.next, epoch: epoch, lane: lane))
         inFlight.append(place, in: sent, token: token)
         if sent.run.size > Self.runBytesMax { sendGathered(to: peer) }
         return true

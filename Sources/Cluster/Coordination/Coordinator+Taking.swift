@@ -23,7 +23,7 @@ extension Coordinator {
         var count = 0
         while count < requests.count {
             let request = requests[count]
-            let isBehind = mayWait && request.isInOrder && hasWaiting(in: request.slot)
+            let isBehind = mayWait && request.isInOrder && hasWaiting(in: request.slot, before: token)
             var takesMore: Bool?
             if !isBehind {
                 let isSent = !routes.isEmpty && sendOn(request, token: token + UInt64(count))
@@ -62,7 +62,7 @@ extension Coordinator {
     }
 
     /// What is answered at once makes nothing wait.
-    private var isAnyWaiting: Bool { !stalled.isEmpty || replicator.isAnyReconfigured }
+    private var isAnyWaiting: Bool { !stalled.isEmpty || replicator.isAnyReconfigured || replicator.cold.isOn }
 
     private func begin(
         _ request: RequestView, isBehind: Bool, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool

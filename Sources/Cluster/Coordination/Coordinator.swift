@@ -108,15 +108,15 @@ package final class Coordinator {
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
         if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
-        if case .get = operation, let outcome = readAtOnce(key, slot, consistency) {
+        if case .get = operation, let outcome = readAtOnce(key, slot, consistency, token: token) {
             return replies.complete(token, with: outcome, servedBy: replicator.me.node)
         }
-        if request == nil, operation.isWrite, !hasWaiting(in: slot),
+        if request == nil, operation.isWrite, !hasWaiting(in: slot, before: token),
             let outcome = replicator.writeAtOnce(operation, key: key, in: slot)
         {
             return conclude(token, operation, in: slot, consistency, with: explained(outcome), servedBy: replicator.me.node)
         }
-        if case .procedure(let procedure) = operation, !procedure.isWrite, !hasWaiting(in: slot),
+        if case .procedure(let procedure) = operation, !procedure.isWrite, !hasWaiting(in: slot, before: token),
             let outcome = replicator.readAtOnce(procedure, in: slot)
         {
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
@@ -158,13 +158,14 @@ package final class Coordinator {
     }
 
     /// What nobody has to be asked for, where no request of the slot waits to be sent before it.
-    private func readAtOnce(_ key: [UInt8], _ slot: Slot, _ consistency: Consistency) -> Outcome? {
-        guard consistency == .one || !hasWaiting(in: slot) else { return nil }
+    private func readAtOnce(_ key: [UInt8], _ slot: Slot, _ consistency: Consistency, token: UInt64) -> Outcome? {
+        guard consistency == .one || !hasWaiting(in: slot, before: token) else { return nil }
         return replicator.readAtOnce(key, in: slot, consistency)
     }
 
-    func hasWaiting(in slot: Slot) -> Bool {
+    func hasWaiting(in slot: Slot, before token: UInt64) -> Bool {
         replicator.isReconfigured(slot) || (!stalled.isEmpty && stalled[slot] != nil)
+            || replicator.isBehindParked(Lane(ofToken: token), of: .coordinator, in: slot)
     }
 
     /// Sends the request, unless it has to wait, and those of its slot that waited for it.
@@ -244,7 +245,8 @@ package final class Coordinator {
         let message = ForwardedRequest(
             number: number, request: request.request, slot: request.slot, epoch: epoch,
             firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
-            consistency: request.consistency, key: request.key, operation: operation)
+            consistency: request.consistency, key: request.key, operation: operation,
+            lane: server == replicator.me.node || replicator.peers[server]?.takesLanes == true ? request.lane : .shared)
         request.target = server
         request.firstEpoch = message.firstEpoch
         request.openSends += 1

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcWire
 
 /// A client's request that its coordinator has not answered.
 final class RequestInFlight {
@@ -103,6 +104,8 @@ final class RequestInFlight {
         case .set(let entry): .write(Write(.set(entry.withSmallValue { Array($1) } ?? []), for: .forever))
         }
     }
+
+    var lane: Lane { onEnd == nil ? Lane(ofToken: token) : .own }
 
     var isProcedure: Bool {
         if case .submitted(_, .procedure) = contents { true } else { false }

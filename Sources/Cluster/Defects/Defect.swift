@@ -48,6 +48,11 @@ package enum Defect: String, CaseIterable, Sendable {
     case readBeforeHeldWrites = "read-before-held-writes"
     case readUnderAnOlderEpoch = "read-under-an-older-epoch"
 
+    // Cold entries
+    case takeColdForMissing = "take-cold-for-missing"
+    case passParkedRequests = "pass-parked-requests"
+    case neverExpireCold = "never-expire-cold"
+
     // Deciding
     case followWhileSealed = "follow-while-sealed"
     case sealSilently = "seal-silently"

@@ -44,6 +44,7 @@ package final class Replicator {
     var metaBuffer: ByteWriter = ByteWriter()
     package var procedures = Procedures()
     var locks = Locks()
+    var cold: ColdReads
     /// The view in use: the node's own, or during a slice that of a long command.
     private(set) lazy var view = ProcedureView(at: self)
     private(set) lazy var copier: Copier = Copier(host: self, sync: sync)
@@ -134,6 +135,7 @@ package final class Replicator {
         me = member
         self.store = store
         isPersistent = store.isPersistent
+        cold = ColdReads(store)
         self.outbox = outbox
         self.settings = settings
         copyAges = settings.readerLagMax.map { _ in CopyAges() }
@@ -190,6 +192,7 @@ package final class Replicator {
         for slot in agenda.takeWatched() { step(replica(slot)) }
         untold.hurryCommits()
         store.onTick()
+        watchParked()
         askForDrops()
         sweep()
         doHousekeeping()

@@ -4,7 +4,7 @@
 /// so that an answer which comes late finds nobody.
 struct ClientToken {
     static let placesMax = 1 << 16
-    /// At a million requests a second in one place they last nine years.
+    /// The bits above them are the request's `Lane`. At a million requests a second in one place they last nine years.
     private static let sequenceBits: UInt64 = 48
 
     let rawValue: UInt64

@@ -15,7 +15,17 @@ extension TorcNode {
         text.add(
             "torc_storage_full", .gauge, "1 where there is no room for more data, on disk or in memory.",
             store.shortage == nil ? 0 : 1)
+        measureMemory(&text)
         (store as? any MeasuredStore)?.measure(&text)
+    }
+
+    private func measureMemory(_ text: inout MetricsText) {
+        text.add("torc_memory_limit_bytes", .gauge, "The resident memory that -memory allows the process.", memory.bytes)
+        text.add("torc_memory_excess_bytes", .gauge, "Resident memory beyond that.", memory.excessBytes)
+        text.add("torc_requests_parked", .gauge, "Requests that wait for the disk.", ringNode.replicator.parkedCount)
+        text.add(
+            "torc_requests_shed_total", .counter, "Requests that were refused after waiting too long for the disk.",
+            ringNode.replicator.parkedRefusals)
     }
 
     private func measureRequests(_ text: inout MetricsText) {

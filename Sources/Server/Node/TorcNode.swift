@@ -49,6 +49,7 @@ final class TorcNode {
     var protectionTold = ""
     var signals: [Signal] = []
     private var largePages = LargePages()
+    private(set) var memory: MemoryBound
     private var clock = TurnClock()
     /// Those of `noteSlowTurn`.
     private(set) var slowTurns: UInt64 = 0
@@ -61,6 +62,7 @@ final class TorcNode {
         address = parts.address
         sockets = parts.sockets
         store = parts.store
+        memory = MemoryBound(memoryBytes: (parts.store as? any MeasuredStore)?.memoryBytesMax ?? .max)
         descriptors = parts.descriptors
         trust = parts.trust
         book = AddressBook(parts.loop)
@@ -163,7 +165,8 @@ final class TorcNode {
         secretDesk.onTick()
         trust.certificates?.onTick()
         largePages.look(loop) { (store as? any MeasuredStore)?.ownMemory ?? [] }
-        (store as? DiskStore)?.lend(bytes: clients.room.unreadBytes)
+        memory.onTick(tableBytes: { (store as? any MeasuredStore)?.tableBytes ?? 0 }) { Process.residentBytes }
+        (store as? DiskStore)?.lend(bytes: max(clients.room.unreadBytes, memory.borrowedBytes))
         // Each member that comes takes some from the clients.
         clients.clientsMax = descriptors.clientsMax(nodes: linkCount)
         sentinel?.onTick()

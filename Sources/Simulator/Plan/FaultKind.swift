@@ -59,4 +59,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case long
     /// No fault: an async database shares the first slot with the keys of the other clients.
     case async
+    /// No fault: nodes have little memory, so most requests wait for their keys.
+    case cold
 }

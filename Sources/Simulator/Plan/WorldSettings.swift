@@ -15,6 +15,8 @@ package struct WorldSettings: Sendable {
     package var hasRelocations = false
     package var hasFlushes: Bool = false
     package var hasLongCommands: Bool = false
+    /// Whether most keys are on disk only, so that requests are parked.
+    package var hasColdEntries: Bool = false
     /// True if the members found the ring together; otherwise the first founds it and the others join.
     package var isFoundedFromList: Bool = false
     package var hasChannels = false

@@ -10,6 +10,8 @@ final class Workload {
     static let patience = Duration.seconds(3)
     /// For how long a slot remembers an answer, by the fastest clock.
     static let memoryMin = RequestTable.age * 98 / 100
+    /// The bits of a token below its lane.
+    static let tokenBits: UInt64 = 48
 
     unowned let world: World
     var ledgers: [KeyLedger] = []
@@ -164,16 +166,18 @@ final class Workload {
         let request = item.plan.isWrite && !isUnnamed ? ClientRequest(id: item.request, isRetry: isRetry) : nil
         let key = ledgers[item.ledger].key
         world.note("client \(item.client) asks \(node): \(item.operation.words) (\(token))", node: node.number)
+        // Each client is a connection of its own (`Lane`).
+        let sent: UInt64 = token | UInt64(item.client) << Self.tokenBits
         node.receive { [self] process in
             // Half of all reads, and of the writes that nobody sends again, as those of pipelines come.
             if token % 2 == 0, item.operation == .get || item.isSentOnce, item.plan.kind != .getInSession,
-                node.take(question(item), key, item.plan.consistency, token: token)
+                node.take(question(item), key, item.plan.consistency, token: sent)
             {
                 pending[token]?.isUnnamed = item.plan.isWrite
                 return
             }
             process.coordinator.submit(
-                question(item), key: key, slot: ledgers[item.ledger].slot, consistency: item.plan.consistency, token: token,
+                question(item), key: key, slot: ledgers[item.ledger].slot, consistency: item.plan.consistency, token: sent,
                 request: request)
         }
         let attempt = item.retriesLeft

@@ -27,7 +27,9 @@ package final class SimulatedDisk: Store {
     var now = Instant.zero
     var drawSyncTime: () -> Duration = { .milliseconds(1) }
     /// No sync ends before.
-    private var stalledUntil = Instant.zero
+    private(set) var stalledUntil = Instant.zero
+    /// Nil: everything is in memory.
+    var memory: SimulatedMemory?
     /// There is no room for more data before.
     private var fullUntil = Instant.zero
     private var fullSince = Instant.zero
@@ -48,6 +50,7 @@ package final class SimulatedDisk: Store {
     package func entry(in slot: Slot, key: [UInt8]) -> Entry? { live.tables[slot]?[key] }
 
     package func look(in slot: Slot, at key: UnsafeRawBufferPointer, _ body: (EntryView?) -> Void) -> Bool {
+        guard !isCold(Array(key), in: slot) else { return false }
         guard let entry = entry(in: slot, key: Array(key)) else {
             body(nil)
             return true
@@ -82,11 +85,11 @@ package final class SimulatedDisk: Store {
     package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { now >= stalledUntil }
 
     package func expiries(in slot: Slot, from: Timestamp, countMax: Int) -> [Expiry] {
-        Expiry.all(of: live.tables[slot] ?? [:], from: from, countMax: countMax)
+        Expiry.all(of: warmTable(of: slot), from: from, countMax: countMax)
     }
 
     package func expiryCount(in slot: Slot, through time: Timestamp) -> Int {
-        (live.tables[slot] ?? [:]).values.count { $0.isExpired(at: time) }
+        warmTable(of: slot).values.count { $0.isExpired(at: time) }
     }
 
     package func loadMeta(_ each: (MetaKey, [UInt8]) throws(StoreError) -> Void) throws(StoreError) {
@@ -99,7 +102,10 @@ package final class SimulatedDisk: Store {
         }
     }
 
-    package func put(_ entry: Entry, key: [UInt8], in slot: Slot) { change(.put(slot, key, entry)) }
+    package func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
+        memory?.warm(key, in: slot, at: now)
+        change(.put(slot, key, entry))
+    }
 
     /// Declines one version in eight, as a real store does when the old entry is on disk only: both paths are taken.
     package func exchange(
@@ -141,8 +147,12 @@ package final class SimulatedDisk: Store {
 
     // MARK: Time
 
-    /// When the next batch becomes durable.
-    var nextDue: Instant? { failure == nil ? waiting.first?.due : nil }
+    var waitingCount: Int { waiting.count }
+
+    /// When the next batch becomes durable, or the next fetch ends.
+    var nextDue: Instant? {
+        failure == nil ? [waiting.first?.due, memory?.nextDue].compactMap { $0 }.min() : nil
+    }
 
     func advance(to now: Instant) {
         self.now = now
@@ -201,6 +211,7 @@ package final class SimulatedDisk: Store {
 
     private func restoreLive() {
         waiting.removeAll()
+        memory?.forget()
         live = safe
         durable = lastTicket
         stalledUntil = .zero

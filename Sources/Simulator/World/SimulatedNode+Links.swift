@@ -308,7 +308,7 @@ extension SimulatedNode: Replies {
         foundTogether[token] = nil
         // It hears of it when the turn is over.
         world.schedule(after: draws.duration(in: .zero ... .microseconds(200))) { [unowned self] in
-            world.answered(token, with: outcome, by: server, at: self)
+            world.answered(token & (1 << Workload.tokenBits - 1), with: outcome, by: server, at: self)
         }
     }
 }

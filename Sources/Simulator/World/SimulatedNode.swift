@@ -98,6 +98,8 @@ package final class SimulatedNode {
     private func prepareDisk() {
         disk.drawSyncTime = { [unowned self] in disks.duration(in: world.settings.syncTime) }
         disk.mayAct = { [unowned self] in mayAct() }
+        guard world.settings.hasColdEntries, !isGateway else { return }
+        disk.memory = SimulatedMemory(random: Random(seed: world.plan.seed, purpose: UInt64(9_000 + number)))
     }
 
     // MARK: Starting

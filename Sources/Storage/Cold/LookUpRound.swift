@@ -4,32 +4,45 @@ import TorcModel
 
 /// Some keys that threads look up in the database side by side, and what they have found.
 ///
-/// A key may stay without a finding: its record is too large to wait here, or cannot be read. The loop reads that itself when
-/// it needs it, from the caches by then, and meets the failure where it can report it.
+/// A key may stay without a finding: too many bytes of findings wait already, or its record cannot be read. In the end the loop
+/// reads such a key itself, and meets the failure where it can report it.
 final class LookUpRound: Sendable {
     typealias Name = (slot: Slot, key: [UInt8])
     /// Without a record: the database has none.
     typealias Finding = (name: Name, record: [UInt8]?)
 
-    static let keptBytesMax = 256 << 10
+    /// The bytes that the findings of several rounds may still take. It goes below zero by one record at most.
+    final class Allowance: Sendable {
+        fileprivate let bytes: Mutex<Int>
+
+        init(bytes: Int) { self.bytes = Mutex(bytes) }
+    }
 
     let names: [Name]
     /// Of the batch that was open when it began.
     let ticket: Ticket
     /// What is found has every batch up to here.
     let stored: UInt64
+    private let allowance: Allowance
     private let left: Atomic<Int>
-    private let kept = Mutex<(findings: [Finding], bytes: Int)>(([], 0))
+    private let kept: Mutex<[Finding]> = Mutex([])
 
-    init(_ names: [Name], ticket: Ticket, stored: UInt64) {
+    init(_ names: [Name], ticket: Ticket, stored: UInt64, allowance: Allowance) {
         self.names = names
         self.ticket = ticket
         self.stored = stored
+        self.allowance = allowance
         left = Atomic(names.count)
     }
 
     var isOver: Bool { left.load(ordering: .acquiring) == 0 }
-    var findings: [Finding] { kept.withLock { $0.findings } }
+    var findingCount: Int { kept.withLock { $0.count } }
+
+    func takeFindings() -> [Finding] {
+        let findings: [Finding] = kept.withLock { exchange(&$0, with: []) }
+        allowance.bytes.withLock { $0 += findings.reduce(0) { $0 + ($1.record?.count ?? 0) } }
+        return findings
+    }
 
     /// Once for each of its names, on any thread.
     /// - Returns: whether that was the last.
@@ -39,11 +52,12 @@ final class LookUpRound: Sendable {
     }
 
     private func keep(_ record: [UInt8]?, of name: Name) {
-        kept.withLock { kept in
-            let bytes = kept.bytes + (record?.count ?? 0)
-            guard bytes <= Self.keptBytesMax else { return }
-            kept.bytes = bytes
-            kept.findings.append((name, record))
+        let fits: Bool = allowance.bytes.withLock { bytes in
+            guard let record else { return true }
+            guard bytes > 0 else { return false }
+            bytes -= record.count
+            return true
         }
+        if fits { kept.withLock { $0.append((name, record)) } }
     }
 }

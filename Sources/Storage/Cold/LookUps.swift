@@ -1,3 +1,4 @@
+import TorcBase
 import TorcCluster
 import TorcModel
 
@@ -7,24 +8,31 @@ import TorcModel
 /// not have seen (`stored`). So a finding is stale only where the table has something under its key. The loop thread's.
 final class LookUps {
     /// A disk answers several times as many reads where it has several at once.
-    private static let threads = 8
+    static let threads: Int = 8
     private static let namesPerRound = 32
-    /// For twice the writes that a slot may have under way. Beyond, the loop reads by itself, and so takes no more meanwhile.
-    private static let roundsMax = 512
+    /// Twice the writes that a slot may have under way. Beyond, the loop reads by itself, and so takes no more meanwhile.
+    private static let namesMax: Int = 2 * Limits.pendingWritesPerSlotMax
 
     private let database: RocksDatabase
     private let onRead: (@Sendable () -> Void)?
     private let wake: @Sendable () -> Void
-    private let workers = Workers(count: threads)
+    private let workers: Workers
+    private let allowance: LookUpRound.Allowance
     private var gathered: [LookUpRound.Name] = []
     private(set) var rounds: [LookUpRound] = []
+    /// Of all names so far.
     private(set) var count: UInt64 = 0
+    /// Names that are gathered, or in a round that is not finished.
+    private(set) var waitingCount: Int = 0
+    private(set) var finishedRounds: UInt64 = 0
 
     /// - Parameter wake: called on another thread when a round is over.
-    init(_ database: RocksDatabase, tuning: DiskTuning, wake: @escaping @Sendable () -> Void) {
+    init(_ database: RocksDatabase, on workers: Workers, tuning: DiskTuning, wake: @escaping @Sendable () -> Void) {
         self.database = database
+        self.workers = workers
         self.wake = wake
         onRead = tuning.onReadAhead
+        allowance = LookUpRound.Allowance(bytes: tuning.findingBytesMax)
     }
 
     /// The first batch that waits for a round.
@@ -36,14 +44,18 @@ final class LookUps {
 
     /// - Returns: whether there are enough to `begin`.
     func gather(_ key: [UInt8], in slot: Slot) -> Bool {
-        if rounds.count < Self.roundsMax { gathered.append((slot, key)) }
+        guard waitingCount < Self.namesMax else { return false }
+        gathered.append((slot, key))
+        waitingCount += 1
         return gathered.count >= Self.namesPerRound
     }
 
     /// Hands what was gathered to the threads.
-    func begin(ticket: Ticket, stored: UInt64) {
-        guard !gathered.isEmpty else { return }
-        let round = LookUpRound(gathered, ticket: ticket, stored: stored)
+    /// - Returns: what `finishedRounds` will be when the round is finished; nil if none was begun.
+    @discardableResult
+    func begin(ticket: Ticket, stored: UInt64) -> UInt64? {
+        guard !gathered.isEmpty else { return nil }
+        let round = LookUpRound(gathered, ticket: ticket, stored: stored, allowance: allowance)
         gathered = []
         let jobs = round.names.map { name -> Workers.Job in
             { [database, onRead, wake] in
@@ -51,21 +63,28 @@ final class LookUps {
                 if round.lookUp(name, in: database) { wake() }
             }
         }
-        guard workers.run(jobs) else { return }
+        guard workers.run(jobs) else {
+            waitingCount -= jobs.count
+            return nil
+        }
         rounds.append(round)
         count += UInt64(jobs.count)
+        return finishedRounds + UInt64(rounds.count)
     }
 
     /// Shows `take` the findings of the first rounds, as far as they are over.
     func finish(_ take: (LookUpRound.Finding) -> Void) {
-        while let round = rounds.first, round.isOver {
-            round.findings.forEach(take)
-            rounds.removeFirst()
+        var done: Int = 0
+        while done < rounds.count, case let round = rounds[done], round.isOver {
+            round.takeFindings().forEach(take)
+            waitingCount -= round.names.count
+            done += 1
         }
+        guard done > 0 else { return }
+        rounds.removeFirst(done)
+        finishedRounds += UInt64(done)
     }
 
-    func stop() {
-        workers.stop()
-        rounds = []
-    }
+    /// After the threads have ended.
+    func removeAll() { rounds = [] }
 }

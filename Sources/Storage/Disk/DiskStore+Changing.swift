@@ -4,6 +4,7 @@ import TorcModel
 /// Each change goes into the table, and into the batch in the terms of the database.
 extension DiskStore {
     package func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
+        unindex(key, in: slot)
         table.put(entry, key: key, in: slot, batch: sequence)
         batch.put(entry, key: key, in: slot)
     }
@@ -21,8 +22,16 @@ extension DiskStore {
     }
 
     package func remove(key: [UInt8], in slot: Slot) {
+        unindex(key, in: slot)
         table.remove(key: key, in: slot, batch: sequence)
         batch.delete(.data, key: StorageKey.data(slot, key))
+    }
+
+    /// Reads a cold entry that is about to be replaced, which removes its record from the expiry index. Only a repair has not
+    /// read it already. A failure costs no more than a stale record.
+    private func unindex(_ key: [UInt8], in slot: Slot) {
+        guard expiries.count(in: slot) > 0, key.withUnsafeBytes({ isCold($0, in: slot) }) else { return }
+        _ = try? entry(in: slot, key: key)
     }
 
     package func putAll(_ run: EntryRun, in slot: Slot) {
@@ -48,6 +57,7 @@ extension DiskStore {
 
     package func removeAll(in slot: Slot) {
         table.removeAll(in: slot, batch: sequence)
+        expiries.removeAll(in: slot)
         batch.clear(slot)
     }
 }

@@ -6,9 +6,6 @@ import TorcModel
 /// To apply a write takes the entry that it replaces, for the slot's tally. That is looked up from when the write is appended,
 /// while the log is synced, and the batch counts as durable when both are done. So writers wait for the disk, and the loop does not.
 extension DiskStore {
-    /// Fewer than for a read (`bucketsPerFetch`): the batch of the write makes room, too.
-    private static let bucketsPerFinding = 16
-
     package var isBehind: Bool { writeBack.unreadBytes > copyBehindBytesMax }
 
     package func prepare(_ keys: [[UInt8]], in slot: Slot) {
@@ -17,7 +14,7 @@ extension DiskStore {
         beginLookUps()
     }
 
-    package func isPreparing(_ slot: Slot) -> Bool { lookUps.isUnderWay(in: slot) }
+    package func isPreparing(_ slot: Slot) -> Bool { writeLookUps.isUnderWay(in: slot) }
 
     package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool {
         !isOpen || table.isWhole(slot) || stretches.prepare(slot, after: key)
@@ -30,28 +27,12 @@ extension DiskStore {
     }
 
     private func gather(_ key: UnsafeRawBufferPointer, in slot: Slot) {
-        if case .absent = table.find(key, in: slot), lookUps.gather(Array(key), in: slot) { beginLookUps() }
+        if case .absent = table.find(key, in: slot), writeLookUps.gather(Array(key), in: slot) { beginLookUps() }
     }
 
-    func beginLookUps() { lookUps.begin(ticket: lastTicket + 1, stored: stored) }
+    func beginLookUps() { writeLookUps.begin(ticket: lastTicket + 1, stored: stored) }
 
-    /// Puts what the threads have found into the table; that there is nothing, as a removal. It counts as of the latest batch:
-    /// where the table is full of what is not written back, it would else be the first to leave, before it is used.
-    func takeFindings() {
-        let latest = sequence - 1
-        lookUps.finish { name, record in
-            name.key.withUnsafeBytes { key in
-                guard !table.isWhole(name.slot), case .absent = table.find(key, in: name.slot) else { return }
-                if let record {
-                    record.withUnsafeBytes {
-                        if let view = EntryView(key: key, record: $0) { table.put(view, in: name.slot, batch: latest) }
-                    }
-                } else {
-                    table.remove(key: name.key, in: name.slot, batch: latest)
-                }
-                table.noteUse(of: key, in: name.slot)
-                makeRoom(bucketsMax: Self.bucketsPerFinding + (record?.count ?? 0) / Self.bytesPerBucket)
-            }
-        }
-    }
+    /// Puts what the threads have found for writes into the table. It counts as of the latest batch: where the table is full of what
+    /// is not written back, it would else be the first to leave, before it is used.
+    func takeFindings() { writeLookUps.finish { take($0, batch: sequence - 1) } }
 }

@@ -12,7 +12,7 @@ extension DiskStore {
             case .absent: (table.isWhole(slot), nil)
             }
         }
-        return finding.isKnown ? finding.entry : try fetch(key, in: slot)
+        return finding.isKnown ? finding.entry : try readOnLoop(key, in: slot)
     }
 
     package func look(in slot: Slot, at key: UnsafeRawBufferPointer, _ body: (EntryView?) -> Void) -> Bool {
@@ -26,7 +26,7 @@ extension DiskStore {
     }
 
     /// Asks the database, on this thread, for what has left the table or never came there, and takes it in.
-    private func fetch(_ key: [UInt8], in slot: Slot) throws(StoreError) -> Entry? {
+    private func readOnLoop(_ key: [UInt8], in slot: Slot) throws(StoreError) -> Entry? {
         loopLookUps += 1
         // They are needed next.
         beginLookUps()
@@ -36,17 +36,11 @@ extension DiskStore {
         } catch {
             throw .cannotRead(error, in: database.path)
         }
-        guard let bytes else { return nil }
-        let entry: Entry = try StorageRecord.value(bytes, what: "an entry of slot \(slot)", in: database.path)
-        table.put(entry, key: key, in: slot, batch: stored)
-        makeRoom(bucketsMax: Self.bucketsPerFetch + bytes.count / Self.bytesPerBucket)
+        var entry: Entry?
+        if let bytes { entry = try StorageRecord.value(bytes, what: "an entry of slot \(slot)", in: database.path) }
+        take(((slot, key), bytes), batch: stored, isAwaited: false)
         return entry
     }
-
-    /// Buckets that are looked at for what may leave the table with each entry that comes, and one more for so many of its
-    /// bytes: so as much leaves as comes, also where few large entries are spread over many slots.
-    private static let bucketsPerFetch = 128
-    static let bytesPerBucket = 128
 
     package func isCorrupt(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool { table.isCorrupt(key, in: slot) }
 
@@ -103,7 +97,6 @@ extension DiskStore {
         return table.expiries(in: slot, from: from, countMax: countMax)
     }
 
-    /// What expires is always in memory.
     package func expiryCount(in slot: Slot, through time: Timestamp) -> Int { table.expiryCount(in: slot, through: time) }
 
     /// What was there when the store was opened.

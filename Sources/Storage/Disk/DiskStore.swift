@@ -12,7 +12,7 @@ import TorcModel
 ///
 /// Where the table has all of a slot no read asks the disk, for what is not there either. Beyond `memoryBytesMax` entries leave
 /// the table that are in the database and were not looked at lately; a look-up of one asks the database: on another thread
-/// where it is foreseen (`DiskStore+Preparing`), else on the loop thread.
+/// where it is foreseen (`DiskStore+Preparing`) or can wait (`DiskStore+Cold`), else on the loop thread.
 /// Invariant: of each key the table has what was last done to it, or the database has that, and then the table has nothing of it
 /// or the same; in a slot of which anything has left, a removal stays in the table until the database knows it.
 package final class DiskStore: Store {
@@ -23,8 +23,11 @@ package final class DiskStore: Store {
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 
-    /// Buckets that are looked at for what may leave the table with each batch.
+    /// Buckets that are looked at for what may leave the table with each batch, and one more for so many of its bytes.
     private static let bucketsPerBatch = 2_048
+    private static let batchBytesPerBucket: Int = 16
+    /// About a millisecond; also what a tick looks at.
+    private static let bucketsMax: Int = 32_768
 
     /// Once entries have left the table, RocksDB's cache gets one part of so many of the memory: without indexes and filters at
     /// hand a look-up reads some blocks of every level.
@@ -36,13 +39,18 @@ package final class DiskStore: Store {
     var batch = LogBatch()
     /// The number of the open batch.
     private(set) var sequence: UInt64
-    let memoryBytesMax: Int
+    package let memoryBytesMax: Int
     /// What is left of that for the table at the moment.
     private var tableBytesMax: Int
     /// What RocksDB's cache has got of it; nil: no entry has left the table yet.
     private var cacheBytes: Int?
     let copyBehindBytesMax: Int
-    let lookUps: LookUps
+    let admittedBytesMax: Int
+    private let workers: Workers = Workers(count: LookUps.threads)
+    /// Batches wait for the look-ups of their writes, but not for those of reads.
+    let writeLookUps: LookUps
+    let readLookUps: LookUps
+    let expiries: ExpiryIndex
     let stretches: Stretches
     /// Of the batch that was closed last.
     private(set) var lastTicket: Ticket = 0
@@ -95,7 +103,7 @@ package final class DiskStore: Store {
         wake: @escaping @Sendable () -> Void
     ) throws(StoreError) {
         let began: ContinuousClock.Instant = .now
-        let opening = try DiskOpening(path: path, mustExist: mustExist, policy: policy, tuning: tuning)
+        let opening = try DiskOpening(path: path, mustExist: mustExist, policy: policy, tuning: tuning, wake: wake)
         let (database, log) = (opening.database, opening.log)
         let times = SyncTimes()
         let thread = SyncThread(
@@ -123,7 +131,10 @@ package final class DiskStore: Store {
         memoryBytesMax = tuning.memoryBytesMax
         tableBytesMax = tuning.memoryBytesMax
         copyBehindBytesMax = tuning.copyBehindBytesMax
-        lookUps = LookUps(database, tuning: tuning, wake: wake)
+        admittedBytesMax = tuning.behindBytesMax / 4 * 3
+        writeLookUps = LookUps(database, on: workers, tuning: tuning, wake: wake)
+        readLookUps = LookUps(database, on: workers, tuning: tuning, wake: wake)
+        expiries = opening.expiries
         stretches = Stretches(database, tuning: tuning, wake: wake)
         self.policy = policy
         if let error = thread.start() {
@@ -150,6 +161,7 @@ package final class DiskStore: Store {
 
     private func abandon() {
         isOpen = false
+        expiries.close()
         log.close()
         database.close()
     }
@@ -168,7 +180,9 @@ package final class DiskStore: Store {
     package func close() {
         guard isOpen else { return }
         thread.stop()
-        lookUps.stop()
+        workers.stop()
+        writeLookUps.removeAll()
+        readLookUps.removeAll()
         stretches.stop()
         database.stopTidying()
         tidier.stop()
@@ -182,7 +196,7 @@ package final class DiskStore: Store {
     }
 
     package var durable: Ticket {
-        guard table.hasOverflowed, let awaited = lookUps.awaited else { return thread.durable }
+        guard table.hasOverflowed, let awaited = writeLookUps.awaited else { return thread.durable }
         return min(thread.durable, awaited - 1)
     }
 
@@ -193,7 +207,12 @@ package final class DiskStore: Store {
 
     package func onTick() {
         table.tidy()
-        takeFindings()
+        if isOpen {
+            _ = takeFetched()
+            makeRoom(bucketsMax: Self.bucketsMax)
+            expiries.onTick()
+            if let error = expiries.failure, thread.fail(error) { wake() }
+        }
         stretches.onTick()
         thread.awaitAll()
     }
@@ -209,9 +228,9 @@ package final class DiskStore: Store {
             return thread.close(hasChanges: true, mustSync: true).ticket
         }
         let hasChanges = !batch.isEmpty
+        let bytes: Int = batch.bytes.count
         if hasChanges {
             do throws(StorageFailure) {
-                let bytes = batch.bytes.count
                 try log.append(&batch)
                 sequence += 1
                 logBytes = writeBack.note(bytes: bytes)
@@ -225,7 +244,7 @@ package final class DiskStore: Store {
             beginLookUps()
             takeFindings()
         }
-        makeRoom(bucketsMax: Self.bucketsPerBatch)
+        makeRoom(bucketsMax: min(Self.bucketsPerBatch + bytes / Self.batchBytesPerBucket, Self.bucketsMax))
         let (ticket, isCrowded) = thread.close(hasChanges: hasChanges, mustSync: mustSync, isAwaited: isAwaited, end: logBytes)
         self.isCrowded = isCrowded
         lastTicket = ticket
@@ -241,7 +260,7 @@ package final class DiskStore: Store {
         let bytesMax = tableBytesMax - (cacheBytes ?? 0)
         guard table.bytes > bytesMax else { return }
         writeBack.hurry()
-        table.evict(bytesMax: bytesMax, stored: lookUps.stored ?? stored, bucketsMax: bucketsMax)
+        evict(bytesMax: bytesMax, bucketsMax: bucketsMax)
     }
 
     /// The database has every batch up to here.

@@ -21,13 +21,18 @@ struct DiskTuning: Sendable {
     /// RocksDB is made to write its tables to disk, so that segments can go, after so many bytes of log. With
     /// `checkpointLogBytes` it bounds what a start replays.
     var flushBytes = 64 << 20
-    /// So many bytes of log may be not in the database. Beyond, answers to writers wait, and a quarter beyond that the loop.
+    /// So many bytes of log may be not in the database. Beyond, answers to writers wait.
     var behindBytesMax = 1 << 30
+    /// Beyond so many more the loop waits, too; nil: a quarter of that.
+    var behindSlackBytes: Int?
+    /// What threads have read for writes may take this much until the loop puts it into the table. The same for reads, and in
+    /// each tick for expired entries.
+    var findingBytesMax: Int = 4 << 20
     /// From so many on copies wait: fewer than `waitingBytesMax`, so that no copy makes the loop write.
     var copyBehindBytesMax = 48 << 20
     /// What is read at a time ahead of who goes through a slot that is not whole.
     var stretchBytes = 4 << 20
-    /// What the table may take, as far as what is not in the database yet and what expires lets it.
+    /// What the table may take, as far as what is not in the database yet lets it.
     var memoryBytesMax = Int.max
     /// Told on any thread.
     var onStep: (@Sendable (StorageStep) -> Void)?
@@ -51,9 +56,14 @@ extension DiskTuning {
 }
 
 extension DiskTuning {
-    /// Under `-memory`, a checkpoint takes at most a sixteenth of that.
+    /// Scales what may pile up to `-memory`. An entry cannot leave the table before it is written back, so the write-back must stay
+    /// within a part of the memory. With so little slack writers soon wait for it, and it must not wait for idle processors.
     mutating func limitMemory(to bytes: Int) {
         memoryBytesMax = bytes
         checkpointBytes = min(checkpointBytes, max(bytes / 16, writeBackBytes))
+        rocks.isPatient = bytes / 4 >= behindBytesMax
+        behindSlackBytes = min(behindBytesMax / 4, max(bytes / 2, 64 << 20))
+        behindBytesMax = min(behindBytesMax, max(bytes / 4, 4 * writeBackBytes))
+        copyBehindBytesMax = min(copyBehindBytesMax, behindBytesMax / 2)
     }
 }

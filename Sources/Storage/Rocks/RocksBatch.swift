@@ -3,8 +3,8 @@ import TorcModel
 
 /// Changes that RocksDB gets as one. Keys and values are copied.
 ///
-/// None of them deletes a range: RocksDB takes the hint under which records are inserted (`RocksTuning`) for ranges as well,
-/// which are in another list.
+/// Only a database without `RocksTuning.hasHint` may delete a range: RocksDB takes the hint under which records are inserted for
+/// ranges as well, which are in another list.
 final class RocksBatch {
     /// A buffer that has grown beyond this is given back.
     private static let bytesKept = 4 << 20
@@ -35,6 +35,14 @@ final class RocksBatch {
         if value == nil, family == .data { dataRemovals += 1 }
         guard let value else { return rocksdb_writebatch_delete_cf(pointer, handle, key.chars, key.count) }
         rocksdb_writebatch_put_cf(pointer, handle, key.chars, key.count, value.chars, value.count)
+    }
+
+    func deleteRange(_ family: RocksFamily, _ range: (from: [UInt8], to: [UInt8])) {
+        range.from.withUnsafeBytes { from in
+            range.to.withUnsafeBytes { to in
+                rocksdb_writebatch_delete_range_cf(pointer, families[family.rawValue], from.chars, from.count, to.chars, to.count)
+            }
+        }
     }
 
     /// Adds edits to the slot's `RequestRecord`, if there are any.

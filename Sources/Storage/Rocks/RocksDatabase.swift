@@ -39,7 +39,7 @@ final class RocksDatabase: @unchecked Sendable {
 
     /// Opens the database at `path`, or creates it.
     init(path: String, tuning: RocksTuning) throws(RocksError) {
-        Self.lowerBackgroundPriority()
+        if tuning.isPatient { Self.lowerBackgroundPriority() }
         let cache = tuning.makeCache()
         var isOpen = false
         defer { if !isOpen { rocksdb_cache_destroy(cache) } }
@@ -196,6 +196,20 @@ final class RocksDatabase: @unchecked Sendable {
         let sizes = levels.filter { $0.count == 3 && $0[0] < 2 }
         guard sizes.first?[1] ?? 0 >= Self.mergedFilesMin else { return 0 }
         return sizes.reduce(0) { $0 + $1[2] } << 20
+    }
+
+    /// The records in the family's table files, obsolete ones included, and their size before compression.
+    func totals(of family: RocksFamily) -> (count: Int, bytes: Int) {
+        guard let text = rocksdb_property_value_cf(database, handle(family), "rocksdb.aggregated-table-properties") else {
+            return (0, 0)
+        }
+        defer { rocksdb_free(text) }
+        // As in "# entries=12; raw key size=340; ".
+        let fields: [[Substring]] = String(cString: text).split(separator: ";").map { $0.split(separator: "=") }
+        func number(_ name: String) -> Int {
+            fields.first { $0.first?.drop { $0 == " " } == name[...] }?.last.flatMap { Int($0) } ?? 0
+        }
+        return (number("# entries"), number("raw key size") + number("raw value size"))
     }
 
     func unmergedFiles(of family: RocksFamily) -> Int {

@@ -18,6 +18,16 @@ struct RocksTuning: Sendable {
     var mergedBytesMax = DiskRoom.reserveMax / 2
     /// When what deletes left behind is merged away.
     var tidying = Tidier.Patience()
+    /// Whether flushes, merges and the write-back yield the processor to all other threads.
+    var isPatient: Bool = true
+
+    /// For the `ExpiryDatabase`, whose records are short, unordered, and read only by scans.
+    var forExpiries: RocksTuning {
+        var tuning: RocksTuning = self
+        (tuning.writeBufferBytes, tuning.blockCacheBytes) = (min(writeBufferBytes, 4 << 20), 1 << 20)
+        (tuning.openFilesMax, tuning.hasHint, tuning.unmergedFilesMax) = (24, false, 20)
+        return tuning
+    }
 
     /// The caller destroys them with `rocksdb_options_destroy`.
     func makeOptions(for family: RocksFamily, cache: OpaquePointer?) throws(RocksError) -> OpaquePointer? {

@@ -19,6 +19,8 @@ struct SlotTable {
     private static let drawsMax = 1_000
     /// From here on a slot has orders. Below, sorting takes a hundred microseconds.
     static let largeMin = 1_024
+    /// From this size on, steady deletes must not keep a slot in memory, however few entries it has.
+    private static let heavyBytesMin: Int = 256 << 10
     /// What an entry takes in an order, whose blocks are two thirds full on average.
     private static let orderedBytes = 12
 
@@ -334,18 +336,21 @@ struct SlotTable {
     // MARK: Leaving
 
     /// Takes out what is in the database and was not looked at since the last time (CLOCK), and removals that the database knows.
-    /// What expires stays, to be found by its expiry.
     /// - Parameters:
     ///   - start: the step (`Buckets.scattered`) with which it begins.
     ///   - stored: the last batch that is there.
+    ///   - release: is given the expiry and key of an entry that is about to leave; false keeps it.
     /// - Returns: the step with which to go on; nil: the slot is done.
-    mutating func evict(from start: Int, countMax: Int, stored: UInt64, _ heap: inout Heap) -> Int? {
-        guard removedBy <= stored || orders != nil else { return nil }
+    mutating func evict(
+        from start: Int, countMax: Int, stored: UInt64, _ heap: inout Heap,
+        release: (Timestamp, UnsafeRawBufferPointer) -> Bool = { _, _ in true }
+    ) -> Int? {
+        guard removedBy <= stored || orders != nil || heapBytes >= Self.heavyBytesMin else { return nil }
         for _ in 0..<countMax / Self.bucketsPerStep where old.capacity > 0 { moveSome(&heap) }
         let end = min(start + countMax, current.capacity)
         for step in min(start, end)..<end {
             let index = current.scattered(step)
-            guard let entry = current[index], entry.isStored(stored), entry.expiry == nil else { continue }
+            guard let entry = current[index], entry.isStored(stored) else { continue }
             if entry.isRecent {
                 entry.isRecent = false
                 continue
@@ -354,6 +359,7 @@ struct SlotTable {
                 keepsRemovals = true
                 return nil
             }
+            if let expiry = entry.expiry, !release(expiry, entry.key) { continue }
             if !entry.isRemoval { isPartial = true }
             discard(entry, &heap)
             current.remove(at: index)

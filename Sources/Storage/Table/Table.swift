@@ -250,12 +250,16 @@ final class Table {
     // MARK: Leaving
 
     /// Looks at so many buckets for what may leave, until the table has no more than `bytesMax`.
-    func evict(bytesMax: Int, stored: UInt64, bucketsMax: Int) {
+    /// - Parameter release: is given the expiry and key of an entry that is about to leave; false keeps it.
+    func evict(
+        bytesMax: Int, stored: UInt64, bucketsMax: Int,
+        release: (Timestamp, UnsafeRawBufferPointer, Slot) -> Bool = { _, _, _ in true }
+    ) {
         var left = bucketsMax
         while bytes > bytesMax, left > 0, let slot = Slot(hand.slot) {
             let part = min(left, Self.evictionPart)
             let table = beginChange(of: slot)
-            let next = table.pointee.evict(from: hand.bucket, countMax: part, stored: stored, &heap)
+            let next = table.pointee.evict(from: hand.bucket, countMax: part, stored: stored, &heap) { release($0, $1, slot) }
             endChange(of: table)
             if !table.pointee.isWhole { hasOverflowed = true }
             left -= max(Self.slotCost, min(part, place(slot.index).pointee.capacity))

@@ -42,7 +42,7 @@ final class WriteBack: Sendable {
     private static let lookMilliseconds = 20
     /// Just before that it gets so much. It is slowed down little by little, since a halt lasts for a whole merge, many seconds,
     /// and where the log is full no write is answered meanwhile.
-    private static let slowestBytesPerMillisecond = 16 << 10
+    private static let slowestBytesPerMillisecond = 2 << 10
 
     /// A log that grows by less between two checks is quiet.
     private static let quietBytes: Int = 64 << 10
@@ -104,15 +104,14 @@ final class WriteBack: Sendable {
         _ database: RocksDatabase, after delay: Duration, noteRemovals: @escaping @Sendable (Int) -> Void,
         onRead: @escaping @Sendable (Int) -> Void, onFailure: @escaping @Sendable (StorageFailure) -> Void
     ) -> StoreError? {
-        thread.start(isPatient: true) { [self] in
+        thread.start(isPatient: tuning.rocks.isPatient) { [self] in
             hold(database, for: delay)
             let last = stored
             var work = WriteBackWork(
                 log: log, room: room, tuning: tuning,
                 noteRead: { [self] in
-                    noteRead(bytes: $0, onRead)
+                    pace(bytes: $0, database, onRead)
                     look(database)
-                    rest(milliseconds: $0 / Self.slowestBytesPerMillisecond * database.percentBehind / 100)
                 },
                 noteCheckpoint: { [self] in noteCheckpoint(stored: $0) },
                 mayGoOn: { [self] in mayGoOn(database) },
@@ -170,13 +169,30 @@ final class WriteBack: Sendable {
         return noted
     }
 
-    private func mustWait(_ state: State) -> Bool { state.noted - state.read > tuning.behindBytesMax / 4 * 5 }
+    private func mustWait(_ state: State) -> Bool {
+        state.noted - state.read > tuning.behindBytesMax + (tuning.behindSlackBytes ?? tuning.behindBytesMax / 4)
+    }
 
     /// RocksDB has all that was read.
     private func noteCheckpoint(stored: UInt64) {
         storedBatch.store(stored, ordering: .releasing)
         isTableFull.store(false, ordering: .relaxed)
         state.withLock { ($0.written, $0.waitedSeconds) = ($0.read, 0) }
+    }
+
+    /// Reports bytes as read, which makes room for writers. The further RocksDB is behind with merging, the longer that takes, and it
+    /// is done in small steps: so writers slow down, and do not stop.
+    private func pace(bytes: Int, _ database: RocksDatabase, _ onRead: (Int) -> Void) {
+        var left: Int = bytes
+        while left > 0 {
+            let percent: Int = state.withLock { $0.end == nil } ? database.percentBehind : 0
+            guard percent > 0 else { return noteRead(bytes: left, onRead) }
+            let perMillisecond: Int = Self.slowestBytesPerMillisecond * 100 * 100 / (percent * percent)
+            let step: Int = min(left, perMillisecond * Self.lookMilliseconds)
+            noteRead(bytes: step, onRead)
+            left -= step
+            rest(milliseconds: step / perMillisecond)
+        }
     }
 
     private func noteRead(bytes: Int, _ onRead: (Int) -> Void) {

@@ -114,6 +114,7 @@ final class DefectTests: XCTestCase {
     func test_withoutDefect_nothingIsFound() {
         let kinds: [Set<FaultKind>] = [
             [.partition], [.power, .crash], [.slow, .pause, .crash], [.rot, .relocation, .collection, .script],
+            [.cold, .collection, .script, .crash, .disk],
         ]
         for faults in kinds {
             var request = PlanRequest(seed: 0)

@@ -80,6 +80,10 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasChannels })
                 continue
             }
+            if kind == .cold {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasColdEntries })
+                continue
+            }
             if kind == .loss {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.packetLossPermille > 0 })
                 continue
@@ -102,7 +106,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async: []
+        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold: []
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

@@ -74,11 +74,24 @@ final class TableEvictionTests: XCTestCase {
         XCTAssertFalse(isThere(1, table))
     }
 
-    func test_evict_whatExpires_stays() {
+    func test_evict_whatExpires_leavesOnlyWhenReleased() {
         let table = Table()
-        table.put(entry(1, expiry: 9), key: [1], in: Self.slot, batch: 1)
-        evict(table, stored: 1, rounds: 3)
+        for key in UInt8(1)...2 { table.put(entry(1, expiry: 9), key: [key], in: Self.slot, batch: 1) }
+        table.evict(bytesMax: 0, stored: 1, bucketsMax: 2_048) { expiry, key, slot in
+            XCTAssertEqual(expiry.milliseconds, 9)
+            XCTAssertEqual(slot, Self.slot)
+            return key[0] == 2
+        }
         XCTAssertEqual(table.expiries(in: Self.slot, from: Timestamp(milliseconds: 0), countMax: 9).map(\.key), [[1]])
-        XCTAssertTrue(table.isWhole(Self.slot))
+    }
+
+    func test_evict_ofFewLargeEntriesUnderSteadyRemovals_takesThemOut() {
+        let table = Table()
+        for key in UInt8(1)...20 { table.put(entry(1, bytes: 100_000), key: [key], in: Self.slot, batch: 1) }
+        for batch in UInt64(3)...6 {
+            table.remove(key: [UInt8(batch)], in: Self.slot, batch: batch)
+            evict(table, stored: batch - 1, rounds: 1)
+        }
+        XCTAssertFalse(isThere(20, table))
     }
 }

@@ -10,6 +10,8 @@ import TorcModel
 /// known. Every slot is looked at once in a second (`ExpiryRound`), so an expired entry is gone about a second later; those of
 /// databases and large ones in every tick. A flood takes longer: in one tick up to `slotsMax` slots are read, and up to `entriesMax`
 /// entries removed, be they of one slot or of many.
+///
+/// Cold entries take two ticks: the store fetches them in one, and they are removed in the next, before they can leave memory again.
 final class Expirer {
     private static let tick = Duration.milliseconds(50)
     /// Slots from which something is removed in one tick.
@@ -17,18 +19,24 @@ final class Expirer {
     fileprivate static var entriesMax: Int { 2_048 }
     /// Entries of one slot that may be removed in one tick, however many slots wait.
     private static let shareMin = 64
+    /// Cold entries that are fetched at a time. Every member reads each from its disk, and clients' writes queue behind that.
+    private static let fetchedMax: Int = 1_024
 
     private unowned let host: any HousekeepingHost
     private let settings: ReplicatorSettings
     private let store: any Store
     private let census: SlotCensus
+    private let coldStore: (any ColdStore)?
     private var expiries: ExpiryRound = ExpiryRound()
+    /// Slots whose expired cold entries are being fetched, and how many at most. They count as `isExpiring`.
+    private var fetching: [(slot: Slot, count: Int)] = []
 
     init(host: any HousekeepingHost, census: SlotCensus) {
         self.host = host
         self.census = census
         settings = host.settings
         store = host.store
+        coldStore = store as? any ColdStore
     }
 
     var removed: UInt64 { expiries.removed }
@@ -52,17 +60,45 @@ final class Expirer {
         for slot in expiries.urgent where census.expiries.mayHaveExpired(slot, at: host.wallTime) {
             noticeExpired(in: host.replica(slot))
         }
+        if !fetching.isEmpty { removeFetched() }
         guard !expiries.isEmpty else { return }
         var taken = 0
         var left = Self.entriesMax
         let turn = expiries.first(Self.slotsMax).map(host.replica)
         for replica in turn where left > 0 {
             replica.isExpiring = false
-            left -= removeExpired(of: replica, share: left / (turn.count - taken))
+            let share: Int = left / (turn.count - taken)
+            left -= max(removeExpired(of: replica, share: share), fetchExpired(of: replica, share: share))
             taken += 1
         }
         expiries.removeFirst(taken)
         for replica in turn.prefix(taken) { noticeExpired(in: replica) }
+    }
+
+    /// - Returns: how many entries were asked for.
+    private func fetchExpired(of replica: Replica, share: Int) -> Int {
+        guard let coldStore, let soonest = coldStore.soonestColdExpiry(in: replica.slot), soonest <= host.wallTime,
+            host.mayDoHousekeeping(in: replica), !settings.has(.neverExpireCold)
+        else { return 0 }
+        let count: Int = min(max(share, 1), Self.fetchedMax - fetching.reduce(0) { $0 + $1.count })
+        guard count > 0 else { return 0 }
+        coldStore.fetchExpired(in: replica.slot, through: host.wallTime, countMax: count)
+        replica.isExpiring = true
+        fetching.append((replica.slot, count))
+        return count
+    }
+
+    private func removeFetched() {
+        for item in exchange(&fetching, with: []) {
+            guard coldStore?.isFetchingExpired(in: item.slot) != true else {
+                fetching.append(item)
+                continue
+            }
+            let replica: Replica = host.replica(item.slot)
+            replica.isExpiring = false
+            _ = removeExpired(of: replica, share: item.count)
+            noticeExpired(in: replica)
+        }
     }
 
     /// Not every slot: a small one is read whole to find what expires.
@@ -90,7 +126,7 @@ final class Expirer {
                 found = try store.expiries(in: replica.slot, from: replica.soonestExpiry, countMax: max(count, Self.shareMin))
             }
             for expiry in found.prefix(while: { $0.at <= host.wallTime }) { remove(expiry, from: replica) }
-            replica.soonestExpiry = found.first?.at ?? .max
+            replica.soonestExpiry = min(found.first?.at ?? .max, coldStore?.soonestColdExpiry(in: replica.slot) ?? .max)
             return found.count
         } catch {
             host.fail(error)

@@ -16,6 +16,7 @@ extension Replicator {
             let primary = replica.configuration?.primary, primary != me
         {
             acknowledge(replica, to: primary.node)
+            if cold.isOn { applyDeferredCommit(of: replica) }
         }
     }
 
@@ -46,7 +47,7 @@ extension Replicator {
         if isAlone(replica) { return answerAlone(replica, leadership) }
         let reached = reached(replica, leadership)
         if let committed = reached.majority, committed > replica.log.commit {
-            advanceCommit(of: replica, to: committed)
+            advanceCommit(of: replica, to: applicable(of: replica, committed: committed))
             untold.insertCommit(of: replica.slot)
         }
         if reached.least >= replica.log.commit, untold.hasCommit(of: replica.slot) || leadership.isAnyLeftUnsettled {

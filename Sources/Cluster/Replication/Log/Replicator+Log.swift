@@ -217,6 +217,7 @@ extension Replicator {
     func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry? { tableEntry(key, in: replica.slot) }
 
     func tableEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
+        if cold.isAttempting, key.withUnsafeBytes({ misses($0, in: slot) }) { return nil }
         do {
             return try store.entry(in: slot, key: key)
         } catch {

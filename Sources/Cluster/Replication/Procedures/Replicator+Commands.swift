@@ -54,7 +54,7 @@ extension Replicator {
         defer { view.draft.end() }
         view.verifiesEntries = false
         // Large replies go as procedures, where `Limits.heldReadBytesMax` bounds them.
-        guard let result = runner.run(command, on: view), result.withMessages == nil, failure == nil,
+        guard let result = attempt({ runner.run(command, on: view) }) ?? nil, result.withMessages == nil, failure == nil,
             result.reply.count <= Limits.largeValueBytes
         else { return false }
         see(ReplyView(result.reply, version: replica.log.position, lookups: result.lookups))
@@ -76,6 +76,7 @@ extension Replicator {
         defer { draft.end() }
         return withUnsafeTemporaryAllocation(of: ReplyView.self, capacity: Self.aheadMax) { replies in
             var (count, replyBytes, withMessages): (Int, Int, [UInt8]?) = (0, 0, nil)
+            beginAttempt()
             while count < min(requests.count, replies.count), requests[count].slot == slot,
                 case .command(let command) = requests[count].kind, let result = runner.run(command, on: view)
             {
@@ -86,9 +87,9 @@ extension Replicator {
                 (count, replyBytes, withMessages) = (count + 1, replyBytes + copy.count, result.withMessages)
                 guard result.wasQuick, replyBytes + draft.changedBytes < Self.sharedDraftBytesMax else { break }
             }
-            guard count > 0, failure == nil else { return 0 }
+            if count > 0, failure == nil, draft.changedBytes > 0 { finishDraft(of: replica) }
+            guard endAttempt(), count > 0, failure == nil else { return 0 }
             if draft.changedBytes > 0 {
-                finishDraft(of: replica)
                 applyDraft(to: replica)
                 pass(replica, to: version)
             }

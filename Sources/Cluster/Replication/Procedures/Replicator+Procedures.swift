@@ -106,7 +106,7 @@ extension Replicator {
         let answer = run(procedure, as: nil, replica.log.position, replica, on: snapshot, isPlainRead: true)
         view.snapshot = nil
         guard failure == nil else { return .unavailable(failureReason) }
-        if let snapshot, case .written(.reply(let reply?)) = answer, ProcedureReply(reply).sequel == nil {
+        if let snapshot, !hasMissed, case .written(.reply(let reply?)) = answer, ProcedureReply(reply).sequel == nil {
             procedures.snapshots.remove(snapshot)
         }
         return outcome(ofRead: answer, replica)
@@ -140,7 +140,7 @@ extension Replicator {
     /// The same where nobody has to be asked; nil: somebody has.
     func readAtOnce(_ procedure: Procedure, in slot: Slot) -> Outcome? {
         guard mayReadAtOnce(slot, .quorum), procedure.isOf(slot), !procedures.isTurnLong() else { return nil }
-        let outcome: Outcome = read(procedure, of: replica(slot))
+        guard let outcome = attempt({ read(procedure, of: replica(slot)) }) else { return nil }
         if case .refused = outcome, procedures.long.overrun == slot { return nil }
         return outcome
     }

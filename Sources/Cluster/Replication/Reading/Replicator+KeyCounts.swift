@@ -1,14 +1,16 @@
 import TorcModel
 
-/// How many keys there are. What has expired does not count, removed or not; only where thousands expire at the same time some do, until
-/// they are removed.
+/// How many keys there are. What has expired does not count, removed or not; only cold entries do, and some where thousands expire at
+/// the same time, until they are removed.
 extension Replicator {
     /// Entries that are looked at to count what has expired.
     private static let countedMax = 20_000
     /// The same, where their names have to be looked at.
     private static let sortedMax = 2_000
 
-    func countExpiries(in slot: Slot) -> Int { store.expiryCount(in: slot, through: Timestamp(milliseconds: .max)) }
+    func countExpiries(in slot: Slot) -> Int {
+        store.expiryCount(in: slot, through: Timestamp(milliseconds: .max)) + (cold.store?.coldExpiryCount(in: slot) ?? 0)
+    }
 
     /// Of database 0, and of the one that lives in the slot.
     private func expiredKeys(of replica: Replica) -> (zero: UInt64, database: UInt64) {

@@ -8,7 +8,7 @@ extension Replicator {
     /// complete, else where this node decides alone for the slot and has committed all that it has of it.
     /// - Returns: nil: it is to be sent to the primary.
     func readAtOnce(_ key: [UInt8], in slot: Slot, _ consistency: Consistency) -> Outcome? {
-        mayReadAtOnce(slot, consistency) ? readEntry(key, in: slot) : nil
+        mayReadAtOnce(slot, consistency) ? attempt { readEntry(key, in: slot) } : nil
     }
 
     @inline(__always)
@@ -136,17 +136,15 @@ extension Replicator {
     /// after. It is answered once those writes are committed, and once a majority has confirmed, since now, that no
     /// later epoch can have begun.
     func startRead(
-        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership
+        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, isAttempt: Bool = false
     ) {
-        if mayAnswerEarly(request, in: replica), let outcome = snapshot(for: request, of: replica) {
-            return respond(.outcome(outcome), to: request.number, at: origin)
-        }
-        unsent.hurry(replica.slot, now: now)
+        let isEarly: Bool = mayAnswerEarly(request, in: replica)
         guard reads.single.bytes < Limits.heldReadBytesMax else {
             return respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
         }
-        let outcome: Outcome? = snapshot(for: request, of: replica)
+        guard let outcome = attempt(if: isAttempt, { snapshot(for: request, of: replica) }) else { return }
         if case .refused = outcome, hasOverrun(request) { return beginLongCommand(request, from: origin, leadership) }
+        if isEarly, let outcome { return respond(.outcome(outcome), to: request.number, at: origin) }
         awaitConfirmation(of: request, from: origin, replica, leadership, outcome: outcome)
     }
 
@@ -154,6 +152,7 @@ extension Replicator {
     func awaitConfirmation(
         of request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, outcome: Outcome?
     ) {
+        unsent.hurry(replica.slot, now: now)
         let after = has(.readUncommitted) ? .zero : pendingWrite(beneath: request, of: replica)
         reads.single.append(
             WaitingRead(

@@ -14,7 +14,7 @@ extension Replicator {
             for (request, address) in zip(requests, addresses) {
                 let id = RequestID(origin: run.origin, number: address.number)
                 if !begin(request, address, as: id, from: peer, origin, &reads) {
-                    take(ForwardedRequest(request, address, as: id), from: origin)
+                    admit(ForwardedRequest(request, address, as: id), from: origin)
                 }
             }
         }
@@ -26,7 +26,8 @@ extension Replicator {
         _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, from peer: PeerConnection, _ origin: Origin,
         _ reads: inout ReadGroup?
     ) -> Bool {
-        guard let replica = replicasBySlot[request.slot.index], replica.epoch == address.epoch, replica.leadership != nil
+        guard let replica = replicasBySlot[request.slot.index], replica.epoch == address.epoch, replica.leadership != nil,
+            !isBehindParked(address.lane, of: origin, in: request.slot)
         else { return false }
         guard !request.isWrite else {
             // It may have been sent again meanwhile, by another way.
@@ -140,6 +141,7 @@ extension ForwardedRequest {
     fileprivate init(_ request: RequestView, _ address: RequestRun.Address, as id: RequestID) {
         self.init(
             number: address.number, request: id, slot: request.slot, epoch: address.epoch, firstEpoch: address.epoch,
-            isResend: false, consistency: request.consistency, key: request.keyOfOperation, operation: request.operation)
+            isResend: false, consistency: request.consistency, key: request.keyOfOperation, operation: request.operation,
+            lane: address.lane)
     }
 }

@@ -5,25 +5,28 @@ import TorcWire
 /// Requests at the node that shall serve them: the primary, or for reads at `one` any complete member.
 extension Replicator {
     /// A request of this node's own coordinator.
-    package func onLocal(_ request: ForwardedRequest) { take(request, from: .coordinator) }
+    package func onLocal(_ request: ForwardedRequest) { admit(request, from: .coordinator) }
 
     func onForwarded(_ request: ForwardedRequest, from node: NodeID) {
         guard let session = session(with: node) else { return }
-        take(request, from: Origin(session: session))
+        admit(request, from: Origin(session: session))
     }
 
-    func take(_ request: ForwardedRequest, from origin: Origin) {
+    /// - Parameter isAttempt: do nothing if it needs a cold key, and leave that in `cold.misses`.
+    func take(_ request: ForwardedRequest, from origin: Origin, isAttempt: Bool = false) {
         let replica = replica(request.slot)
         guard failure == nil else {
             return respond(.outcome(.unavailable(failureReason)), to: request.number, at: origin)
         }
         if request.consistency == .one, !request.operation.isWrite, mayShow(replica) {
+            if isAttempt { beginAttempt() }
             let outcome: Outcome =
                 if case .procedure(let procedure) = request.operation {
                     readCopy(procedure, of: replica)
                 } else {
                     read(request, of: replica)
                 }
+            guard endAttempt() else { return }
             return respond(.outcome(outcome), to: request.number, at: origin)
         }
         if request.epoch > replica.epoch { return holdEarly(request, from: origin, replica) }
@@ -48,9 +51,9 @@ extension Replicator {
             procedures.holding.insert(request.slot)
             hold(request, from: origin, leadership)
         } else if request.operation.isWrite {
-            write(request, from: origin, replica, leadership)
+            write(request, from: origin, replica, leadership, isAttempt: isAttempt)
         } else {
-            startRead(request, from: origin, replica, leadership)
+            startRead(request, from: origin, replica, leadership, isAttempt: isAttempt)
         }
     }
 

@@ -46,6 +46,7 @@ final class PeerConnection {
     /// Whether it takes several in one message (`PeerFeatures.requestRuns`).
     var takesRuns = false
     var takesCommandsInRuns: Bool = false
+    var takesLanes: Bool = false
     /// Those that are gathered for it; nil: there are none.
     var requests: SentRequests?
     /// What the last of them took that were sent together.

@@ -25,7 +25,8 @@ extension Replicator {
             if entry.version > replica.log.position { self.append(CollectionOfOne(entry), to: replica) }
         }
         if append.commit > replica.log.commit {
-            advanceCommit(of: replica, to: append.commit, isSettled: append.stable >= append.commit)
+            advanceCommit(
+                of: replica, to: applicable(of: replica, committed: append.commit), isSettled: append.stable >= append.commit)
         }
         if append.stable > replica.log.start { trim(replica, through: append.stable) }
     }

@@ -12,6 +12,7 @@ extension Replicator {
         peers.connect(peer, to: member, now: self.now)
         peer.takesRuns = features(member.node).contains(.requestRuns)
         peer.takesCommandsInRuns = features(member.node).contains(.commandRuns)
+        peer.takesLanes = features(member.node).contains(.largeJobsAndCaches)
         if !has(.countEarlierConnections) { peer.confirmedRound = 0 }
         suspicions.end(member)
         if isStopping { send(.stopping, to: member.node) }

@@ -4,6 +4,7 @@ extension Replicator {
     package func endTurn() {
         if rounds.subject != nil { endRoundIfCommitted() }
         if !census.flushing.isEmpty, let time = flushCollector.nextStepAt, time <= now { flushCollector.step() }
+        if cold.isOn { resumeParked() }
         if let time = collector.nextStepAt, time <= now { collector.step() }
         if let time = locks.nextStepAt, time <= now { workOffLocks() }
         if let time = procedures.long.nextStepAt, time <= now { stepLongCommands() }
@@ -29,6 +30,7 @@ extension Replicator {
     private func workOffTurn() {
         repeat {
             if !acknowledged.isEmpty { answerAcknowledged() }
+            if cold.isOn { resumeParked() }
             drainLoopback()
             if procedures.waiters.isAnyDue { wakeWaiters() }
             if reads.areDue { answerReads() }

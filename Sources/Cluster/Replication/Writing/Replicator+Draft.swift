@@ -41,6 +41,7 @@ extension Replicator {
     @discardableResult
     func finishDraft(of replica: Replica, findsGarbage: Bool = true) -> Bool {
         let draft = view.draft
+        guard !cold.isAttempting || completeAttempt(of: draft, in: replica) else { return false }
         note(draft.events, draft.version, in: replica)
         if procedures.waiters.areAny(in: replica.slot) {
             draft.forEachChanged { procedures.waiters.noteChange(of: $0.name, in: replica.slot) }

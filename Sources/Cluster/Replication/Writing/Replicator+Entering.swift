@@ -13,12 +13,14 @@ extension Replicator {
     func enter(_ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin) -> LogEntry? {
         guard let replica = replicasBySlot[request.slot.index], takesData(replica),
             case let isEarly = mayAnswerEarly(request, in: replica), isEarly || isLedSteadily(replica),
-            let leadership = replica.leadership, leadership.phase == .open, hasRoom(replica),
-            let version = replica.log.position.next(in: replica.epoch),
-            // Who waits for all members may be answered long after the commit.
-            let (entry, answer) = makeEntry(
-                for: request, as: id, isOfPrimary: request.consistency != .all && origin == .coordinator, version, replica)
+            let leadership = replica.leadership, leadership.phase == .open, hasRoom(replica), !mustAwaitAdmission(replica),
+            let version = replica.log.position.next(in: replica.epoch)
         else { return nil }
+        beginAttempt()
+        // Who waits for all members may be answered long after the commit.
+        let made: (entry: LogEntry, answer: BriefAnswer)? = makeEntry(
+            for: request, as: id, isOfPrimary: request.consistency != .all && origin == .coordinator, version, replica)
+        guard endAttempt(), let (entry, answer) = made else { return nil }
         let write: WaitingWrite = WaitingWrite(
             version: version, timestamp: wallTime, answer: answer, number: number, consistency: request.consistency,
             isOfCommandView: request.isCommand, origin: origin, since: now)
@@ -41,7 +43,7 @@ extension Replicator {
             guard value.count <= LogEntry.smallValueBytesMax, mayReplaceUnseen(request.key, in: replica) else { return nil }
             if notesEvents {
                 let events: [NameEvent] = eventsOfSet(request.key, in: replica)
-                guard failure == nil else { return nil }
+                guard failure == nil, endAttempt() else { return nil }
                 note(events, version, in: replica)
             }
             let entry: LogEntry = LogEntry(

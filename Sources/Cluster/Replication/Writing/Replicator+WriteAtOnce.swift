@@ -37,7 +37,7 @@ extension Replicator {
         let replica = replica(slot)
         guard takesData(replica), let version = replica.log.position.next(in: replica.epoch) else { return nil }
         if case .procedure(let procedure) = operation { return runAtOnce(procedure, version, replica) }
-        let computation = compute(operation, key, version, replica)
+        guard let computation = attempt({ compute(operation, key, version, replica) }) else { return nil }
         guard failure == nil else { return .unavailable(failureReason) }
         let entry = LogEntry(
             version: version, request: RequestID(own: version), timestamp: wallTime, key: key,
@@ -50,13 +50,13 @@ extension Replicator {
 
     private func runAtOnce(_ procedure: Procedure, _ version: Version, _ replica: Replica) -> Outcome? {
         defer { view.draft.end() }
+        beginAttempt()
         let answer = run(procedure, as: nil, version, replica)
+        if case .written = answer, failure == nil { finishDraft(of: replica) }
+        guard endAttempt() else { return nil }
         guard failure == nil else { return .unavailable(failureReason) }
         if case .refused = answer, procedures.long.overrun == replica.slot { return nil }
-        if case .written = answer {
-            finishDraft(of: replica)
-            applyDraft(to: replica)
-        }
+        if case .written = answer { applyDraft(to: replica) }
         guard failure == nil else { return .unknown(failureReason) }
         pass(replica, to: version)
         return Outcome(answer, version: version, timestamp: wallTime)
@@ -86,14 +86,15 @@ extension Replicator {
         }
     }
 
-    /// The same where a disk has to be asked for what is there.
+    /// The same with copies of the request and of what is there.
     /// - Returns: nil: it is to be sent to the primary.
     func carryOutAtOnce(_ request: RequestView) -> Outcome? {
         guard !request.isCommand else { return nil }
         if request.isWrite {
             return isSole(request.slot) ? writeAtOnce(request.operation, key: Array(request.key), in: request.slot) : nil
         }
-        return mayReadAtOnce(request.slot, request.consistency) ? readEntry(Array(request.key), in: request.slot) : nil
+        return mayReadAtOnce(request.slot, request.consistency)
+            ? attempt { readEntry(Array(request.key), in: request.slot) } : nil
     }
 
     /// - Returns: the version of what is written; nil: nothing is.
@@ -107,6 +108,7 @@ extension Replicator {
         else { return nil }
         var expiry: Timestamp?
         let entry = PlainEntry(value: value, version: version, timestamp: wallTime)
+        if notesEvents, cold.isOn, isCold(key, in: slot) { return nil }
         let events: [NameEvent]? = notesEvents ? eventsOfSet(key, in: replica) : nil
         guard failure == nil, exchange(entry, key: key, in: replica, expiry: &expiry) else { return nil }
         if events != nil { note(events, version, in: replica) }

@@ -10,7 +10,7 @@ import TorcWire
 /// client was told that it did not.
 extension Replicator {
     func write(
-        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership
+        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, isAttempt: Bool = false
     ) {
         if let known = replica.requests?.find(request.request), !has(.applyTwice) {
             let answer = answer(of: known, key: request.key, replica)
@@ -24,7 +24,7 @@ extension Replicator {
             let reason = "slot \(request.slot) has used up the versions of its epoch"
             return respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
         }
-        let (entry, answer) = makeEntry(for: request, version, replica)
+        guard let (entry, answer) = attempt(if: isAttempt, { makeEntry(for: request, version, replica) }) else { return }
         guard failure == nil else {
             return respond(.outcome(.unavailable(failureReason)), to: request.number, at: origin)
         }

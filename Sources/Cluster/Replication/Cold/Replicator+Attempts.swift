@@ -1,0 +1,64 @@
+import TorcEngine
+import TorcModel
+
+/// An *attempt* computes a request without waiting for the disk. A cold key reads as missing and is noted, and the computation goes on
+/// to find the other keys that it needs.
+///
+/// Invariant: nothing of an attempt that has missed a key is logged, applied or shown. A request changes nothing before `finishDraft`,
+/// so there is nothing to undo.
+extension Replicator {
+    /// Starts an attempt, if any entry may be cold. `endAttempt` must follow before the table is changed.
+    @inline(__always)
+    func beginAttempt() {
+        guard cold.isOn else { return }
+        cold.isAttempting = true
+        if !cold.misses.isEmpty { cold.misses = [] }
+    }
+
+    /// - Returns: false if the attempt has missed a key, so that its result must be dropped.
+    @inline(__always)
+    func endAttempt() -> Bool {
+        guard cold.isAttempting else { return true }
+        cold.isAttempting = false
+        return cold.misses.isEmpty || has(.takeColdForMissing)
+    }
+
+    var hasMissed: Bool { cold.isAttempting && !cold.misses.isEmpty }
+
+    /// - Returns: nil if `body` has missed a key.
+    @inline(__always)
+    func attempt<Result>(if isAllowed: Bool = true, _ body: () -> Result) -> Result? {
+        if isAllowed { beginAttempt() }
+        let result: Result = body()
+        return endAttempt() ? result : nil
+    }
+
+    /// During an attempt: notes the key if it is cold.
+    @inline(never)
+    func misses(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        guard isCold(key, in: slot) else { return false }
+        cold.misses.append(Array(key))
+        return true
+    }
+
+    func isCold(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool { !store.look(in: slot, at: key) { _ in } }
+
+    /// The last step of an attempt that writes. It also needs the entries that the draft replaces unread, where they may own
+    /// pages or have been flushed, or where the write goes into the table at once.
+    /// - Returns: true if no key was missed. The attempt is over then, and later reads wait for the disk.
+    @inline(never)
+    func completeAttempt(of draft: Draft, in replica: Replica) -> Bool {
+        let isApplied: Bool = mayPassLog(in: replica.slot) && isSole(replica.slot)
+        if isApplied || mustSeeHeads(replica) || mayBeFlushing(replica.slot) || draft.makesPages {
+            draft.forEachChanged { entry in
+                guard isApplied || Database(of: entry.name, in: replica.slot) != nil,
+                    replica.log.lastPending(of: entry.name) == nil
+                else { return }
+                _ = misses(entry.name, in: replica.slot)
+            }
+        }
+        guard cold.misses.isEmpty || has(.takeColdForMissing) else { return false }
+        cold.isAttempting = false
+        return true
+    }
+}

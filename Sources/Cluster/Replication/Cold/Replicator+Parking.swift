@@ -1,0 +1,193 @@
+import TorcBase
+import TorcModel
+import TorcWire
+
+/// The gate in front of `take` at a node that is beyond its memory. A request is *parked* here while threads fetch its cold keys, and
+/// a write also while the node is overloaded.
+///
+/// Invariant: requests of one connection and slot pass the gate in the order in which they came. Nothing has been done with a parked
+/// request, so to the rest of replication it is as if the network had delayed it.
+///
+/// Writes wait before the log, not in it. There they could not be refused any more, and once the queue outgrew the request timeout
+/// every write would be carried out too late to be acknowledged.
+extension Replicator {
+    /// Pending writes of one slot at which no more are admitted: its other members may be the slow ones.
+    static let admittedWritesPerSlotMax: Int = 512
+    /// After so many fetches a request reads on the loop. A collection needs one for each level of its trees.
+    private static let roundsMax: Int = 32
+    /// Requests of one connection whose declared keys are fetched together.
+    private static let lookAheadMax: Int = 64
+
+    private enum Obstacle {
+        case fetch(UInt64)
+        case overload
+    }
+
+    package var parkedCount: Int { cold.parked.count }
+    package var parkedRefusals: UInt64 { cold.refusedCount }
+
+    /// Takes up a request that has just arrived.
+    @inline(__always)
+    func admit(_ request: ForwardedRequest, from origin: Origin) {
+        if cold.isOn {
+            takeOrPark(HeldRequest(request: request, origin: origin, since: now))
+        } else {
+            take(request, from: origin)
+        }
+    }
+
+    /// Whether the connection has a parked request in the slot, which its later ones must not pass.
+    @inline(__always)
+    func isBehindParked(_ lane: Lane, of origin: Origin, in slot: Slot) -> Bool { cold.isOn && queue(lane, origin, slot) != nil }
+
+    /// Whether a write that has just arrived must wait for admission.
+    @inline(__always)
+    func mustAwaitAdmission(_ replica: Replica) -> Bool {
+        cold.isOn && (!cold.parked.awaitingAdmission.isEmpty || isOverloaded(replica))
+    }
+
+    @inline(never)
+    private func queue(_ lane: Lane, _ origin: Origin, _ slot: Slot) -> ParkedRequests.Queue? {
+        cold.parked.count == 0 || has(.passParkedRequests) ? nil : cold.parked[ParkedRequests.Key(origin, lane, slot)]
+    }
+
+    @inline(never)
+    private func isOverloaded(_ replica: Replica) -> Bool {
+        replica.log.pendingCount >= Self.admittedWritesPerSlotMax || cold.store?.isOverloaded == true
+    }
+
+    private func takeOrPark(_ item: HeldRequest) {
+        let request: ForwardedRequest = item.request
+        let key: ParkedRequests.Key = ParkedRequests.Key(item.origin, request.lane, request.slot)
+        let isBehind: Bool = isBehindParked(request.lane, of: item.origin, in: request.slot)
+        let isLate: Bool = !isBehind && needsAdmission(request) && mustAwaitAdmission(replica(request.slot))
+        if !isBehind, !isLate, tryToTake(item, mayDrop: true) { return }
+        guard cold.parked.count < Limits.requestsInFlightMax else { return refuseParked(item) }
+        let queue: ParkedRequests.Queue = cold.parked.append(item, to: key)
+        guard queue.requests.count == 1 else { return }
+        if let obstacle = isLate ? .overload : fetchMisses(of: queue) {
+            enlist(queue, obstacle)
+        } else {
+            workOff(queue)
+        }
+    }
+
+    /// A write that comes again may only want its answer, and the node's own writes keep the ring going.
+    private func needsAdmission(_ request: ForwardedRequest) -> Bool {
+        request.operation.isWrite && !request.isResend && request.lane != .own && replica(request.slot).leadership != nil
+    }
+
+    /// - Returns: false if nothing was done, because the keys in `cold.misses` are cold.
+    private func tryToTake(_ item: HeldRequest, mayDrop: Bool) -> Bool {
+        let isRelocation: Bool = if case .relocation = item.request.operation { true } else { false }
+        cold.misses = []
+        take(item.request, from: item.origin, isAttempt: mayDrop && !isRelocation)
+        return cold.misses.isEmpty || has(.takeColdForMissing)
+    }
+
+    // MARK: Fetching
+
+    /// Fetches what the first request has missed. The first time it adds the declared keys, also of the requests behind it.
+    /// - Returns: nil if the store cannot fetch. The request will read on the loop then.
+    private func fetchMisses(of queue: ParkedRequests.Queue) -> Obstacle? {
+        var names: [[UInt8]] = Swift.exchange(&cold.misses, with: [])
+        if queue.rounds == 0 {
+            for index in 0..<min(queue.requests.count, Self.lookAheadMax) {
+                names += declaredNames(of: queue.requests[index].request).filter { name in
+                    name.withUnsafeBytes { isCold($0, in: queue.key.slot) }
+                }
+            }
+        }
+        var seen: Set<[UInt8]> = []
+        let fetch: UInt64? = cold.store?.fetch(names.filter { seen.insert($0).inserted }, in: queue.key.slot)
+        queue.rounds = fetch == nil ? Self.roundsMax : queue.rounds + 1
+        return fetch.map(Obstacle.fetch)
+    }
+
+    private func declaredNames(of request: ForwardedRequest) -> [[UInt8]] {
+        switch request.operation {
+        case .get, .write: [request.key]
+        case .procedure(let procedure): procedure.isOf(request.slot) ? procedures.runner?.declaredNames(of: procedure) ?? [] : []
+        case .query, .batch, .transaction, .relocation: []
+        }
+    }
+
+    // MARK: Going on
+
+    private func enlist(_ queue: ParkedRequests.Queue, _ obstacle: Obstacle) {
+        switch obstacle {
+        case .fetch(let number):
+            queue.fetch = number
+            cold.parked.fetching.append(queue)
+        case .overload: cold.parked.awaitingAdmission.append(queue)
+        }
+    }
+
+    /// Takes up the queue's requests until one has to wait.
+    private func workOff(_ queue: ParkedRequests.Queue) {
+        while let item = queue.requests.first {
+            // The coordinator of a closed session has sent it again.
+            if item.origin == .coordinator || peers[item.origin] != nil, let obstacle = obstacle(to: item, firstOf: queue) {
+                return enlist(queue, obstacle)
+            }
+            cold.parked.removeFirst(of: queue)
+        }
+    }
+
+    /// - Returns: nil if the request has been dealt with.
+    private func obstacle(to item: HeldRequest, firstOf queue: ParkedRequests.Queue) -> Obstacle? {
+        guard !isOverdue(item) else {
+            refuseParked(item)
+            return nil
+        }
+        if needsAdmission(item.request), isOverloaded(replica(queue.key.slot)) { return .overload }
+        while !tryToTake(item, mayDrop: queue.rounds < Self.roundsMax) {
+            if let obstacle = fetchMisses(of: queue) { return obstacle }
+        }
+        return nil
+    }
+
+    /// At the end of each turn, and again when that has committed writes.
+    func resumeParked() {
+        guard let store = cold.store else { return }
+        let (parked, fetched): (ParkedRequests, UInt64) = (cold.parked, store.takeFetched())
+        while parked.fetching.first?.fetch ?? .max <= fetched, let queue = parked.fetching.popFirst() { workOff(queue) }
+        for _ in 0..<parked.awaitingAdmission.count {
+            guard !store.isOverloaded, let queue = parked.awaitingAdmission.popFirst() else { break }
+            workOff(queue)
+        }
+    }
+
+    // MARK: Giving up
+
+    /// A request that is taken up later than this may not be answered before its coordinator gives up.
+    private func isOverdue(_ item: HeldRequest) -> Bool { age(of: item) >= settings.requestTimeout / 4 * 3 }
+
+    private func refuseParked(_ item: HeldRequest) {
+        cold.refusedCount += 1
+        let reason: String =
+            isStuck(replica(item.request.slot))
+            ? "writes of slot \(item.request.slot) wait for their majority"
+            : "the disk of \(me.node) cannot keep up; send less at a time, or give the nodes more -memory"
+        respond(.outcome(.busy(reason)), to: item.request.number, at: item.origin)
+    }
+
+    /// Every tick.
+    func watchParked() {
+        cold.isOn = cold.store?.isBeyondMemory ?? false
+        let parked: ParkedRequests = cold.parked
+        refuseOverdue(in: &parked.fetching)
+        refuseOverdue(in: &parked.awaitingAdmission)
+    }
+
+    private func refuseOverdue(in list: inout Deque<ParkedRequests.Queue>) {
+        for _ in 0..<list.count {
+            guard let queue = list.popFirst() else { break }
+            while let item = queue.requests.first, isOverdue(item) {
+                refuseParked(item)
+                cold.parked.removeFirst(of: queue)
+            }
+            if !queue.requests.isEmpty { list.append(queue) }
+        }
+    }
+}
