@@ -16,6 +16,7 @@ static const unsigned char page[] = {
 #embed "page/ring.js" suffix(,)
 #embed "page/charts.js" suffix(,)
 #embed "page/nodes.js" suffix(,)
+#embed "page/databases.js" suffix(,)
 #embed "page/key.js" suffix(,)
 #embed "page/stream.js" suffix(,)
 #embed "page/main.js" suffix(,)

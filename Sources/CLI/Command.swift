@@ -11,6 +11,7 @@ enum Command: Equatable {
     case status(StatusQuestion)
     /// What a change would move; `none`: what moves now.
     case plan(RingChange)
+    case databases
     case replicas
     case pins
     case ring
@@ -34,7 +35,7 @@ enum Command: Equatable {
     private static let ownNames = [
         "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
         "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
-        "RESTORE", "SECRET", "HELP", "EXIT", "QUIT",
+        "RESTORE", "DATABASES", "SECRET", "HELP", "EXIT", "QUIT",
     ]
 
     /// Names that can be typed, for completion.
@@ -77,6 +78,7 @@ enum Command: Equatable {
         STATUS -details              … with everything that waits, a line each
         STATUS -wait settled         waits until every node is there and has all that it should have; -timeout 5m bounds it,
         STATUS -wait settled -nodes 3  … and until the ring has three nodes
+        DATABASES                    each database's keys, bytes, limit, hit rate and leader; each node's memory, disk and errors
         WATCH                        how far joins, departures and repairs have come, until nothing is under way
         HISTORY                      what became of the ring: nodes that came and went, and settings
         QUERY n                      how the ring was after change n of it; -1: after the latest
@@ -171,6 +173,7 @@ extension Command {
         case "REPLICAS": self = try Command.replicas(rest)
         case "MOVE": self = try Command.move(rest)
         case "UNPIN": self = try Command.unpin(rest)
+        case "DATABASES": self = try Command.bare(.databases, rest, name)
         case "PINS": self = try Command.bare(.pins, rest, name)
         case "HISTORY": self = try Command.bare(.history, rest, name)
         case "QUERY":

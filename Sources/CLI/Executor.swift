@@ -34,6 +34,7 @@ struct Executor {
         case .status(let question): return StatusCommand(client: client, printsJSON: printsJSON, printer: printer).run(question)
         case .get(let key, let showsVersion): return ask(.get, key, showsVersion: showsVersion)
         case .plan(let change): return tell(change.command) { PlanTable.lines(of: $0) }
+        case .databases: return tell(.status) { UsageTable.lines(of: $0) }
         case .replicas: return tell("REPLICAS") { RingLines.replicas(of: $0) }
         case .ring: return tell("PINS") { RingLines.all(of: $0) }
         case .pins: return tell("PINS") { RingLines.pins(of: $0) }
@@ -131,8 +132,12 @@ struct Executor {
 
     /// Asks a node, and prints what it says: as it came, or in lines for people.
     private func tell<Told: RingAnswer>(_ command: String, _ lines: (Told) -> [String]) -> ExitCode {
+        tell(.administration(command), lines)
+    }
+
+    private func tell<Told: RingAnswer>(_ kind: JSONRequest.Kind, _ lines: (Told) -> [String]) -> ExitCode {
         do throws(TorcError) {
-            let told = try client.awaitAnswer(to: JSONRequest(kind: .administration(command))).told(Told.self)
+            let told = try client.awaitAnswer(to: JSONRequest(kind: kind)).told(Told.self)
             for line in printsJSON ? [told.json] : lines(told) { printer.line(line) }
             return .ok
         } catch {

@@ -52,6 +52,8 @@ public struct TorcStatus: Equatable, Sendable {
     public let nodes: [Node]
     public let waiting: [Waiting]
     public let warnings: [Warning]
+    /// Database 0, and those that have keys or settings or have been read. Empty if the node is of an earlier release.
+    public let databases: [Database]
     /// All of it, as the node sent it: one JSON object.
     public let json: String
 
@@ -66,6 +68,7 @@ public struct TorcStatus: Equatable, Sendable {
         self.nodes = nodes.compactMap(Node.init)
         waiting = tree["waiting"]?.elements.compactMap(Waiting.init) ?? []
         warnings = tree["warnings"]?.elements.compactMap(Warning.init) ?? []
+        databases = tree["databases"]?.elements.compactMap(Database.init) ?? []
     }
 }
 

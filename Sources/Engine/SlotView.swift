@@ -37,6 +37,17 @@ package protocol SlotView: AnyObject {
     /// Nothing of what was written since has happened.
     func undo(to mark: Draft.Mark)
 
+    /// Why the database takes no more data, if it is over its `maxmemory` and nothing can be evicted. `hasRoom` is false then.
+    func memoryRefusal(in database: Database) -> String?
+    func evictionPolicy(of database: Database) -> EvictionPolicy
+    /// Records that a command has used the key, or is about to overwrite it unread.
+    func noteAccess(to entry: DraftEntry)
+    /// The same for TOUCH, which counts even in a database whose accesses are not tracked.
+    func touch(_ entry: DraftEntry)
+    /// Counts a read's keys for the hit rate of its database.
+    func noteLookups(_ count: Int, misses: Int, in database: Database)
+    func use(of entry: DraftEntry) -> KeyUse
+
     /// How many wait in a line; nil: nobody waits in the slot.
     var waiters: ((Wait.Line) -> Int)? { get }
     /// Keeps a collection as it is now, for the later pieces of a reply.

@@ -33,6 +33,7 @@ extension ProcedureRun {
         if !context.hasRoom, info.addsData, let reason = view?.shortage(for: Write(.set([]), for: .forever)) {
             throw RedisFault(.full(reason))
         }
+        if !context.hasRoom { try checkMaxmemory(for: info) }
         if info.mayWait { context.waiters = view?.waiters }
         try handler(context)
     }

@@ -15,6 +15,7 @@ extension ProcedureRun {
         }
         // Lua copies its arguments.
         if words.reduce(0, { $0 + $1.count }) > Context.bytesAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
+        if !context.hasRoom { try checkMaxmemory(for: text) }
         script = (start, !kind.isReadOnly && !text.isReadOnly)
         defer { script = nil }
         (context.attempt, context.pieces.bytesMax) = (.only, .max)

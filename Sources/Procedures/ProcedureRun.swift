@@ -34,6 +34,8 @@ final class ProcedureRun {
     var reply = ProcedureReply()
     /// Of the script that runs: where it began, and whether it may write.
     var script: (start: Draft.Mark, mayWrite: Bool)?
+    /// True once the running script may add data to a database that is over its `maxmemory`.
+    var scriptIgnoresMaxmemory: Bool = false
     /// Of who sent the procedure; nil: he may do everything.
     private(set) var rights: Rights?
     var denials: [Denial] = []
@@ -76,6 +78,7 @@ final class ProcedureRun {
         }
         if case .whole = procedure.manner { try runWhole(procedure) } else { try runAlone(procedure) }
         if !procedure.isWrite, view != nil {
+            view?.noteLookups(Int(context.lookups.all), misses: Int(context.lookups.misses), in: database)
             reply.append(ReadSummary(version: draft.latestVersion, lookups: context.lookups.all, misses: context.lookups.misses))
         }
         for denial in denials { reply.append(denial: denial.bytes) }

@@ -28,6 +28,8 @@ package enum PeerMessage: Equatable, Sendable {
     case stopping
     /// What the sender has no room for; nil: it has room again. Only to who has `PeerFeatures.shortages`.
     case shortage(Shortage?)
+    /// Only to a node with `PeerFeatures.largeJobsAndCaches`.
+    indirect case cache(CacheMessage)
     /// The sender has these slots durably up to there.
     case acknowledge([SlotPosition])
     /// Up to there everything is committed, and every member has it: no log need keep it any longer.
@@ -144,6 +146,7 @@ extension PeerMessage: WireFormat {
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
         case request = 40, response = 41, requests = 42, responses = 43
         case relay = 110
+        case cache = 160
         case farewell = 45, farewellHeard = 46, disk = 47
         case statusRequest = 50, statusReport = 51, notedStatusReport = 52, versionedStatusReport = 53
         case addressReport = 55, secret = 56
@@ -170,6 +173,7 @@ extension PeerMessage: WireFormat {
         case .shortage(let shortage):
             writer.write(Kind.shortage.rawValue)
             writer.write(shortage?.rawValue ?? 0)
+        case .cache(let body): Self.write(.cache, body, to: &writer)
         case .acknowledge(let list): Self.write(.acknowledge, list, to: &writer)
         case .settled(let list): Self.write(.settled, list, to: &writer)
         case .confirmRequest(let round): Self.write(.confirmRequest, round, to: &writer)
@@ -262,6 +266,7 @@ extension PeerMessage: WireFormat {
             let shortage = Shortage(rawValue: number)
             guard shortage != nil || number == 0 else { throw .invalid("shortage") }
             self = .shortage(shortage)
+        case .cache: self = .cache(try reader.read())
         case .acknowledge: self = .acknowledge(try reader.readArray(elementBytesMin: SlotPosition.wireBytes))
         case .settled: self = .settled(try reader.readArray(elementBytesMin: SlotPosition.wireBytes))
         case .confirmRequest: self = .confirmRequest(round: try reader.readUInt64())

@@ -42,7 +42,8 @@ class Stage:
         self.random = random.Random(seed)
         self.replicas, self.waiting, self.warnings, self.error = replicas, [], [], None
         self.silent, self.values, self.watchers = False, {}, 0
-        self.nodes = {}
+        self.nodes, self.databases = {}, []
+        self.add_database(0, leader=None)
         for number in range(1, count + 1): self.add(f'server{number}')
         self.place()
 
@@ -51,7 +52,14 @@ class Stage:
         self.nodes[name] = {
             'id': name, 'addr': f'{name}.invalid:8081', 'zone': '', 'status': 'active', 'liveness': 'alive',
             'weight': 100, 'version': '2.0', 'keys': 4100, 'bytes': 9_400_000, 'connections': 12, 'load': self.random.uniform(0.6, 1),
+            'resident_bytes': 96 << 20, 'disk_bytes': 210 << 20, 'disk_free_bytes': 38 << 30, 'errors_per_second': 0,
         } | fields
+
+    def add_database(self, number, **fields):
+        self.databases.append({
+            'number': number, 'keys': 4100, 'bytes': 9_600_000, 'maxmemory': 0, 'shares_maxmemory': False, 'maxmemory_policy': 'noeviction',
+            'durability': 'quorum', 'hits': 0, 'misses': 0, 'evicted_keys': 0, 'leader': 'server1'} | fields)
+        return self.databases[-1]
 
     def place(self):
         """As nodes do it in principle: each has points on the ring. Who is dead or comes leads nothing."""
@@ -91,7 +99,7 @@ class Stage:
         slots = {'under_replicated': sum(count < self.replicas for count in copies), 'copies_min': min(copies),
                  'without_majority': sum(2 * count <= len(members) for count, members in zip(copies, self.members, strict=True))}
         return {'slots': slots, 'ring': {'id': '41972c0c8e169f0d', 'replicas': self.replicas, 'nodes': len(nodes)}, 'nodes': nodes,
-                'waiting': self.waiting, 'warnings': self.warnings}
+                'waiting': self.waiting, 'warnings': self.warnings, 'databases': self.databases}
 
     def leaders(self):
         names = list(self.nodes)

@@ -7,6 +7,7 @@ import settings
 from browser import Browser
 from processes import Ring, until
 from stage import Server, Stage
+from wire import Link
 
 SLOTS = 16384
 
@@ -54,6 +55,17 @@ class BoardTests(unittest.TestCase):
         says('No word from server1')
         stage.silent = False
         says('server2 and server3 are down. All keys are unavailable')
+
+    def test_databases_and_what_nodes_take(self):
+        says, stage = self.browser.until_text, self.open(Stage(3))
+        cache = stage.add_database(7, maxmemory=100 << 20, maxmemory_policy='allkeys-lru', hits=900, misses=100, leader='server2')
+        says('db7\n\t4,100\t9.2 MiB\t100 MiB\t90 %\t0\tallkeys-lru\tquorum\tserver2', '#databases')
+        cache |= {'hits': 925, 'misses': 175, 'shares_maxmemory': True}
+        says('100 MiB, shared\t25 %', '#databases')
+        says('96 MiB\t210 MiB\t38 GiB', '#nodes')
+        stage.nodes['server3']['errors_per_second'] = 7777
+        says('7,777', '#nodes')
+        self.assertEqual(self.browser.log(), [])
 
     def test_what_is_stored_is_text(self):
         def is_shown(fact, beginning):
@@ -140,6 +152,13 @@ class BoardOfARingTests(unittest.TestCase):
         page.run('document.querySelector("#find input").value = "user"; document.querySelector("#find form").requestSubmit()')
         page.until_text(r'name  <b>\xff', '#found')
         page.until_text('in a hash of 1', '#found')
+        link = Link(second.address)
+        link.ask(b'SELECT', b'5')
+        link.ask(b'SET', b'user', b'in five')
+        page.until_text('db5\n\t1\t79 B', '#databases')
+        page.run('const list = document.querySelector("#find select"); list.value = 5; list.dispatchEvent(new Event("change"))')
+        page.until_text('in five', '#found')
+        self.assertTrue(page.url().endswith('/#db=5&key=user'))
 
 
 if __name__ == '__main__': unittest.main()

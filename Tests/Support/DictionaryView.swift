@@ -51,6 +51,12 @@ package final class DictionaryView: SlotView {
     package func shortage(for write: Write) -> String? { nil }
     package func duplicate(_ head: Content) -> Content? { nil }
     package func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
+    package func memoryRefusal(in database: Database) -> String? { nil }
+    package func evictionPolicy(of database: Database) -> EvictionPolicy { .noEviction }
+    package func noteAccess(to entry: DraftEntry) {}
+    package func touch(_ entry: DraftEntry) {}
+    package func noteLookups(_ count: Int, misses: Int, in database: Database) {}
+    package func use(of entry: DraftEntry) -> KeyUse { KeyUse(idleMilliseconds: 0, frequency: 0) }
     package var waiters: ((Wait.Line) -> Int)? { nil }
     package func keep(_ head: DraftEntry) -> UInt64 { 0 }
 }

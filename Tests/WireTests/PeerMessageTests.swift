@@ -67,6 +67,8 @@ final class PeerMessageTests: XCTestCase {
             .append([Append(slot: slot, epoch: 3, previous: version, entry: set, commit: version, stable: version)]),
             .memberState(MemberState(slot: slot, epoch: 3, isComplete: true, isSealed: false, position: version)),
             .foundingPlan(FoundingPlan(founder: member, records: [], olderNodes: [member.node], replicas: 3, targetsDigest: 7)),
+            .cache(.usage([PoolUsage(database: nil), PoolUsage(database: 0)])), .cache(.accessRequest([slot])),
+            .cache(.accesses([KeyAccess(slot: slot, part: 3, record: 1 << 40)])),
             .stopping, .shortage(nil), .shortage(.disk), .shortage(.memory),
             .addressReport(AddressReport(address: NodeAddress(host: "web3", port: 8081), problem: "nobody answers")),
             .acknowledge([SlotPosition(slot: slot, epoch: 3, position: version)]),

@@ -13,6 +13,7 @@ class KeyBox {
         this.found = section.querySelector('#found');
         this.onWay = onWay;
         this.key = null;
+        this.database = 0;
         this.nextLook = 0;
         this.form.addEventListener('submit', event => {
             event.preventDefault();
@@ -22,6 +23,9 @@ class KeyBox {
         setInterval(() => { if (!document.hidden && !login.isAsking && state.lostAt === null && performance.now() > this.nextLook) this.look(); }, LOOK_INTERVAL);
     }
 
+    /** What names the database in a query. */
+    get scope() { return this.database ? `&database=${this.database}` : ''; }
+
     static readable(key) {
         try { return decodeURIComponent(key); } catch { return key; }
     }
@@ -30,7 +34,8 @@ class KeyBox {
     open(key) {
         this.key = key || null;
         this.shown = null;
-        history.replaceState(null, '', key ? `#key=${key}` : location.pathname);
+        const address = [this.database && `db=${this.database}`, key && `key=${key}`].filter(Boolean).join('&');
+        history.replaceState(null, '', address ? `#${address}` : location.pathname);
         if (!key) return this.close();
         this.input.value = KeyBox.readable(key);
         // What somebody asked for is read out, what changes later is not.
@@ -57,22 +62,23 @@ class KeyBox {
     /** Asks again; what has changed is shown. */
     async look() {
         if (this.key === null) return;
-        const {key} = this, query = key.replaceAll('+', '%2B');
+        const {key, scope} = this, query = key.replaceAll('+', '%2B') + scope;
+        const isOutdated = () => key !== this.key || scope !== this.scope;
         try {
             const answer = await login.fetch(`cluster/explain?key=${query}`, {signal: AbortSignal.timeout(5000)});
             const told = await answer.json();
-            if (key !== this.key) return;
+            if (isOutdated()) return;
             if (!answer.ok) return this.fail(told.error);
             this.nextLook = !isCollection(told) && told.bytes > LARGE ? performance.now() + 30000 : 0;
             const name = JSON.stringify([told.version, told.leader, told.members, told.error, told.what]);
             if (name === this.shown) return;
             const value = !told.version ? null : isCollection(told) ? await this.readElements(query) : await this.read(query);
-            if (key !== this.key) return;
+            if (isOutdated()) return;
             if (this.shown) this.found.ariaLive = 'off';
             this.shown = name;
             this.show(told, value);
         } catch (error) {
-            if (key === this.key && !this.shown) this.fail(error.message.startsWith('NOPERM') ? error.message : `no answer from ${state.node ?? 'the node'}: ${error.message}`);
+            if (!isOutdated() && !this.shown) this.fail(error.message.startsWith('NOPERM') ? error.message : `no answer from ${state.node ?? 'the node'}: ${error.message}`);
         }
     }
 
@@ -138,8 +144,9 @@ class KeyBox {
     /** Some keys that begin with what is written there. */
     async list(prefix, cursor) {
         this.open('');
-        const answer = await login.fetch(`kv?prefix=${prefix.replaceAll('+', '%2B')}&limit=40&cursor=${cursor}`).then(answer => answer.json()).catch(error => ({error: error.message}));
-        if (this.key !== null) return;
+        const {scope} = this;
+        const answer = await login.fetch(`kv?prefix=${prefix.replaceAll('+', '%2B')}&limit=40&cursor=${cursor}${scope}`).then(answer => answer.json()).catch(error => ({error: error.message}));
+        if (this.key !== null || scope !== this.scope) return;
         if (answer.error) return this.fail(answer.error);
         const items = answer.keys.map(key => make('li', {}, make('button', {type: 'button', className: 'quiet', onclick: () => this.open(key)}, make('bdi', {}, KeyBox.readable(key)))));
         const more = answer.cursor && make('button', {type: 'button', onclick: () => this.list(prefix, answer.cursor)}, 'More');

@@ -16,6 +16,13 @@ const charts = [
     new Chart($('#latency'), ['p50', 'p99'], true, (name, figure) => `${name} ${micros(figure)}`),
 ];
 const keys = new KeyBox($('#find'), way => ring.showWay(way));
+const databases = new DatabaseTable($('#databases'), $('#find select'), number => openKey(number, keys.key ?? ''));
+
+function openKey(database, key) {
+    databases.choose(database);
+    keys.database = database;
+    keys.open(key);
+}
 
 /** In the middle of the ring: the node that is pointed at, or all of them. */
 function showReadout() {
@@ -42,6 +49,7 @@ function onChange(kind, data) {
     if (kind === 'cluster') {
         takeCluster(data);
         table.update();
+        databases.update();
         showWaiting();
         for (const chart of charts) chart.update();
     }
@@ -76,6 +84,6 @@ setTheme(localStorage.getItem('theme'));
 
 const former = arrive();
 if (former) $('#verdict').append(state.former = make('p', {}, `${former} does not answer any more: this page comes from another node now.`));
-keys.open(keyInAddress());
-addEventListener('hashchange', () => keys.open(keyInAddress()));
+openKey(databaseInAddress(), keyInAddress());
+addEventListener('hashchange', () => openKey(databaseInAddress(), keyInAddress()));
 new Stream(onChange).open();

@@ -126,12 +126,17 @@ class Stream {
 function farewell() {
     const last = state.history.at(-1)?.at ?? 0;
     const figures = state.history.filter(item => last - item.at < 255).flatMap(item => [Math.round(last - item.at), ...[item.requests, item.p50, item.p99].map(pack)]);
-    const past = btoa(String.fromCharCode(...figures)), key = keyInAddress();
-    return `#from=${encodeURIComponent(state.node ?? '')}&at=${Math.round(last)}&past=${past}${key ? `&key=${key}` : ''}`;
+    const past = btoa(String.fromCharCode(...figures)), key = keyInAddress(), database = databaseInAddress();
+    return `#from=${encodeURIComponent(state.node ?? '')}&at=${Math.round(last)}&past=${past}${database ? `&db=${database}` : ''}${key ? `&key=${key}` : ''}`;
 }
 
 /** As it is written there: it may be no text. */
 function keyInAddress() { return /[#&]key=([^&]*)/.exec(location.hash)?.[1] ?? ''; }
+
+function databaseInAddress() {
+    const number = Number(/[#&]db=(\d+)/.exec(location.hash)?.[1] ?? 0);
+    return number <= 255 ? number : 0;
+}
 
 /** Four percent apart are the same. */
 function pack(figure) { return figure === null ? 0 : 1 + Math.min(254, Math.round(Math.log(figure + 1) / Math.log(1.08))); }

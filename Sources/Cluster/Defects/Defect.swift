@@ -106,6 +106,12 @@ package enum Defect: String, CaseIterable, Sendable {
     case writeEarlyWithoutBound = "write-early-without-bound"
     case readEarlyOutOfContact = "read-early-out-of-contact"
 
+    // Eviction
+    case evictNeighbors = "evict-neighbors"
+    case evictPastPendingWrites = "evict-past-pending-writes"
+    case evictFlushedKeys = "evict-flushed-keys"
+    case evictHeadsAlone = "evict-heads-alone"
+
     // Founding
     case foundAlone = "found-alone"
 

@@ -31,7 +31,7 @@ extension RingNode {
     private var notes: StatusNotes {
         StatusNotes(
             figures: (replicator.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] } ?? [])
-                + gatewayFigures,
+                + gatewayFigures + replicator.databaseFigures().flatMap(\.figures),
             warnings: reachWarnings + ownClock.warnings + addressWarnings + replicator.shortageWarnings + replicator.lagWarnings
                 + settingsWarnings + parameterWarnings)
             + host.condition

@@ -16,7 +16,9 @@ package final class Replicator {
     package let me: Member
     package let settings: ReplicatorSettings
     /// The ring's, as this node last heard them.
-    package internal(set) var parameters: Parameters = Parameters()
+    package internal(set) var parameters: Parameters = Parameters() {
+        didSet { if parameters != oldValue { followCacheParameters() } }
+    }
     let store: any Store
     let isPersistent: Bool
     let outbox: any Outbox
@@ -52,6 +54,13 @@ package final class Replicator {
     private(set) lazy var integrity: Integrity = Integrity(host: self, sync: sync)
     private(set) lazy var expirer: Expirer = Expirer(host: self, census: census)
     private(set) lazy var flushCollector: FlushCollector = FlushCollector(host: self, census: census)
+    private(set) lazy var evictor: Evictor = Evictor(host: self)
+    private(set) lazy var accesses: AccessTracker = AccessTracker(host: self)
+    /// True if some database has a `maxmemory`; if some has that or an eviction policy; if some may refuse writes.
+    var hasMemoryLimits: Bool = false
+    var notesAccesses: Bool = false
+    var isAnyDatabaseFull: Bool = false
+    var lookups: LookupCounts = LookupCounts()
     private(set) lazy var collector: GarbageCollector = GarbageCollector(host: self)
     /// What another node understands.
     package var features: (NodeID) -> PeerFeatures = { _ in .own }
@@ -196,6 +205,8 @@ package final class Replicator {
         askForDrops()
         sweep()
         doHousekeeping()
+        accesses.onTick()
+        if hasMemoryLimits { evictor.onTick() }
         integrity.stopCorruptCopies()
         attendToBusySlots()
         takeUpProcedures()

@@ -69,6 +69,13 @@ package final class Context {
     package func key(_ index: Int) throws(RedisFault) -> DraftEntry { try key(words[index]) }
 
     func key(_ key: Bytes) throws(RedisFault) -> DraftEntry {
+        let entry: DraftEntry = try peek(key)
+        if draft.notesAccesses { view?.noteAccess(to: entry) }
+        return entry
+    }
+
+    /// As `key`, but it does not count as a use of the key for eviction.
+    func peek(_ key: Bytes) throws(RedisFault) -> DraftEntry {
         let entry: DraftEntry = try entry(of: key, isRead: true)
         lookups.all &+= 1
         if !entry.isThere { lookups.misses &+= 1 }
@@ -76,7 +83,11 @@ package final class Context {
     }
 
     /// A key that is about to be overwritten, whatever it holds. The slot is asked for it only if keyspace events need that.
-    func keyToReplace(_ index: Int) throws(RedisFault) -> DraftEntry { try entry(of: words[index], isRead: draft.events != nil) }
+    func keyToReplace(_ index: Int) throws(RedisFault) -> DraftEntry {
+        let entry: DraftEntry = try entry(of: words[index], isRead: draft.events != nil)
+        if draft.notesAccesses { view?.noteAccess(to: entry) }
+        return entry
+    }
 
     private func entry(of key: Bytes, isRead: Bool) throws(RedisFault) -> DraftEntry {
         if key.count > Limits.formerKeyBytesMax { try admit(longKey: key) }

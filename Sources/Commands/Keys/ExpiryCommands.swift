@@ -60,7 +60,7 @@ enum ExpiryCommands {
     /// - Parameters:
     ///   - since: in milliseconds, as is `unit`.
     private static func showExpiry(_ context: Context, since: UInt64, unit: UInt64) throws(RedisFault) {
-        let entry: DraftEntry = try context.key(1)
+        let entry: DraftEntry = try context.peek(context[1])
         guard let expiry = entry.expiry?.milliseconds else { return context.reply.integer(entry.isThere ? -1 : -2) }
         let milliseconds: UInt64 = min(expiry - min(since, expiry), UInt64(Int64.max))
         context.reply.integer(Int64((milliseconds + unit / 2) / unit))

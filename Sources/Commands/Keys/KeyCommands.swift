@@ -5,12 +5,12 @@ import TorcRedis
 /// Commands on keys of any type.
 enum KeyCommands {
     static let table: [String: Handler] = [
-        "del": { context throws(RedisFault) in try count(context, deletes: true) },
-        "unlink": { context throws(RedisFault) in try count(context, deletes: true) },
-        "exists": { context throws(RedisFault) in try count(context, deletes: false) },
-        "touch": { context throws(RedisFault) in try count(context, deletes: false) },
+        "del": { context throws(RedisFault) in try count(context) { context.delete($0) } },
+        "unlink": { context throws(RedisFault) in try count(context) { context.delete($0) } },
+        "exists": { context throws(RedisFault) in try count(context) { _ in } },
+        "touch": { context throws(RedisFault) in try count(context) { context.view?.touch($0) } },
         "type": { context throws(RedisFault) in
-            let entry: DraftEntry = try context.key(1)
+            let entry: DraftEntry = try context.peek(context[1])
             context.reply.simple(entry.isThere ? entry.head?.typeName ?? "string" : "none")
         },
         "rename": { context throws(RedisFault) in
@@ -21,13 +21,13 @@ enum KeyCommands {
         "copy": copy, "move": relocate, "swapdb": relocate,
     ]
 
-    private static func count(_ context: Context, deletes: Bool) throws(RedisFault) {
+    private static func count(_ context: Context, _ each: (DraftEntry) -> Void) throws(RedisFault) {
         var found: Int = 0
         for index in 1..<context.count {
             try context.spend()
-            let entry: DraftEntry = try context.key(index)
+            let entry: DraftEntry = try context.peek(context[index])
             if entry.isThere { found += 1 }
-            if deletes { context.delete(entry) }
+            each(entry)
         }
         context.reply.integer(found)
     }

@@ -1,4 +1,5 @@
 import TorcEngine
+import TorcModel
 import TorcRedis
 
 /// OBJECT and MEMORY. The command table has checked the subcommand and its number of arguments.
@@ -10,15 +11,25 @@ enum ObjectCommands {
 
     private static func object(_ context: Context) throws(RedisFault) {
         guard !context[1].means("help") else { return context.reply.simples(Help.text(of: "OBJECT")) }
-        let entry: DraftEntry = try context.key(2)
+        let entry: DraftEntry = try context.peek(context[2])
         guard entry.isThere else { return context.reply.null() }
-        guard !context[1].means("freq") else {
+        if context[1].means("freq") || context[1].means("idletime") { return try showUse(of: entry, context) }
+        guard context[1].means("encoding") else { return context.reply.integer(1) }
+        context.reply.bulk(entry.head?.encodingName ?? encoding(of: entry.bytes))
+    }
+
+    /// As in Redis, the policy decides which of the two may be asked for.
+    private static func showUse(of entry: DraftEntry, _ context: Context) throws(RedisFault) {
+        guard let view = context.view else { return context.reply.integer(0) }
+        let isLFU: Bool = view.evictionPolicy(of: context.database).isLFU
+        guard isLFU == context[1].means("freq") else {
+            let state: String = isLFU ? "selected, idle time" : "not selected, access frequency"
             throw RedisFault(
-                "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when "
+                "ERR An LFU maxmemory policy is \(state) not tracked. Please note that when "
                     + "switching between policies at runtime LRU and LFU data will take some time to adjust.")
         }
-        guard context[1].means("encoding") else { return context.reply.integer(context[1].means("refcount") ? 1 : 0) }
-        context.reply.bulk(entry.head?.encodingName ?? encoding(of: entry.bytes))
+        let use: KeyUse = view.use(of: entry)
+        context.reply.integer(isLFU ? Int(use.frequency) : Int(clamping: use.idleMilliseconds / 1_000))
     }
 
     /// What Redis would choose for a new string.
@@ -33,7 +44,7 @@ enum ObjectCommands {
                 throw .syntax
             }
         }
-        let entry: DraftEntry = try context.key(2)
+        let entry: DraftEntry = try context.peek(context[2])
         guard entry.isThere else { return context.reply.null() }
         context.reply.integer(entry.bytes.count + entryBytes + Int(min(entry.head?.pageBytes ?? 0, 1 << 60)))
     }

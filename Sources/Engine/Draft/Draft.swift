@@ -36,6 +36,8 @@ package final class Draft {
     package var events: [NameEvent]?
     /// Keys of the slot's database with a lower version read as missing (`FlushMarker`).
     package var flushVersion: Version = .zero
+    /// Whether commands report the keys that they use (`SlotView.noteAccess`).
+    package var notesAccesses: Bool = false
 
     package init(read: @escaping (DraftEntry, Draft) -> Void) { self.read = read }
 
@@ -174,6 +176,11 @@ package final class Draft {
         return DraftEntry.State(
             start: UnsafeMutableRawPointer(mutating: bytes.baseAddress), count: bytes.count, shared: shared.count - 1,
             expiry: expiry, kind: content.isCollection ? .collection : .plain)
+    }
+
+    /// When the entry was last written.
+    package func timestamp(of entry: DraftEntry) -> Timestamp {
+        entry.cell.pointee.state.isChanged ? now : entry.cell.pointee.timestamp
     }
 
     /// As it would be in the table; nil: nothing is there.

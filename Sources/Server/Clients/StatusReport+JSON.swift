@@ -1,3 +1,4 @@
+import TorcCluster
 import TorcProtocol
 
 extension StatusReport {
@@ -17,7 +18,9 @@ extension StatusReport {
         text += "],\"slots\":{\"under_replicated\":\(redundancy.underReplicated)".utf8
         append(redundancy.withoutMajority, named: "without_majority", to: &text)
         append(redundancy.copiesMin, named: "copies_min", to: &text)
-        text += "}}".utf8
+        text += "},\"databases\":[".utf8
+        text += databases.map(\.jsonText).joined(separator: ",".utf8)
+        text += "]}".utf8
         return text
     }
 
@@ -46,7 +49,7 @@ extension StatusReport {
         append(build.first, named: "version", to: &text)
         append(build.dropFirst().first, named: "commit", to: &text)
         let figures = node.status?.notes.figures ?? []
-        for figure in figures { append(figure.value, named: figure.name, to: &text) }
+        for figure in figures where DatabaseFigures(figure) == nil { append(figure.value, named: figure.name, to: &text) }
         for name in Self.alwaysThere where !figures.contains(where: { $0.name == name }) {
             append(Int?.none, named: name, to: &text)
         }

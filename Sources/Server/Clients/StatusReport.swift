@@ -19,4 +19,5 @@ struct StatusReport {
     /// In the order of their ids; `waiting` is made of what they say.
     let nodes: [Node]
     var redundancy: Redundancy = Redundancy()
+    var databases: [DatabaseReport] = []
 }

@@ -9,9 +9,7 @@ extension TorcNode {
                 StatusNotes.Figure(name: "connections_max", value: Int64(clients.clientsMax)),
                 StatusNotes.Figure(name: "unread_bytes", value: Int64(clients.room.unreadBytes)),
                 StatusNotes.Figure(name: "unread_bytes_max", value: Int64(clients.limits.outputBytesMax)),
-                StatusNotes.Figure(name: "memory_bytes", value: Int64(memory.residentBytes)),
-                StatusNotes.Figure(name: "memory_bytes_max", value: Int64(memory.bytes)),
-            ] + clients.load.figures,
+            ] + clients.load.figures + resourceFigures,
             warnings: [descriptors.warning(nodes: linkCount), memory.warning].compactMap { $0 },
             version: NodeOptions.version + (NodeOptions.commit.map { "+\($0)" } ?? ""))
     }

@@ -8,6 +8,7 @@ extension TorcNode {
         measureRequests(&text)
         measureCopies(&text)
         measureReach(&text)
+        measureDatabases(&text)
         trust.measure(&text)
         if let counters = ringNode.membership?.counters { measure(counters, &text) }
         text.add(

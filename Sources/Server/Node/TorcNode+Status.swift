@@ -9,7 +9,10 @@ extension TorcNode: NodeDesk {
     func requestStatus(token: UInt64) {
         guard isInRing(for: token), let ringID = ringNode.ringID else { return }
         ringNode.requestStatuses { [unowned self] in
-            let report = StatusReport(ring: ringID, replicas: ringNode.replicas, nodes: rows($0), redundancy: ringNode.redundancy)
+            var report = StatusReport(ring: ringID, replicas: ringNode.replicas, nodes: rows($0), redundancy: ringNode.redundancy)
+            report.databases = DatabaseReport.all(from: $0.values, ringParameters, ringNode.layout) {
+                configuration(of: $0)?.primary.node
+            }
             clients.completeStatus(token, text: report.jsonText)
         }
     }

@@ -33,7 +33,7 @@ final class Checks {
 
     init(_ world: World) {
         self.world = world
-        models = world.slots.map(SlotModel.init)
+        models = world.slots.map { SlotModel(slot: $0, cachePolicy: world.settings.cachePolicy) }
         ages = AgeWatch(slots: world.slots.count)
     }
 

@@ -25,8 +25,8 @@ struct RoomWatch {
         known[node.number] = node.process.map { Set($0.replicator.nodesWithoutRoom) }
     }
 
-    /// A write of a string always counts, since no client of a world changes a string's expiry alone. Pops, renames and the end of a
-    /// relocation set entries too, so the others count if they leave more bytes than they found. The slot's own records never do.
+    /// A write of a string always counts, since only the cache's clients change a string's expiry alone. Pops, renames and the end
+    /// of a relocation set entries too, so the others count if they leave more bytes than they found. The slot's own records never do.
     private func addsData(_ entry: LogEntry, to replica: Replica, of node: SimulatedNode) -> Bool {
         var growth: Int = 0
         var setsString: Bool = false
@@ -37,7 +37,9 @@ struct RoomWatch {
             let space: Space? = Space(of: name, in: replica.slot)
             if space == .staged, new != nil, stagesEffects { return }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
-            if new?.isCollection == false, space != .pages { setsString = true }
+            if new?.isCollection == false, space != .pages, Database(of: name, in: replica.slot) != CacheWorkload.database {
+                setsString = true
+            }
             if new == nil, space == .staged { unstages = true }
             if let old = bytes(of: name, before: entry, in: replica, of: node) { growth += (new?.value.count ?? 0) - old }
         }

@@ -47,7 +47,12 @@ struct SlotModel {
     /// The epochs in which a copy that was not complete was taken for all.
     private var begunAnew: Set<Epoch> = []
 
-    init(slot: Slot) { self.slot = slot }
+    private let cachePolicy: EvictionPolicy?
+
+    init(slot: Slot, cachePolicy: EvictionPolicy? = nil) {
+        self.slot = slot
+        self.cachePolicy = cachePolicy
+    }
 
     /// A decided configuration was seen.
     /// - Returns: what is wrong with it.
@@ -199,9 +204,15 @@ struct SlotModel {
             guard space != .pages, space != .garbage, new != nil || present?.isExpired(at: entry.timestamp) != true else {
                 return
             }
+            guard new != nil || !mayBeEvicted(key, present) else { return }
             problem = (.expiry, "\(entry.words) of slot \(slot) removes \(present?.version.description ?? "nothing")")
         }
         return problem
+    }
+
+    private func mayBeEvicted(_ name: [UInt8], _ present: Entry?) -> Bool {
+        guard let cachePolicy, let present, Database(of: name, in: slot) == CacheWorkload.database else { return false }
+        return !cachePolicy.isVolatile || present.expiry != nil
     }
 
     /// What the table adds up to once everything up to `version` is applied.

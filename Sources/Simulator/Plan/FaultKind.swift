@@ -61,4 +61,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case async
     /// No fault: nodes have little memory, so most requests wait for their keys.
     case cold
+    /// No fault: one more database has a `maxmemory` and evicts.
+    case cache
 }

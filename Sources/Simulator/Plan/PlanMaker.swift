@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcModel
 
 /// Draws a plan from a seed. Each seed makes a world of another kind (swarm testing: Groce, Zhang, Eide, Chen,
 /// Regehr, ISSTA 2012): which faults there are at all, how often, how small the limits are. A mix of everything
@@ -8,7 +9,7 @@ struct PlanMaker {
     private static let rareKinds: [(kind: FaultKind, permille: Int)] = [
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
-        (.flush, 100), (.long, 150), (.async, 150), (.cold, 150),
+        (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100),
     ]
 
     private let request: PlanRequest
@@ -92,7 +93,8 @@ struct PlanMaker {
         settings.replication.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
         settings.replication.garbagePagesMax = 2
         settings.replication.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
-        settings.hasSettings = kinds.contains(.settings)
+        settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache)
+        if kinds.contains(.cache) { settings.cachePolicy = EvictionPolicy(rawValue: UInt8(1 + request.seed % 7)) }
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }
         settings.replication.antiEntropyInterval = .seconds(1)
         settings.replication.scrubInterval = random.duration(in: .seconds(1) ... .seconds(10))

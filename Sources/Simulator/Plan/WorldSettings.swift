@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcModel
 
 /// What kind of world a run lives in: the ring's settings and how its network, disks and clocks behave when
 /// nothing goes wrong.
@@ -20,6 +21,8 @@ package struct WorldSettings: Sendable {
     /// True if the members found the ring together; otherwise the first founds it and the others join.
     package var isFoundedFromList: Bool = false
     package var hasChannels = false
+    /// The policy of the database of `CacheWorkload`; nil if the world has none.
+    package var cachePolicy: EvictionPolicy?
     /// The number of the node that is a reader; nil: none is.
     package var reader: Int?
     /// Machines with a gateway, numbered after those of the plan.

@@ -168,6 +168,7 @@ package final class SimulatedNode {
         var settings = NodeSettings(member: member, address: address)
         settings.replicas = world.settings.replicas
         settings.slots = world.slots
+        settings.parameters = world.settings.cachePolicy.map(CacheWorkload.parameters) ?? Parameters()
         settings.evictAfter = world.settings.evictAfter
         settings.leaveTimeout = .seconds(30)
         settings.replication = world.settings.replication

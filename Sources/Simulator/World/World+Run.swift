@@ -19,6 +19,7 @@ extension World {
         early?.start()
         channels?.start()
         longCommands?.start()
+        cache?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {
             schedule(after: step.at) { [unowned self] in perform(step.fault) }

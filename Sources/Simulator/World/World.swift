@@ -27,8 +27,9 @@ package final class World {
     private(set) lazy var flushes: FlushWorkload? = settings.hasFlushes ? FlushWorkload(self) : nil
     private(set) lazy var early: AsyncWorkload? = settings.replication.alwaysAsync.map { AsyncWorkload(self, in: $0) }
     private(set) lazy var channels = settings.hasChannels ? ChannelWorkload(self) : nil
+    private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
     var sideClients: [SideClients] {
-        [collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients].compactMap { $0 }
+        [collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients, cache?.clients].compactMap { $0 }
     }
     let targets = TargetTables()
     /// The slots that exist, and the keys that clients use, by slot.
@@ -72,6 +73,7 @@ package final class World {
             }
             tag += 1
         }
+        if settings.cachePolicy != nil { slots.insert(CacheWorkload.database.slot(of: [])) }
         if settings.hasSettings { slots.insert(Slot(key: RingHistory.name)) }
         if settings.hasRelocations { slots.formUnion(RelocationWorkload.databases.compactMap(\.slot)) }
         if settings.hasFlushes { slots.formUnion(FlushWorkload.databases.compactMap(\.slot)) }

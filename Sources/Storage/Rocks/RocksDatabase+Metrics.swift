@@ -2,8 +2,10 @@ import TorcBase
 
 /// The main gauges of RocksDB, by its own properties.
 extension RocksDatabase {
+    var tableFileBytes: UInt64 { sum("rocksdb.total-sst-files-size") }
+
     func measure(_ text: inout MetricsText) {
-        text.add("torc_rocksdb_files_bytes", .gauge, "Table files.", sum("rocksdb.total-sst-files-size"))
+        text.add("torc_rocksdb_files_bytes", .gauge, "Table files.", tableFileBytes)
         text.add("torc_rocksdb_memtable_bytes", .gauge, "Tables in memory.", sum("rocksdb.cur-size-all-mem-tables"))
         text.add("torc_rocksdb_cache_bytes", .gauge, "The cache of blocks.", number("rocksdb.block-cache-usage", of: .data))
         text.add(

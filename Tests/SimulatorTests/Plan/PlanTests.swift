@@ -76,6 +76,14 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isFoundedFromList })
                 continue
             }
+            if kind == .async {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.replication.alwaysAsync != nil })
+                continue
+            }
+            if kind == .cache {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.cachePolicy != nil })
+                continue
+            }
             if kind == .pubsub {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasChannels })
                 continue
@@ -106,7 +114,7 @@ final class PlanTests: XCTestCase {
         case .pause: ["pause"]
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
-        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold: []
+        case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache: []
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

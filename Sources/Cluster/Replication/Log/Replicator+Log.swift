@@ -200,6 +200,7 @@ extension Replicator {
         if !has(.digestWithoutDeletions) { replica.tally.remove(old, key: key) }
         replica.scrub?.replace(old, by: nil, key: key)
         if Space(of: key, in: replica.slot) == .database { procedures.removed.note(key, of: old.version, in: replica.slot) }
+        if notesAccesses { noteRemovalForCaches(of: key, old, in: replica.slot) }
         change(key, from: old, to: nil, in: replica)
     }
 
@@ -260,6 +261,7 @@ extension Replicator {
         replica.tally = Tally(of: replica.slot)
         replica.soonestExpiry = Timestamp(milliseconds: 0)
         census.expiries[replica.slot] = nil
+        accesses.forget(replica.slot)
         integrity.forgetScrub(of: replica)
         replica.generation &+= 1
         saveRecord(of: replica)

@@ -31,7 +31,16 @@ final class GatedView: SlotView {
     var hasRoom: Bool { gate.pass { view.hasRoom } ?? true }
     func shortage(for write: Write) -> String? { gate.pass { view.shortage(for: write) } ?? nil }
     func keep(_ head: DraftEntry) -> UInt64 { gate.pass { view.keep(head) } ?? 0 }
+    func memoryRefusal(in database: Database) -> String? { gate.pass { view.memoryRefusal(in: database) } ?? nil }
+    func evictionPolicy(of database: Database) -> EvictionPolicy { gate.pass { view.evictionPolicy(of: database) } ?? .noEviction }
+    func noteAccess(to entry: DraftEntry) { gate.pass { view.noteAccess(to: entry) } }
+    func touch(_ entry: DraftEntry) { gate.pass { view.touch(entry) } }
+    func use(of entry: DraftEntry) -> KeyUse { gate.pass { view.use(of: entry) } ?? KeyUse(idleMilliseconds: 0, frequency: 0) }
     func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
+
+    func noteLookups(_ count: Int, misses: Int, in database: Database) {
+        gate.pass { view.noteLookups(count, misses: misses, in: database) }
+    }
 
     var waiters: ((Wait.Line) -> Int)? {
         guard let count = gate.pass({ view.waiters }) ?? nil else { return nil }

@@ -34,7 +34,7 @@ final class ProcedureView: SlotView {
     var isTurnLong: Bool { replicator.procedures.isTurnLong() }
     func noteOverrun() { if !isOfCopy { replicator.procedures.long.overrun = slot } }
     func obstacle(to level: FeatureLevel) -> String? { replicator.obstacle(level) }
-    var hasRoom: Bool { replicator.takesAtOnce }
+    var hasRoom: Bool { replicator.takesAtOnce && !replicator.isAnyDatabaseFull }
     func shortage(for write: Write) -> String? { hasRoom ? nil : replicator.shortage(in: replica, for: .write(write)) }
     func duplicate(_ head: Content) -> Content? {
         batch.bytes = 0

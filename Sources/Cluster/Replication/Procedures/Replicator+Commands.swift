@@ -12,7 +12,7 @@ extension Replicator {
         guard takesAtOnce, command.database.slot ?? replica.slot == replica.slot, procedures.long.overrun != replica.slot,
             !procedures.isTurnLong()
         else { return nil }
-        return procedures.runner
+        return isAnyDatabaseFull && command.isWrite && evictor.isFull(command.database) ? nil : procedures.runner
     }
 
     /// Runs a command that writes.
@@ -57,6 +57,7 @@ extension Replicator {
         guard let result = attempt({ runner.run(command, on: view) }) ?? nil, result.withMessages == nil, failure == nil,
             result.reply.count <= Limits.largeValueBytes
         else { return false }
+        lookups.note(Int(result.lookups.all), misses: Int(result.lookups.misses), in: command.database)
         see(ReplyView(result.reply, version: replica.log.position, lookups: result.lookups))
         return true
     }
@@ -78,8 +79,12 @@ extension Replicator {
             var (count, replyBytes, withMessages): (Int, Int, [UInt8]?) = (0, 0, nil)
             beginAttempt()
             while count < min(requests.count, replies.count), requests[count].slot == slot,
-                case .command(let command) = requests[count].kind, let result = runner.run(command, on: view)
+                case .command(let command) = requests[count].kind, count == 0 || !isAnyDatabaseFull,
+                let result = runner.run(command, on: view)
             {
+                if !command.isWrite {
+                    lookups.note(Int(result.lookups.all), misses: Int(result.lookups.misses), in: command.database)
+                }
                 let copy: UnsafeMutableRawBufferPointer = draft.scratch(result.reply.count)
                 copy.copyMemory(from: result.reply)
                 replies.initializeElement(

@@ -94,5 +94,5 @@ extension Tally {
 
 extension UInt64 {
     /// Not below 0.
-    fileprivate func less(_ other: UInt64) -> UInt64 { self - Swift.min(self, other) }
+    func less(_ other: UInt64) -> UInt64 { self - Swift.min(self, other) }
 }

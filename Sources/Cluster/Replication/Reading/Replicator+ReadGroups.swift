@@ -43,6 +43,7 @@ extension Replicator {
     @inline(__always)
     func showCommitted(_ request: RequestView, _ see: (EntryView?) -> Void) -> Bool {
         if mayBeFlushing(request.slot), isFlushed(request.key, in: request.slot) {
+            noteRead(request.key, in: request.slot, found: nil)
             see(nil)
             return true
         }
@@ -50,6 +51,7 @@ extension Replicator {
         _ = store.look(in: request.slot, at: request.key) { view in
             let view = view.flatMap { $0.expiry.map { $0 <= wallTime } == true ? nil : $0 }
             guard view?.value.count ?? 0 <= Self.valueBytesMax else { return }
+            noteRead(request.key, in: request.slot, found: view)
             see(view)
             isShown = true
         }

@@ -38,7 +38,7 @@ extension Replicator {
     }
 
     func readEntry(_ key: [UInt8], in slot: Slot) -> Outcome {
-        let entry = visibleEntry(key, in: slot)
+        let entry = noteRead(key, in: slot, found: visibleEntry(key, in: slot))
         guard failure == nil else { return .unavailable(failureReason) }
         return entry.map { .found($0) } ?? .notFound
     }
@@ -50,11 +50,15 @@ extension Replicator {
         guard integrity.verifyRecord(request.key, in: replica.slot) else { return integrity.corruption(in: replica) }
         let outcome: Outcome
         switch request.operation {
-        case .get: outcome = latestEntry(request.key, of: replica).map { .found($0) } ?? .notFound
+        case .get:
+            outcome =
+                noteRead(request.key, in: replica.slot, found: latestEntry(request.key, of: replica)).map { .found($0) }
+                ?? .notFound
         case .query(.entries(let keys)):
             outcome =
                 entries(of: keys) {
-                    has(.readKeysApart) && $0 == keys.first ? visibleEntry($0, in: replica.slot) : latestEntry($0, of: replica)
+                    has(.readKeysApart) && $0 == keys.first
+                        ? visibleEntry($0, in: replica.slot) : noteRead($0, in: replica.slot, found: latestEntry($0, of: replica))
                 }.map { .answer(.entries($0)) } ?? .refused(.batchTooLarge)
         case .query(.entriesSince(let keys, _)):
             outcome =

@@ -34,7 +34,7 @@ package final class Replica {
         set {
             let old = currentLeadership
             currentLeadership = newValue
-            node.note(old, newValue, keys: keys)
+            node.note(old, newValue, keys: keys, bytes: bytes)
             unsettle()
         }
     }

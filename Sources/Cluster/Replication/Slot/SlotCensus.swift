@@ -20,6 +20,7 @@ package final class SlotCensus {
         package var keysLed: UInt64 = 0
         /// Of keys and values.
         package var bytes: UInt64 = 0
+        package var bytesLed: UInt64 = 0
 
         /// How many slots, at the most, this node may have to open.
         var mayOpen: Int { led - open + toReopen }
@@ -32,6 +33,7 @@ package final class SlotCensus {
             one.keys &+= other.keys
             one.keysLed &+= other.keysLed
             one.bytes &+= other.bytes
+            one.bytesLed &+= other.bytesLed
         }
     }
 
@@ -44,6 +46,9 @@ package final class SlotCensus {
     var steady = SlotSet()
     /// Slots whose tally `needsHousekeeping`.
     private(set) var housekept: SlotSet = SlotSet()
+
+    /// What slots took of `maxmemory` when this node began to lead them, summed since its start.
+    private(set) var bytesTakenOver: UInt64 = 0
 
     var expiries = SlotExpiries()
     /// Every slot with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
@@ -58,25 +63,29 @@ package final class SlotCensus {
         if new.spaces.flushMarkers > 0 { flushing.insert(slot) }
         let keys = new.keys &- old.keys
         counts.keys &+= keys
-        counts.bytes &+= new.bytes &- old.bytes
-        if isLed { counts.keysLed &+= keys }
+        let bytes: UInt64 = new.bytes &- old.bytes
+        counts.bytes &+= bytes
+        if isLed { (counts.keysLed, counts.bytesLed) = (counts.keysLed &+ keys, counts.bytesLed &+ bytes) }
     }
 
     func note(_ old: Replica.Holding, _ new: Replica.Holding) {
         counts.held += (new == .nothing ? 0 : 1) - (old == .nothing ? 0 : 1)
     }
 
-    /// - Parameter keys: of the slot.
-    func note(_ old: Leadership?, _ new: Leadership?, keys: UInt64) {
+    /// `keys` and `bytes` are those of the slot.
+    func note(_ old: Leadership?, _ new: Leadership?, keys: UInt64, bytes: UInt64) {
+        if old == nil, new != nil { bytesTakenOver &+= bytes &+ keys &* UsageMeter.bytesPerKey }
         if let old {
             counts.led -= 1
             counts.open -= old.phase == .open ? 1 : 0
             counts.keysLed &-= keys
+            counts.bytesLed &-= bytes
         }
         if let new {
             counts.led += 1
             counts.open += new.phase == .open ? 1 : 0
             counts.keysLed &+= keys
+            counts.bytesLed &+= bytes
         }
     }
 
@@ -92,6 +101,7 @@ extension Replica {
     var census: SlotCensus.Counts {
         SlotCensus.Counts(
             held: holding == .nothing ? 0 : 1, led: leadership == nil ? 0 : 1, open: leadership?.phase == .open ? 1 : 0,
-            toReopen: mustReopen ? 1 : 0, keys: keys, keysLed: leadership == nil ? 0 : keys, bytes: bytes)
+            toReopen: mustReopen ? 1 : 0, keys: keys, keysLed: leadership == nil ? 0 : keys, bytes: bytes,
+            bytesLed: leadership == nil ? 0 : bytes)
     }
 }

@@ -64,6 +64,7 @@ extension Replicator {
     func declare(_ replica: Replica) {
         guard let primary = replica.configuration?.primary, primary != me else { return }
         copyAges?.follow(replica.slot, since: now)
+        if notesAccesses, !isReader { accesses.noteFollowing(replica) }
         send(
             .memberState(
                 MemberState(

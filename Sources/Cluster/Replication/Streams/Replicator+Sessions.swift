@@ -142,6 +142,7 @@ extension Replicator {
         case .memberState(let state): onMemberState(state, from: member)
         case .stopping: peers[node]?.isStopping = true
         case .shortage(let shortage): note(shortage, of: node)
+        case .cache(let message): onCacheMessage(message, from: node)
         case .acknowledge(let list): onAcknowledgements(list, from: member)
         case .confirmRequest(let round): send(.confirmation(round: round), to: node)
         case .leaseRequest(let round): onLeaseRequest(round, from: node)

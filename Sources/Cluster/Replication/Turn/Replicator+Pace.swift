@@ -4,7 +4,9 @@ extension Replicator {
     package var nextTurnAt: Instant? {
         if agenda.isReviewing || spreading.isAnyLagging { return now }
         let flushes: Instant? = census.flushing.isEmpty ? nil : flushCollector.nextStepAt
-        let ownWrites = earliest(earliest(collector.nextStepAt, flushes), earliest(locks.nextStepAt, procedures.long.nextStepAt))
+        let evictions: Instant? = hasMemoryLimits ? evictor.nextStepAt : nil
+        let removals: Instant? = earliest(earliest(collector.nextStepAt, flushes), evictions)
+        let ownWrites = earliest(removals, earliest(locks.nextStepAt, procedures.long.nextStepAt))
         let changes: Instant? = earliest(leases.nextDueAt, earliest(closings.nextAt, copier.places.nextAt))
         return earliest(earliest(earliest(outgoing.settledDueAt, unsent.dueAt), ownWrites), changes).map { max(now, $0) }
     }

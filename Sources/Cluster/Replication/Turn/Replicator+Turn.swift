@@ -5,6 +5,7 @@ extension Replicator {
         if rounds.subject != nil { endRoundIfCommitted() }
         if !census.flushing.isEmpty, let time = flushCollector.nextStepAt, time <= now { flushCollector.step() }
         if cold.isOn { resumeParked() }
+        if hasMemoryLimits { evictor.step() }
         if let time = collector.nextStepAt, time <= now { collector.step() }
         if let time = locks.nextStepAt, time <= now { workOffLocks() }
         if let time = procedures.long.nextStepAt, time <= now { stepLongCommands() }
@@ -25,6 +26,7 @@ extension Replicator {
     /// Closes the turn once more, for what has come since.
     package func finishTurn() {
         if !isQuiet { workOffTurn() }
+        if hasMemoryLimits { reviewMemory() }
     }
 
     private func workOffTurn() {

@@ -8,6 +8,7 @@ extension Replicator {
         let view = view
         view.draft.begin(version, in: replica.slot, at: wallTime, notesEvents: notesEvents)
         (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged) = (0, false, false)
+        view.draft.notesAccesses = notesAccesses
         view.snapshot = nil
         view.verifiesEntries = integrity.verifiesData(of: replica)
         if mayBeFlushing(replica.slot) { view.draft.flushVersion = verifiedFlush(of: replica)?.version ?? .zero }

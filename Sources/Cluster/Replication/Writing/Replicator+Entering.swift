@@ -40,7 +40,9 @@ extension Replicator {
         case .get, .add, .other: return nil
         case .command(let command): return makeEntry(running: command, as: id, isOfPrimary: isOfPrimary, version, replica)
         case .set(let value):
-            guard value.count <= LogEntry.smallValueBytesMax, mayReplaceUnseen(request.key, in: replica) else { return nil }
+            guard value.count <= LogEntry.smallValueBytesMax, mayReplaceUnseen(request.key, in: replica),
+                admitsSet(of: request.key, in: replica.slot)
+            else { return nil }
             if notesEvents {
                 let events: [NameEvent] = eventsOfSet(request.key, in: replica)
                 guard failure == nil, endAttempt() else { return nil }

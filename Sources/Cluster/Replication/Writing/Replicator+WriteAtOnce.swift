@@ -35,7 +35,9 @@ extension Replicator {
         guard mayPassLog(in: slot), isSole(slot), operation.isOf(slot) else { return nil }
         if case .procedure = operation, procedures.isTurnLong() { return nil }
         let replica = replica(slot)
-        guard takesData(replica), let version = replica.log.position.next(in: replica.epoch) else { return nil }
+        guard takesData(replica), memoryRefusal(of: operation, key: key, in: slot) == nil,
+            let version = replica.log.position.next(in: replica.epoch)
+        else { return nil }
         if case .procedure(let procedure) = operation { return runAtOnce(procedure, version, replica) }
         guard let computation = attempt({ compute(operation, key, version, replica) }) else { return nil }
         guard failure == nil else { return .unavailable(failureReason) }
@@ -76,6 +78,7 @@ extension Replicator {
             var takesMore: Bool?
             _ = store.look(in: request.slot, at: request.key) { view in
                 let isThere = view?.expiry.map { $0 > wallTime } ?? true
+                noteRead(request.key, in: request.slot, found: isThere ? view : nil)
                 takesMore = hear(request, .answered(.value(isThere ? view : nil)))
             }
             return takesMore
@@ -103,7 +106,7 @@ extension Replicator {
         _ value: UnsafeRawBufferPointer, at key: UnsafeRawBufferPointer, in slot: Slot
     ) -> Version? {
         guard mayPassLog(in: slot), isSole(slot), let replica = replicasBySlot[slot.index], takesData(replica),
-            mayReplaceUnseen(key, in: replica),
+            mayReplaceUnseen(key, in: replica), admitsSet(of: key, in: slot),
             let version = replica.log.position.next(in: replica.epoch)
         else { return nil }
         var expiry: Timestamp?

@@ -80,6 +80,9 @@ extension Replicator {
         }
         guard request.operation.isOf(request.slot) else { return .refused(.otherSlot) }
         if let reason = shortage(in: replica, for: request.operation) { return full(reason, for: origin) }
+        if let reason = memoryRefusal(of: request.operation, key: request.key, in: request.slot) {
+            return full(reason, for: origin)
+        }
         guard hasRoom(replica) else { return .busy("too many writes of slot \(request.slot) are under way") }
         if case .procedure = request.operation, !hasRoomForReplies(replica) {
             return .busy("slot \(request.slot) keeps too many long replies that nobody has fetched")

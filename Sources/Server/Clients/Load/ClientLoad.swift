@@ -10,6 +10,7 @@ final class ClientLoad {
     /// Since the node started; those of the last second may be missing.
     var jsonRequests: UInt64 = 0
     private var recent = RecentLoad()
+    private var recentErrors: RecentLoad = RecentLoad()
     private var ticks = 0
 
     init(_ clients: Clients) {
@@ -22,17 +23,26 @@ final class ClientLoad {
     func onTick() {
         sampler.arm()
         clients.countRequests(ofPart: ticks % Self.ticksPerCount, of: Self.ticksPerCount)
-        if ticks % Self.ticksPerCount == 0 { recent.note(count: requests, at: clients.loop.turnTime) }
+        if ticks % Self.ticksPerCount == 0 {
+            recent.note(count: requests, at: clients.loop.turnTime)
+            recentErrors.note(count: errors, at: clients.loop.turnTime)
+        }
         ticks += 1
     }
 
     /// All that clients have asked of this node since it started.
     var requests: UInt64 { clients.redis.counters.total + jsonRequests + clients.http.keyRequests }
 
+    /// Error replies to Redis clients, and HTTP responses of 500 and above.
+    var errors: UInt64 {
+        clients.http.responses.reduce(clients.redis.counters.errors.total) { $1.key >= 500 ? $0 + $1.value : $0 }
+    }
+
     /// Of the last ten seconds, for STATUS.
     var figures: [StatusNotes.Figure] {
         let times = recent.microseconds(ofParts: [0.5, 0.99], at: clients.loop.turnTime)
         return [StatusNotes.Figure(name: "requests_per_second", value: Int64(clamping: recent.requestsPerSecond))]
             + zip(["p50_us", "p99_us"], times).map { StatusNotes.Figure(name: $0, value: Int64($1)) }
+            + [StatusNotes.Figure(name: "errors_per_second", value: Int64(clamping: recentErrors.requestsPerSecond))]
     }
 }

@@ -45,6 +45,8 @@ extension RedisNode {
         case ("set", 4...): return try set(command, &writer)
         case ("resetstat", 2):
             resetCounters()
+            // `evicted_keys` is the ring's sum.
+            if answersForRing { peers.ask(CommandQuestion(command)) }
             writer.ok()
         case ("rewrite", 2): throw RedisFault("ERR The server is running without a config file")
         case ("get", _), ("set", _), ("resetstat", _), ("rewrite", _): throw .arity("config|\(name)")
@@ -133,8 +135,9 @@ extension RedisNode {
         }
     }
 
-    /// CONFIG SET as another node passes it on.
+    /// CONFIG SET or RESETSTAT as another node passes it on.
     func configure(forPeer command: RESPCommand) throws(RedisFault) {
+        if command.count == 2, command.slice(1).means("resetstat") { evictedKeysBefore = ownEvictedKeys }
         for index in stride(from: 2, to: command.count - 1, by: 2) {
             let name: String = command.slice(index).text.lowercased()
             if Self.logSettings.contains(name) { try change(of: name, to: command.slice(index + 1))() }

@@ -9,7 +9,10 @@ import TorcUV
 extension RedisNode {
     func information(_ command: RESPCommand) -> String { sections(askedBy: command).map(\.text).joined(separator: "\r\n") }
 
-    func showsClients(_ command: RESPCommand) -> Bool { sections(askedBy: command).contains { $0.name == "Clients" } }
+    func showsOtherNodes(_ command: RESPCommand) -> Bool {
+        let asked: [InfoSection] = sections(askedBy: command)
+        return asked.contains { $0.name == "Clients" } || showsEviction(asked)
+    }
 
     private func sections(askedBy command: RESPCommand) -> [InfoSection] {
         let asked: [String] = (1..<max(command.count, 1)).map { command.slice($0).text.lowercased() }

@@ -1,15 +1,20 @@
+import TorcModel
 import TorcRedis
 import TorcUV
 
 /// What INFO says of the data, and of what was asked of it.
 extension RedisNode {
     func memoryFields() -> [(String, String)] {
-        let used = UInt64(Process.residentBytes)
+        let resident: UInt64 = UInt64(Process.residentBytes)
+        // Dashboards divide `used_memory` by `maxmemory`.
+        let bounded: UInt64? = boundedBytes
+        let used: UInt64 = bounded ?? resident
         let peak = max(UInt64(Process.usage(of: .process).residentBytesMax), used)
-        let data = min(ring?.counts.bytes ?? 0, used)
+        let data = min(bounded ?? ring?.counts.bytes ?? 0, used)
+        let parameters: Parameters = ring?.ringParameters ?? Parameters()
         func share(_ part: UInt64, _ whole: UInt64) -> String { decimal(100 * Double(part) / Double(max(whole, 1))) + "%" }
 
-        return amount("used_memory", used) + amount("used_memory_rss", used) + amount("used_memory_peak", peak) + [
+        return amount("used_memory", used) + amount("used_memory_rss", resident) + amount("used_memory_peak", peak) + [
             ("used_memory_peak_perc", share(used, peak)), ("used_memory_overhead", "\(used - data)"),
             ("used_memory_startup", "0"), ("used_memory_dataset", "\(data)"), ("used_memory_dataset_perc", share(data, used)),
             ("allocator_allocated", "\(used)"), ("allocator_active", "\(used)"), ("allocator_resident", "\(used)"),
@@ -17,8 +22,8 @@ extension RedisNode {
             + none([
                 "number_of_functions",
                 "number_of_libraries", "used_memory_vm_functions", "used_memory_functions",
-            ]) + amount("maxmemory", 0) + [
-                ("maxmemory_policy", "noeviction"), ("allocator_frag_ratio", "1.00"), ("allocator_frag_bytes", "0"),
+            ]) + amount("maxmemory", parameters.maxmemory) + [
+                ("maxmemory_policy", parameters.policy.name), ("allocator_frag_ratio", "1.00"), ("allocator_frag_bytes", "0"),
                 ("allocator_rss_ratio", "1.00"), ("allocator_rss_bytes", "0"), ("rss_overhead_ratio", "1.00"),
                 ("rss_overhead_bytes", "0"), ("mem_fragmentation_ratio", "1.00"),
                 ("mem_clients_normal", "\(clients?.memoryBytes ?? 0)"), ("mem_allocator", "libc"),
@@ -73,7 +78,7 @@ extension RedisNode {
             "instantaneous_output_repl_kbps", "dump_payload_sanitizations", "total_reads_processed", "total_writes_processed",
             "io_threaded_reads_processed", "io_threaded_writes_processed", "reply_buffer_shrinks", "reply_buffer_expands",
             "sync_full", "sync_partial_ok", "sync_partial_err", "expired_stale_perc", "expired_time_cap_reached_count",
-            "expire_cycle_cpu_milliseconds", "evicted_keys", "evicted_clients", "total_eviction_exceeded_time",
+            "expire_cycle_cpu_milliseconds", "evicted_clients", "total_eviction_exceeded_time",
             "current_eviction_exceeded_time", "latest_fork_usec",
             "total_forks", "migrate_cached_sockets", "slave_expires_tracked_keys", "active_defrag_hits",
             "active_defrag_misses", "active_defrag_key_hits", "active_defrag_key_misses", "total_active_defrag_time",
@@ -86,6 +91,7 @@ extension RedisNode {
             ("total_net_output_bytes", "0"), ("instantaneous_input_kbps", "0.00"), ("instantaneous_output_kbps", "0.00"),
             ("rejected_connections", "\(clients?.refusedCount ?? 0)"),
             ("expired_keys", "\((ring?.expiredKeys ?? 0) &- expiredKeysBefore)"),
+            ("evicted_keys", "\(evictedKeys)"),
             ("keyspace_hits", "\(counters.hits)"), ("keyspace_misses", "\(counters.misses)"),
             ("total_error_replies", "\(counters.errors.total)"),
         ] + none(missing)

@@ -47,6 +47,7 @@ final class RedisNode {
     /// Connections, and what had expired, when CONFIG RESETSTAT had the counters begin anew.
     private var idsBefore: Int64 = 0
     private(set) var expiredKeysBefore: UInt64 = 0
+    var evictedKeysBefore: UInt64 = 0
     let begin = ContinuousClock.now
 
     let runner = CommandRunner()
@@ -88,6 +89,7 @@ final class RedisNode {
         counters = CommandCounters()
         idsBefore = ids.count
         expiredKeysBefore = ring?.expiredKeys ?? 0
+        evictedKeysBefore = ownEvictedKeys
     }
 
     func take(

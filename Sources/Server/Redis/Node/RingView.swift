@@ -52,6 +52,7 @@ protocol RingView: AnyObject {
     /// Settings under the names that CONFIG shows.
     var parameters: [(name: String, value: String)] { get }
     var ringParameters: Parameters { get }
+    var databaseFigures: [DatabaseFigures] { get }
     /// Changes what all nodes go by, and calls `take` with what that came to.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)
 }

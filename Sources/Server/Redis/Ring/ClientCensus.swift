@@ -2,7 +2,7 @@ import TorcModel
 import TorcUV
 import TorcWire
 
-/// The client counts of the other nodes, for INFO.
+/// The client counts and eviction figures of the other nodes, for INFO.
 ///
 /// Invariant: ready checks and balancers send INFO, so it waits no longer than `waitMax`. A node that is slower counts with its
 /// previous answer. One question is under way at most, however many clients ask.

@@ -43,7 +43,7 @@ extension RedisNode {
     }
 
     private func needsCensus(_ kind: NodeCommand, _ command: RESPCommand) -> Bool {
-        kind == .info && answersForRing && showsClients(command)
+        kind == .info && answersForRing && showsOtherNodes(command)
     }
 
     /// This node's rows for another node. Rows that would overflow a frame are left out.
@@ -59,7 +59,7 @@ extension RedisNode {
     private func rows(forPeer question: CommandQuestion) throws(RedisFault) -> [ReplyRow] {
         guard case .node(let kind)? = CommandTable.find(question.command.slice(0))?.kind else { return [] }
         switch kind {
-        case .info: return [clientCounts]
+        case .info: return [censusRow]
         case .script: return scriptRows(for: question.command)
         case .config:
             try configure(forPeer: question.command)

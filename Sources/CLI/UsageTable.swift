@@ -1,0 +1,27 @@
+import TorcClient
+
+/// DATABASES: what each database holds and how it is used, and what that takes of each node.
+enum UsageTable {
+    static func lines(of status: TorcStatus) -> [String] {
+        guard !status.databases.isEmpty else { return ["this node is of an earlier release, and knows no figures of databases"] }
+        let header: [String] = ["DATABASE", "LEADER", "POLICY", "DURABILITY", "KEYS", "BYTES", "LIMIT", "HIT RATE", "EVICTED"]
+        return Columns.lines([header] + status.databases.map(row), firstNumber: 4) + [""]
+            + Columns.lines([["NODE", "MEMORY", "DISK", "DISK FREE", "ERRORS/S"]] + status.nodes.map(row), firstNumber: 1)
+    }
+
+    private static func row(_ database: TorcStatus.Database) -> [String] {
+        let lookups: Double = Double(database.hits) + Double(database.misses)
+        let limit: String = Amount.bytes(database.maxmemory) + (database.sharesMaxmemory ? " shared" : "")
+        return [
+            "\(database.number)", database.leader ?? "all", database.evictionPolicy.rawValue, database.durability.rawValue,
+            "\(database.keys)", Amount.bytes(database.bytes), database.maxmemory == 0 ? "-" : limit,
+            lookups == 0 ? "-" : "\(Int(100 * Double(database.hits) / lookups)) %", "\(database.evictedKeys)",
+        ]
+    }
+
+    private static func row(_ node: TorcStatus.Node) -> [String] {
+        func figure(_ name: String) -> UInt64? { node.figures.first { $0.name == name }.flatMap { UInt64($0.value) } }
+        return [node.id] + ["resident_bytes", "disk_bytes", "disk_free_bytes"].map { figure($0).map(Amount.bytes) ?? "-" }
+            + [figure("errors_per_second")?.description ?? "-"]
+    }
+}

@@ -1,0 +1,248 @@
+import TorcModel
+import TorcWire
+
+/// Keeps databases within their `maxmemory` (docs/design/eviction.md). The leader of a slot chooses victims and removes them by ordinary
+/// deletes in the slot's order; members apply those and decide nothing.
+///
+/// Invariant: a removal enters the log only for a key of a database whose policy allows it, judged by what the key holds after all
+/// writes before it. The pages of a collection become garbage in the same entry.
+final class Evictor {
+    /// Victims that are chosen from one sample.
+    private static let batchMax: Int = 64
+    private static let sampleMin: Int = 32
+    /// Databases of a pool whose samples compete for one batch.
+    private static let rivalsMax: Int = 4
+    /// Victims of one turn, besides two for each key that the turn has added. Eight times as many go when a pool is far over.
+    private static let victimsPerTurn: Int = 512
+    /// Ticks between two reports are one for each so many peers.
+    private static let peersPerTick: Int = 8
+    private static let reportsPerRound: Int = 4
+    /// Rounds for which a report counts.
+    private static let reportRounds: Int = 4
+
+    private unowned let host: any CacheHost
+    private let sampler: VictimSampler
+    private var meter: UsageMeter = UsageMeter()
+    private var random: Random = Random(seed: 0)
+    private var parameters: Parameters = Parameters()
+    private(set) var pools: [MemoryPool] = []
+    /// By the number of a database, its index in `pools`.
+    private var poolIndices: [Int?] = Array(repeating: nil, count: Database.count)
+
+    private var usage: [DatabaseUsage] = []
+    /// The census as of `usage`; nil if that is out of date for another reason.
+    private var reviewed: SlotCensus.Counts?
+    private var keysAtLastStep: UInt64 = 0
+    /// Whether a sharded database 0 was last seen to have keys with a ttl here. To find out takes a look at every slot.
+    private var zeroHasExpiringKeys: Bool = false
+    /// `SlotCensus.bytesTakenOver` at the latest rounds, the oldest first.
+    private var takenOver: [UInt64] = []
+    private var ticks: Int = 0
+    private var lastReport: [PoolUsage] = []
+    private var lastStep: (at: Instant, foundVictims: Bool) = (.zero, true)
+    /// By the number of a database, since this node started.
+    private(set) var evictedKeys: [UInt64] = Array(repeating: 0, count: Database.count)
+
+    init(host: any CacheHost) {
+        self.host = host
+        sampler = VictimSampler(host: host)
+    }
+
+    func onParameters(_ new: Parameters) {
+        parameters = new
+        pools = new.maxmemory > 0 ? [MemoryPool(of: nil, limit: new.maxmemory, isSpread: true)] : []
+        let shared: Int? = pools.indices.first
+        poolIndices = (0...UInt8.max).map { number in
+            guard let limit = new[Database(number: number)].maxmemory else { return shared }
+            guard limit > 0 else { return nil }
+            pools.append(MemoryPool(of: number, limit: limit, isSpread: number == 0))
+            return pools.count - 1
+        }
+        (reviewed, ticks, takenOver) = (nil, 0, [])
+    }
+
+    func pool(of database: Database) -> MemoryPool? { poolIndices[Int(database.number)].map { pools[$0] } }
+
+    /// Whether the database refuses writes that add data. One that may evict any key never does.
+    func isFull(_ database: Database) -> Bool {
+        let policy: EvictionPolicy = parameters[database].policy
+        guard policy == .noEviction || policy.isVolatile, let index = poolIndices[Int(database.number)] else { return false }
+        return pools[index].isFull
+    }
+
+    var isAnyPoolFull: Bool { pools.contains(where: \.isFull) }
+
+    /// When `step` is due. Under load a turn comes sooner, and the removals share its sync.
+    var nextStepAt: Instant? {
+        guard pools.contains(where: { $0.excess > 0 }) else { return nil }
+        return lastStep.at + .milliseconds(lastStep.foundVictims ? 1 : 10)
+    }
+
+    // MARK: Measuring
+
+    func measure() -> [DatabaseUsage] { meter.measure(host) }
+
+    func noteRemoval(of name: [UInt8], _ entry: Entry, in slot: Slot) { meter.noteRemoval(of: name, entry, in: slot) }
+
+    /// Brings this node's part of each pool up to date.
+    func review() {
+        guard reviewed != host.census.counts || !host.census.flushing.isEmpty else { return }
+        reviewed = host.census.counts
+        usage = measure()
+        addUp()
+        guard !zeroHasExpiringKeys, isFull(.zero), parameters[.zero].policy.isVolatile, host.keysLed().expiring > 0 else {
+            return
+        }
+        zeroHasExpiringKeys = true
+        addUp()
+    }
+
+    private func addUp() {
+        for index in pools.indices { (pools[index].own.bytes, pools[index].own.evictableBytes) = (0, 0) }
+        for item in usage {
+            guard let index = poolIndices[Int(item.database.number)] else { continue }
+            pools[index].own.bytes += item.bytes
+            if isEvictable(item) { pools[index].own.evictableBytes += item.bytes }
+        }
+        // The latest report of a slot's former leader may still count it.
+        let countedTwice: UInt64 = takenOver.first.map { host.census.bytesTakenOver &- $0 } ?? 0
+        for index in pools.indices where pools[index].isSpread {
+            pools[index].own.bytes = pools[index].own.bytes.less(countedTwice)
+            pools[index].own.evictableBytes = pools[index].own.evictableBytes.less(countedTwice)
+        }
+    }
+
+    private func isEvictable(_ item: DatabaseUsage) -> Bool {
+        let policy: EvictionPolicy = parameters[item.database].policy
+        guard policy.isVolatile else { return policy != .noEviction }
+        return item.database.slot.map { host.replica($0).tally.spaces.expiring > host.committedFlush(in: $0)?.expiring ?? 0 }
+            ?? zeroHasExpiringKeys
+    }
+
+    private func evictableDatabases(inPool index: Int) -> [DatabaseUsage] {
+        usage.filter { poolIndices[Int($0.database.number)] == index && $0.keys > 0 && isEvictable($0) }
+    }
+
+    // MARK: Sharing a pool with other leaders
+
+    func onTick() {
+        let peers: [NodeID] = host.connectedPeers
+        let ticksPerReport: Int = 1 + peers.count / Self.peersPerTick
+        let ticksPerRound: Int = ticksPerReport * Self.reportsPerRound
+        defer { ticks += 1 }
+        guard ticks.isMultiple(of: ticksPerReport) else { return }
+        let isRound: Bool = ticks.isMultiple(of: ticksPerRound)
+        if isRound { beginRound(lasting: .milliseconds(50 * ticksPerRound)) } else { review() }
+        let report: [PoolUsage] = pools.filter(\.isSpread).map(\.own)
+        guard !report.isEmpty, isRound || report != lastReport else { return }
+        lastReport = report
+        for node in peers where host.takesCacheMessages(node) { host.send(.cache(.usage(report)), to: node) }
+    }
+
+    func onUsage(_ report: [PoolUsage], from node: NodeID) {
+        for usage in report {
+            guard let index = pools.firstIndex(where: { $0.isSpread && $0.database == usage.database }) else { continue }
+            pools[index].hear(usage, from: node, at: host.now)
+        }
+    }
+
+    private func beginRound(lasting time: Duration) {
+        takenOver = takenOver.suffix(Self.reportRounds) + [host.census.bytesTakenOver]
+        zeroHasExpiringKeys = parameters[.zero].policy.isVolatile && host.keysLed().expiring > 0
+        reviewed = nil
+        review()
+        for index in pools.indices where pools[index].isSpread {
+            pools[index].forgetReports(olderThan: time * Self.reportRounds, at: host.now)
+            // In the first round the others' reports may still be missing.
+            let isFarBelow: Bool = ticks > 0 && pools[index].bytes < pools[index].limit / 2
+            pools[index].own.idleMilliseconds = isFarBelow ? 0 : longestIdleTime(inPool: index)
+            pools[index].beginRound()
+        }
+    }
+
+    private func longestIdleTime(inPool index: Int) -> UInt64 {
+        evictableDatabases(inPool: index).flatMap { sample(Self.sampleMin, of: $0.database) }.map(\.idleMilliseconds).max() ?? 0
+    }
+
+    // MARK: Evicting
+
+    /// Without those that are being evicted.
+    private var keys: UInt64 { usage.reduce(0) { $0 + $1.keys } }
+
+    /// Once in a turn.
+    func step() {
+        review()
+        let added: Int = Int(min(keys.less(keysAtLastStep), 1 << 16))
+        defer { keysAtLastStep = keys }
+        guard let due = nextStepAt, lastStep.foundVictims || due <= host.now else { return }
+        lastStep = (host.now, false)
+        for index in pools.indices where pools[index].excess > 0 {
+            let isFarOver: Bool = pools[index].excess > pools[index].limit / 16
+            var left: Int = Self.victimsPerTurn * (isFarOver ? 8 : 1) + 2 * added
+            while left > 0, pools[index].excess > 0, case let count = evictBatch(fromPool: index), count > 0 {
+                left -= count
+                lastStep.foundVictims = true
+            }
+        }
+    }
+
+    /// - Returns: how many keys were evicted.
+    private func evictBatch(fromPool index: Int) -> Int {
+        var best: (database: Database, victims: [Victim])?
+        for item in evictableDatabases(inPool: index).shuffled(using: &random).prefix(Self.rivalsMax) {
+            let victims: [Victim] = chooseVictims(in: item, for: pools[index])
+            guard let last = victims.last else { continue }
+            if let best, let rival = best.victims.last {
+                let isComparable: Bool = parameters[best.database].policy == parameters[item.database].policy
+                guard isComparable ? last.rank > rival.rank : last.idleMilliseconds > rival.idleMilliseconds else { continue }
+            }
+            best = (item.database, victims)
+        }
+        guard let best else { return 0 }
+        let bySlot: [Slot: [Victim]] = Dictionary(grouping: best.victims, by: \.slot)
+        let count: Int = bySlot.sorted { $0.key < $1.key }.reduce(0) { $0 + remove($1.value, of: best.database, in: $1.key) }
+        addUp()
+        return count
+    }
+
+    /// The best of a sample, one in `maxmemory-samples`.
+    private func chooseVictims(in item: DatabaseUsage, for pool: MemoryPool) -> [Victim] {
+        let keyBytes: UInt64 = max(item.bytes / item.keys, 1)
+        // A little more than is needed goes, so that not every write brings a log entry of removals.
+        var left: UInt64 = pool.excess + min(pool.limit / 512, 16 * keyBytes)
+        let count: Int = Int(min(left / keyBytes + 1, UInt64(Self.batchMax)))
+        let found: [Victim] = sample(max(count * parameters.samples, Self.sampleMin), of: item.database)
+        return found.prefix(max(min(count, found.count / parameters.samples), 1)).prefix { victim in
+            defer { left = left.less(victim.bytes) }
+            return left > 0
+        }.map(\.self)
+    }
+
+    private func sample(_ count: Int, of database: Database) -> [Victim] {
+        sampler.sample(count, of: database, by: parameters[database].policy)
+    }
+
+    private func remove(_ victims: [Victim], of database: Database, in slot: Slot) -> Int {
+        let replica: Replica = host.replica(slot)
+        // A corrupt head could name the pages of another collection, and a corrupt expiry make a key volatile.
+        guard !host.integrity.verifiesData(of: replica) || victims.allSatisfy({ host.integrity.verify($0.name, in: replica) }),
+            !host.integrity.hasCorruptEntry(replica), host.failure == nil,
+            let version = replica.log.position.next(in: replica.epoch)
+        else { return 0 }
+        var changes: [LogEntry.KeyedChange] = victims.map { LogEntry.KeyedChange(key: $0.name, change: .delete) }
+        for id in victims.compactMap(\.pages) where !host.settings.has(.evictHeadsAlone) {
+            changes.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil)))
+        }
+        host.announceEviction(of: victims, version, in: replica)
+        host.enterOwn(changes.count == 1 ? .delete : .several(changes), key: victims[0].name, version, in: replica)
+
+        let gone: DatabaseUsage = DatabaseUsage(
+            database: database, keys: UInt64(victims.count), bytes: victims.reduce(0) { $0 + $1.bytes })
+        meter.noteEviction(of: gone, version, in: replica)
+        if let index = usage.firstIndex(where: { $0.database == database }) {
+            (usage[index].keys, usage[index].bytes) = (usage[index].keys.less(gone.keys), usage[index].bytes.less(gone.bytes))
+        }
+        evictedKeys[Int(database.number)] &+= gone.keys
+        return victims.count
+    }
+}

@@ -1,0 +1,76 @@
+import TorcModel
+import TorcWire
+
+/// The databases under one `maxmemory`, as one leader sees them: a database with a bound of its own, or all that share the ring's.
+///
+/// Leaders report their usage to each other. Between two rounds each one evicts for its own growth. At a round it works out its share:
+/// the leaders with the coldest keys give up the excess, in proportion to what they can evict, and the others may grow a little. So
+/// memory moves to where the keys are in use, as it does within one Redis.
+///
+/// Invariant: a leader evicts only while the pool is over its limit, by its own usage and the latest reports of the others.
+struct MemoryPool {
+    /// A leader that gives nothing up may grow by this fraction of the limit in a round.
+    private static let growthDivisor: UInt64 = 16
+
+    let limit: UInt64
+    /// Whether several nodes may lead parts of it.
+    let isSpread: Bool
+    var own: PoolUsage
+    private var reports: [NodeID: (usage: PoolUsage, heardAt: Instant)] = [:]
+    /// The sums of `reports`.
+    private var others: PoolUsage
+    /// What this node may keep whatever the others report. Before the first round of a spread pool that is everything.
+    private var share: UInt64
+
+    /// - Parameter database: nil for the ring's bound.
+    init(of database: UInt8?, limit: UInt64, isSpread: Bool) {
+        self.limit = limit
+        self.isSpread = isSpread
+        own = PoolUsage(database: database)
+        others = own
+        share = isSpread ? .max : 0
+    }
+
+    var database: UInt8? { own.database }
+    var bytes: UInt64 { own.bytes + others.bytes }
+
+    /// What this node has to evict.
+    var excess: UInt64 { min(own.bytes.less(max(limit.less(others.bytes), share)), own.evictableBytes) }
+
+    /// Whether it is over its limit, and no eviction can change that.
+    var isFull: Bool { bytes.less(own.evictableBytes + others.evictableBytes) > limit }
+
+    mutating func hear(_ usage: PoolUsage, from node: NodeID, at now: Instant) {
+        if let old = reports.updateValue((usage, now), forKey: node) { subtract(old.usage) }
+        others.bytes += usage.bytes
+        others.evictableBytes += usage.evictableBytes
+    }
+
+    /// Forgets the reports of silent nodes, whose slots will be counted by their next leaders.
+    mutating func forgetReports(olderThan age: Duration, at now: Instant) {
+        for (node, report) in reports where now.since(report.heardAt) > age {
+            reports[node] = nil
+            subtract(report.usage)
+        }
+    }
+
+    private mutating func subtract(_ usage: PoolUsage) {
+        others.bytes -= usage.bytes
+        others.evictableBytes -= usage.evictableBytes
+    }
+
+    mutating func beginRound() {
+        guard isSpread else { return }
+        let excess: UInt64 = bytes.less(limit)
+        let leaders: [PoolUsage] = (reports.values.map(\.usage) + [own]).filter { $0.evictableBytes > 0 }
+        // Those within a factor of two of the coldest give, and then as many more as it takes.
+        var (idleMin, givable): (UInt64, UInt64) = ((leaders.map(\.idleMilliseconds).max() ?? 0) / 2, 0)
+        for leader in leaders.sorted(by: { $0.idleMilliseconds > $1.idleMilliseconds }) {
+            guard leader.idleMilliseconds >= idleMin || givable < excess else { break }
+            (idleMin, givable) = (min(idleMin, leader.idleMilliseconds), givable + leader.evictableBytes)
+        }
+        guard own.idleMilliseconds >= idleMin else { return share = own.bytes + limit / Self.growthDivisor }
+        let part: Double = Double(own.evictableBytes) / Double(max(givable, 1))
+        share = own.bytes.less(UInt64((Double(excess) * part).rounded(.up)))
+    }
+}

@@ -1,0 +1,153 @@
+import TorcEngine
+import TorcModel
+
+/// Draws keys of a database that its policy allows to be evicted.
+///
+/// A slot that is all in memory gives random entries. If it is partly on disk, or if pages outnumber its keys, it is read in short runs
+/// from a few cursors that go round it. Rare keys with a ttl are found by the store's index of expiries.
+///
+/// Invariant: no pending write changes a key that is returned, so it is in the slot's order what it is in the table.
+final class VictimSampler {
+    private struct Cursors {
+        var names: [[UInt8]?] = []
+        var next: Int = 0
+        var expiry: Timestamp = Timestamp(milliseconds: 0)
+    }
+
+    private static let runLength: Int = 16
+    private static let cursorsMax: Int = 8
+    private static let keysPerCursor: UInt64 = 1_024
+    /// Random draws that may miss before the slot is read in order.
+    private static let drawsMax: Int = 8
+
+    private unowned let host: any CacheHost
+    private let store: any Store
+    private var random: Random = Random(seed: 0)
+    private var slotDraw: SlotDraw = SlotDraw()
+    private var cursors: [Slot: Cursors] = [:]
+
+    // The sample that is being drawn.
+    private var database: Database = .zero
+    private var policy: EvictionPolicy = .noEviction
+    private var found: [Victim] = []
+    /// Keys below this version are flushed. Their `FlushMarker` counts them, so only the flush collector removes them.
+    private var flushVersion: Version = .zero
+
+    init(host: any CacheHost) {
+        self.host = host
+        store = host.store
+    }
+
+    /// About `count` different keys, the best victim first. Fewer or none where they are hard to find.
+    func sample(_ count: Int, of database: Database, by policy: EvictionPolicy) -> [Victim] {
+        (self.database, self.policy, found) = (database, policy, [])
+        flushVersion = database.slot.flatMap { host.verifiedFlush(of: host.replica($0)) }?.version ?? .zero
+        if database.slot == nil { weighSlots() }
+        var failuresLeft: Int = database.slot == nil ? count : Self.cursorsMax
+        while found.count < count, failuresLeft > 0, let slot = database.slot ?? slotDraw.draw(using: &random) {
+            let (replica, before): (Replica, Int) = (host.replica(slot), found.count)
+            if host.mayEvict(in: replica) { draw(from: replica) }
+            if found.count == before { failuresLeft -= 1 }
+        }
+        var names: Set<[UInt8]> = []
+        return found.filter { names.insert($0.name).inserted }.sorted { $0.rank > $1.rank }
+    }
+
+    private func weighSlots() {
+        slotDraw.update(slotDraw.total, at: host.now, host.ledSlots) { slot in
+            let replica: Replica = host.replica(slot)
+            return policy.isVolatile ? host.keyCounts(of: replica).zero.expiring : replica.tally.keysOfZero
+        }
+    }
+
+    private func draw(from replica: Replica) {
+        let before: Int = found.count
+        // No entry has this name, which the store can tell only if all of the slot is in memory.
+        let isInMemory: Bool = Space.pages.name(of: [], in: replica.slot).withUnsafeBytes {
+            store.look(in: replica.slot, at: $0) { _ in }
+        }
+        for _ in 0..<Self.drawsMax where isInMemory && found.count == before {
+            if let name = randomName(in: replica) { _ = consider(name, in: replica) }
+        }
+        if found.count == before, !isInMemory || !policy.isVolatile { readRun(of: replica) }
+        if found.count == before, policy.isVolatile { readExpiries(of: replica) }
+    }
+
+    private func randomName(in replica: Replica) -> [UInt8]? {
+        let count: Int = Int(clamping: replica.keys) + Int(replica.tally.spaces.pages)
+        do {
+            return try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &random) }
+        } catch {
+            host.fail(error)
+            return nil
+        }
+    }
+
+    // MARK: Reading in order
+
+    private func readRun(of replica: Replica) {
+        let slot: Slot = replica.slot
+        var state: Cursors = cursors.removeValue(forKey: slot) ?? Cursors()
+        defer { cursors[slot] = state }
+        if state.names.count < min(Self.cursorsMax, 1 + Int(replica.keys / Self.keysPerCursor)) {
+            state.names.append(randomName(in: replica))
+        }
+        state.next = (state.next + 1) % state.names.count
+        let start: [UInt8]? = state.names[state.next]
+        var next: [UInt8]? = readRun(of: replica, after: start)
+        if next == nil, start != nil { next = readRun(of: replica, after: nil) }
+        state.names[state.next] = next
+        if let next, replica.keys >= Self.keysPerCursor { _ = store.prepareChunk(of: slot, after: next) }
+    }
+
+    /// - Returns: where to go on, or nil behind the database's last key.
+    private func readRun(of replica: Replica, after: [UInt8]?) -> [UInt8]? {
+        let slot: Slot = replica.slot
+        let wanted: Space? = database.slot == nil ? nil : .database
+        var (next, met): ([UInt8]?, Space?) = (after, wanted)
+        if let wanted, after.flatMap({ Space(of: $0, in: slot) }) != wanted { next = wanted.start(in: slot) }
+        repeat {
+            met = wanted
+            next = host.walkNames(in: slot, after: next, countMax: Self.runLength) { view in
+                met = Space(of: view.key, in: slot)
+                if met == wanted { consider(view, in: replica) }
+                return met == wanted
+            }
+            // The keys of a sharded database 0 lie before the spaces and behind them.
+            if met != wanted { next = wanted == nil ? met?.end(in: slot) : nil }
+        } while met != wanted && next != nil
+        return next
+    }
+
+    private func readExpiries(of replica: Replica) {
+        let slot: Slot = replica.slot
+        let start: Timestamp = max(cursors[slot]?.expiry ?? replica.soonestExpiry, replica.soonestExpiry)
+        do {
+            let expiries: [Expiry] = try store.expiries(in: slot, from: start, countMax: 4 * Self.runLength)
+            let next: UInt64 = expiries.count < 4 * Self.runLength ? 0 : expiries[expiries.count - 1].at.milliseconds &+ 1
+            cursors[slot, default: Cursors()].expiry = Timestamp(milliseconds: next)
+            // Keys on disk only are there for a later round.
+            let cold: [[UInt8]] = expiries.map(\.key).filter { !consider($0, in: replica) }
+            store.prepare(cold, in: slot)
+        } catch {
+            host.fail(error)
+        }
+    }
+
+    // MARK: Judging
+
+    /// - Returns: false if the entry is on disk only.
+    private func consider(_ name: [UInt8], in replica: Replica) -> Bool {
+        name.withUnsafeBytes { store.look(in: replica.slot, at: $0) { if let view = $0 { consider(view, in: replica) } } }
+    }
+
+    private func consider(_ view: EntryView, in replica: Replica) {
+        let owner: Database? = Database(of: view.key, in: replica.slot)
+        guard owner == database || owner != nil && host.settings.has(.evictNeighbors),
+            view.expiry != nil || !policy.isVolatile, view.version >= flushVersion || host.settings.has(.evictFlushedKeys),
+            replica.log.lastPending(of: view.key) == nil || host.settings.has(.evictPastPendingWrites)
+        else { return }
+        let use: KeyUse = host.accesses.use(of: view.key, in: replica.slot, writtenAt: view.timestamp)
+        found.append(Victim(view, in: replica.slot, use, by: policy, lot: random.next()))
+    }
+}
