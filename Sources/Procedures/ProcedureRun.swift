@@ -152,6 +152,8 @@ final class ProcedureRun {
             }
             if isOnly { return try appendOnlyReply(to: procedure, end.fault) }
             appendReply()
+            // Only the first was found to be long. If a later one were killed, the first would be lost with it.
+            if runner.gate != nil { break }
             wasQuick = end.isQuick
         }
     }

@@ -119,6 +119,16 @@ class EndlessScripts(Case):
         self.assertIsNone(client.get('half'))
         with self.assertRaisesRegex(redis.ResponseError, 'NOTBUSY'): client.script_kill()
 
+    def test_script_kill_spares_the_rest_of_a_pipeline(self):
+        client = self.empty(1)
+        pipeline = self.client(1).pipeline(transaction=False).rpush('list', 0).eval(ENDLESS, 1, 'half')
+        for number in range(1, 10): pipeline.rpush('list', number)
+        replies = self.beside(pipeline.execute, False)
+        self.kill_script(client)
+        first, killed, *rest = replies.result(60)
+        self.assertRegex(str(killed), 'Script killed by user')
+        self.assertEqual([first, *rest], list(range(1, 11)))
+
     def test_script_kill_at_another_node_ends_a_script_without_keys(self):
         first, second = self.ring().nodes[:2]
         script = self.beside(self.client(0, first).eval, 'while true do end', 0)

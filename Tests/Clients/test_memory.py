@@ -107,5 +107,5 @@ class MemoryTests(unittest.TestCase):
         until(lambda: stored() == [before + 2_000] * 3, 60, lambda: f'{before + 2_000} keys are left, not {stored()}')
         self.assertIn(b'db3:keys=2000,expires=1000', self.ring.leader('db3').ask('INFO', 'keyspace')[1])
         for row in self.node.status()['nodes']:
-            self.assertEqual(row['memory_bytes_max'], MEMORY * 5 // 4 + (192 << 20))
-            self.assertGreater(row['memory_bytes'], MEMORY)
+            self.assertEqual(row['resident_bytes_max'], MEMORY * 5 // 4 + (192 << 20))
+            self.assertGreater(row['resident_bytes'], MEMORY)

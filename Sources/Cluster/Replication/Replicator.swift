@@ -42,6 +42,8 @@ package final class Replicator {
     package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
     private(set) var notesEvents = false
     var pendingEvents: [PendingEvents] = []
+    /// True if some of them are committed, and wait only for the next turn.
+    var hasUntoldEvents: Bool = false
     /// For `setMeta`.
     var metaBuffer: ByteWriter = ByteWriter()
     package var procedures = Procedures()

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcEngine
 import TorcModel
 
@@ -87,6 +88,8 @@ package struct ReplicatorSettings: Sendable {
     package var flushedKeysPerWriteMax: Int = 512
     /// Entries that one step of a relocation goes through.
     package var relocationEntriesMax = 1_024
+    /// Long replies that one slot keeps for their coordinators; then it is busy.
+    package var keptReplyBytesMax: Int = Limits.keptReplyBytesPerSlotMax
     /// Changes of a long command that one log entry stages or applies.
     package var stagedChangesMax: Int = 512
     /// How long the loop waits for a long command in one turn, and how long after that it may do so again.

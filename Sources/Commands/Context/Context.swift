@@ -129,6 +129,9 @@ package final class Context {
         guard bytes <= Self.bytesAtOnceMax || !leaveLoop() else { throw RedisFault(.procedureTooSlow) }
     }
 
+    /// Before a plain copy of so many bytes, which takes about an eighth of the time of other work on them.
+    func expect(copyOf bytes: Int) throws(RedisFault) { try expect(bytes: bytes / 8) }
+
     /// Counts work outside of handlers.
     /// - Returns: whether the procedure has used up its time.
     @inline(__always)

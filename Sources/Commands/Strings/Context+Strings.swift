@@ -14,6 +14,7 @@ extension Context {
     /// Pads a string with zeros to at least `countMin` bytes.
     func editString(_ entry: DraftEntry, countMin: Int) throws(RedisFault) -> UnsafeMutableRawBufferPointer {
         try admit(stringOf: countMin)
+        try expect(copyOf: max(entry.bytes.count, countMin))
         if !entry.isThere { draft.note(.new, of: entry) }
         let before: Int = entry.bytes.count
         let bytes: UnsafeMutableRawBufferPointer = draft.edit(entry, as: .plain, count: max(before, countMin))
@@ -45,11 +46,14 @@ extension Context {
     }
 
     /// Replies with a string, or with null if it is missing.
-    func reply(string entry: DraftEntry) { reply(element: entry.isThere ? entry.bytes : nil) }
+    func reply(string entry: DraftEntry) throws(RedisFault) {
+        try expect(copyOf: entry.bytes.count)
+        reply(element: entry.isThere ? entry.bytes : nil)
+    }
 
     /// The same, for a command that goes on to change the string.
-    func reply(oldString entry: DraftEntry) {
-        reply(string: entry)
+    func reply(oldString entry: DraftEntry) throws(RedisFault) {
+        try reply(string: entry)
         repliesWithOldString = true
     }
 }

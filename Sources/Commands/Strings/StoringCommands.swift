@@ -30,7 +30,7 @@ enum StoringCommands {
         let entry: DraftEntry = try options.readsOld ? context.key(1) : context.keyToReplace(1)
         if options.returnsOld {
             guard entry.kind != .collection else { throw .wrongType }
-            context.reply(oldString: entry)
+            try context.reply(oldString: entry)
         }
         let applies: Bool = options.condition == .always || entry.isThere == (options.condition == .ifPresent)
         if !options.returnsOld { if applies { context.reply.ok() } else { context.reply.null() } }
@@ -71,7 +71,7 @@ enum StoringCommands {
         // Redis checks the time only if the key exists.
         guard entry.isThere else { return context.reply.null() }
         let expiry: Timestamp? = try options.expiry(in: context)
-        context.reply(oldString: entry)
+        try context.reply(oldString: entry)
         if expiry != nil || options.persists && entry.expiry != nil { try context.setExpiry(expiry, of: entry) }
     }
 }

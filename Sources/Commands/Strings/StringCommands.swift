@@ -6,7 +6,7 @@ import TorcRedis
 /// Commands that read strings or change a part of one.
 enum StringCommands {
     static let table: [String: Handler] = [
-        "get": { context throws(RedisFault) in context.reply(string: try context.string(1)) },
+        "get": { context throws(RedisFault) in try context.reply(string: context.string(1)) },
         "strlen": { context throws(RedisFault) in context.reply.integer(try context.string(1).bytes.count) },
         "getdel": getAndDelete, "mget": getMany, "append": append, "setrange": overwrite, "getrange": getRange,
         "substr": getRange,
@@ -14,7 +14,7 @@ enum StringCommands {
 
     private static func getAndDelete(_ context: Context) throws(RedisFault) {
         let entry: DraftEntry = try context.string(1)
-        context.reply(oldString: entry)
+        try context.reply(oldString: entry)
         context.delete(entry)
     }
 

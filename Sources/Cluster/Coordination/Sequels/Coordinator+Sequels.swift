@@ -94,6 +94,8 @@ extension Coordinator {
         ask(.procedure(procedure), of: [], in: slot) { [unowned self] outcome in
             switch outcome {
             case .written where outcome.resp?.first == UInt8(ascii: ":"): break
+            // The script has a time limit, and the primary says this once a tick.
+            case .busy(Outcome.busyScript): giveBack(procedure, in: slot, triesLeft: triesLeft)
             case .busy where triesLeft > 0, .unavailable where triesLeft > 0:
                 giveBack(procedure, in: slot, triesLeft: triesLeft - 1)
             default:

@@ -5,7 +5,7 @@ import TorcModel
 struct PendingEvents {
     let replica: Replica
     let version: Version
-    let events: [NameEvent]
+    var events: ArraySlice<NameEvent>
 }
 
 /// What writes did to keys, for who wants to hear it (`onKeyEvent`).
@@ -13,10 +13,12 @@ struct PendingEvents {
 /// Invariant: an event is told by the primary that computed its write, at most once, in the slot's order, and only when the write is
 /// committed.
 extension Replicator {
+    /// Of one write. The rest, and the slot's later events, follow in the next turns.
+    private static let eventsPerTurnMax: Int = 1_024
 
     func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
         guard let events, !events.isEmpty else { return }
-        pendingEvents.append(PendingEvents(replica: replica, version: version, events: events))
+        pendingEvents.append(PendingEvents(replica: replica, version: version, events: events[...]))
     }
 
     /// The events of a bare SET that is about to be done.
@@ -31,18 +33,28 @@ extension Replicator {
 
     func tellEvents() {
         let all = pendingEvents
+        var cutShort: SlotSet = SlotSet()
         pendingEvents = []
-        for item in all {
+        defer { hasUntoldEvents = !cutShort.isEmpty }
+        for var item in all {
             let replica = item.replica
+            guard !cutShort.contains(replica.slot) else {
+                pendingEvents.append(item)
+                continue
+            }
             let isOver = replica.epoch > item.version.epoch
             guard item.version <= (isOver ? replica.bases[item.version.epoch + 1] ?? .zero : replica.log.commit) else {
                 if !isOver { pendingEvents.append(item) }
                 continue
             }
-            for event in item.events {
+            for event in item.events.prefix(Self.eventsPerTurnMax) {
                 guard let database = Database(of: event.name, in: replica.slot) else { continue }
                 onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
             }
+            guard item.events.count > Self.eventsPerTurnMax else { continue }
+            item.events.removeFirst(Self.eventsPerTurnMax)
+            pendingEvents.append(item)
+            cutShort.insert(replica.slot)
         }
     }
 }

@@ -12,6 +12,10 @@ final class GatedView: SlotView {
     private let view: ProcedureView
     private let gate: Gate
     let draft: Draft
+    /// A command that began with room is not refused halfway. `roomNeeded` is checked before its effects are logged.
+    private lazy var hadRoom: Bool = gate.pass { view.hasRoom } ?? true
+    /// A write that needs as much room as its commands do; nil if they only remove data.
+    private(set) var roomNeeded: Write?
 
     /// - Parameter view: one whose draft reads through the same gate.
     init(_ view: ProcedureView, behind gate: Gate) { (self.view, self.gate, draft) = (view, gate, view.draft) }
@@ -25,18 +29,39 @@ final class GatedView: SlotView {
     func allowUnloggedReply() { gate.pass(view.allowUnloggedReply) }
     func mark(of name: [UInt8]) -> KeyMark? { gate.pass { view.mark(of: name) } ?? nil }
     func resume(at mark: KeyMark) -> [UInt8]? { gate.pass { view.resume(at: mark) } ?? nil }
-    func keyCount() -> Int { gate.pass(view.keyCount) ?? 0 }
     func randomName() -> [UInt8]? { gate.pass(view.randomName) ?? nil }
     func obstacle(to level: FeatureLevel) -> String? { gate.pass { view.obstacle(to: level) } ?? nil }
-    var hasRoom: Bool { gate.pass { view.hasRoom } ?? true }
-    func shortage(for write: Write) -> String? { gate.pass { view.shortage(for: write) } ?? nil }
     func keep(_ head: DraftEntry) -> UInt64 { gate.pass { view.keep(head) } ?? 0 }
-    func memoryRefusal(in database: Database) -> String? { gate.pass { view.memoryRefusal(in: database) } ?? nil }
-    func evictionPolicy(of database: Database) -> EvictionPolicy { gate.pass { view.evictionPolicy(of: database) } ?? .noEviction }
+    func evictionPolicy(of database: Database) -> EvictionPolicy {
+        gate.pass { view.evictionPolicy(of: database) } ?? .noEviction
+    }
     func noteAccess(to entry: DraftEntry) { gate.pass { view.noteAccess(to: entry) } }
     func touch(_ entry: DraftEntry) { gate.pass { view.touch(entry) } }
     func use(of entry: DraftEntry) -> KeyUse { gate.pass { view.use(of: entry) } ?? KeyUse(idleMilliseconds: 0, frequency: 0) }
     func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
+
+    /// False, so that every command that needs room asks for it.
+    var hasRoom: Bool { false }
+
+    func shortage(for write: Write) -> String? {
+        if let reason = hadRoom ? nil : gate.pass({ view.shortage(for: write) }) ?? nil { return reason }
+        if roomNeeded == nil || write.action != .keep { roomNeeded = write }
+        return nil
+    }
+
+    func memoryRefusal(in database: Database) -> String? {
+        hadRoom ? nil : gate.pass { view.memoryRefusal(in: database) } ?? nil
+    }
+
+    /// Once the slot's pending writes are committed its table stands still, so the draft can be compared with it in several passes.
+    func keyCount() -> Int {
+        while gate.pass({ view.replica.log.pendingCount > 0 }) == true {}
+        var changed: [[UInt8]] = []
+        draft.forEachChanged { changed.append(Array($0.name)) }
+        return stride(from: 0, to: changed.count, by: Self.namesPerPass).reduce(gate.pass(view.committedKeyCount) ?? 0) {
+            count, start in count + (gate.pass { view.keysGained(among: changed[start...].prefix(Self.namesPerPass)) } ?? 0)
+        }
+    }
 
     func noteLookups(_ count: Int, misses: Int, in database: Database) {
         gate.pass { view.noteLookups(count, misses: misses, in: database) }
@@ -50,6 +75,7 @@ final class GatedView: SlotView {
     func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage {
         var (names, next, left): ([[UInt8]], [UInt8]?, Int) = ([], after, countMax)
         // Sorting the names that the draft has added needs nothing of the node.
+        if draft.newNames == nil { gate.pass(view.beginNewNames) }
         draft.newNames?.update(from: draft)
         repeat {
             let count: Int = min(left, Self.namesPerPass)

@@ -29,8 +29,8 @@ final class LongCommand {
     var dueAt: Instant
     /// True if a planned change of the slot's members waits for the end.
     var delaysHandover: Bool = false
-    /// True if all members had room when it began to run, so that none of its commands was checked for that.
-    var hadRoom: Bool = false
+    /// A write that all members must have room for until the decision; nil if the command only removes data.
+    var roomNeeded: Write?
     /// How long it has been queued and running, without pauses of the process.
     private(set) var runTime: Duration = .zero
     private var steppedAt: Instant

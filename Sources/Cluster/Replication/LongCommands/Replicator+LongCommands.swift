@@ -48,8 +48,14 @@ extension Replicator {
 
     private func step(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership) {
         integrity.stopIfCorrupt(replica)
-        guard failure == nil, command.isDecided || mayGoOn(command, replica) else {
+        guard failure == nil, command.isDecided || replica.isTrusted && !replica.isSealed && !replica.isDisputed else {
             return putBackLongCommand(of: leadership)
+        }
+        // It is not run again: its own staged effects may be what has filled the member.
+        if !command.isDecided, let write = command.roomNeeded, let reason = shortage(in: replica, for: .write(write)) {
+            return end(command, replica, leadership) {
+                respond(.outcome(full(reason, for: command.origin)), to: command.request.number, at: command.origin)
+            }
         }
         switch command.phase {
         case .queued, .running:
@@ -66,11 +72,6 @@ extension Replicator {
             if leadership.phase == .open { stage(command, answer, under: lock, replica, leadership) }
         case .applying(let answer): if !hasLock(replica) { self.answer(command, with: answer, replica, leadership) }
         }
-    }
-
-    /// A write that finds a member newly short of room starts again, and then adds no data.
-    private func mayGoOn(_ command: LongCommand, _ replica: Replica) -> Bool {
-        replica.isTrusted && !replica.isSealed && !replica.isDisputed && (!command.hadRoom || takesData(replica))
     }
 
     private func timeLimit(for origin: Origin) -> Duration {
@@ -100,20 +101,27 @@ extension Replicator {
             if slot.draft.makesPages || gate.pass({ node.takeUnretainedValue().mustSeeHeads(own.replica) }) == true {
                 slot.draft.noteGarbage()
             }
-            guard let (answer, countMax) = gate.pass({ node.takeUnretainedValue().settleLong(reply, to: request) }) else {
-                return LongResult(.refused(.interrupted))
-            }
+            var changes: Int = 0
+            slot.draft.forEachChanged { _ in changes += 1 }
+            let content: Content = Content(digesting: reply)
+            guard
+                let (answer, countMax) = gate.pass({
+                    node.takeUnretainedValue().settleLong(content, to: request, changes: changes)
+                })
+            else { return LongResult(.refused(.interrupted)) }
             guard case .written = answer else { return LongResult(answer) }
-            return LongResult(answer, changesOf: slot.draft, countMax: countMax)
+            return LongResult(answer, changesOf: slot, countMax: countMax)
         }
-        guard let run else { return }
-        (command.phase, command.hadRoom) = (.running(run, own), procedure.isWrite && takesData(replica))
+        if let run { command.phase = .running(run, own) }
     }
 
-    /// - Returns: the answer, and how many changes go into one log entry; nil if all do, because a member cannot stage effects.
-    private func settleLong(_ reply: [UInt8], to request: RequestID) -> (WriteAnswer, Int?) {
-        let mayStage: Bool = obstacle(.five) == nil
-        return (settle(reply, ofWrite: request, mayStage: mayStage), mayStage ? settings.stagedChangesMax : nil)
+    /// - Returns: the answer, and how many changes go into one log entry; nil if all do, because they are few or a member cannot stage them.
+    private func settleLong(_ reply: Content, to request: RequestID, changes: Int) -> (WriteAnswer, Int?) {
+        let fits: Bool =
+            changes < settings.stagedChangesMax && view.draft.changedBytes + reply.bytes.count <= Limits.piecePayloadMax
+        let mayStage: Bool = !fits && obstacle(.five) == nil
+        let answer: WriteAnswer = settle(reply.bytes, digested: reply, ofWrite: request, mayStage: mayStage)
+        return (answer, mayStage ? settings.stagedChangesMax : nil)
     }
 
     private func advance(_ command: LongCommand) {
@@ -123,17 +131,16 @@ extension Replicator {
         case .computing: break
         case .finished(let result):
             (command.phase, command.effects, command.events) = (.computed(result.answer), result.effects, result.events[...])
-            command.dueAt = now
+            (command.roomNeeded, command.dueAt) = (result.roomNeeded, now)
         }
     }
 
     /// SCRIPT KILL. Nothing of a script that still runs has been applied, so it can always be ended.
     /// - Returns: how many were ended.
     package func killScripts() -> Int {
-        // A member of an earlier release could not read the new reason in the log.
-        let reason: OperationFault = obstacle(.five) == nil ? .killed : .procedureTooSlow
         let scripts: [LongCommand] = longCommands.filter { $0.runsScript && $0.runTime >= Self.killableAfter }
-        for script in scripts { script.phase = .computed(.refused(reason)) }
+        // A member of an earlier release could not read the new reason in the log.
+        for script in scripts { script.phase = .computed(.refused(obstacle(.five) == nil ? .killed : .procedureTooSlow)) }
         return scripts.count
     }
 

@@ -43,9 +43,15 @@ extension ProcedureView {
             next: found.count > countMax ? found[countMax - 1].name : nil)
     }
 
-    private func newNames() -> NewNames {
-        let index: NewNames = draft.newNames ?? NewNames(pending: enterPendingNames())
+    @discardableResult
+    func beginNewNames() -> NewNames {
+        let index: NewNames = NewNames(pending: enterPendingNames())
         draft.newNames = index
+        return index
+    }
+
+    private func newNames() -> NewNames {
+        let index: NewNames = draft.newNames ?? beginNewNames()
         index.update(from: draft)
         return index
     }
@@ -121,10 +127,16 @@ extension ProcedureView {
         var changed: Set<[UInt8]> = []
         draft.forEachChanged { changed.insert(Array($0.name)) }
         for entry in replica.log.entries(after: replica.log.commit) { entry.forEachChange { name, _ in changed.insert(name) } }
-        let prefix: [UInt8] = prefixOfKeys
-        if isTableFlushed { return changed.count { $0.starts(with: prefix) && has($0) } }
-        return changed.filter { $0.starts(with: prefix) }.reduce(Int(replicator.keyCounts(of: replica).database.keys)) {
-            $0 + (has($1) ? 1 : 0) - (replicator.visibleEntry($1, in: slot) == nil ? 0 : 1)
+        return committedKeyCount() + keysGained(among: changed)
+    }
+
+    func committedKeyCount() -> Int { isTableFlushed ? 0 : Int(replicator.keyCounts(of: replica).database.keys) }
+
+    /// How many more of these names are keys in the draft's view than in the table.
+    func keysGained(among names: some Sequence<[UInt8]>) -> Int {
+        let (prefix, isFlushed): ([UInt8], Bool) = (prefixOfKeys, isTableFlushed)
+        return names.lazy.filter { $0.starts(with: prefix) }.reduce(0) {
+            $0 + (has($1) ? 1 : 0) - (isFlushed || replicator.visibleEntry($1, in: slot) == nil ? 0 : 1)
         }
     }
 

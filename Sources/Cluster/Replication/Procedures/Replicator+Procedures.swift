@@ -54,12 +54,15 @@ extension Replicator {
 
     /// Adds a long reply to the draft's effects, and checks that they can be logged.
     /// - Parameters:
+    ///   - digested: the reply, if its digest has been computed off the loop.
     ///   - request: nil if the write cannot come again.
     ///   - mayStage: whether the effects may take several log entries.
-    func settle(_ reply: [UInt8], ofWrite request: RequestID?, mayStage: Bool = false) -> WriteAnswer {
+    func settle(_ reply: [UInt8], digested: Content? = nil, ofWrite request: RequestID?, mayStage: Bool = false) -> WriteAnswer {
         let isUnlogged: Bool =
             view.mayLeaveReplyUnlogged && reply.count >= Limits.largeValueBytes || reply.count > Limits.valueBytesMax
-        if let request, reply.count > Limits.rememberedReplyBytesMax, !isUnlogged { keep(reply, to: request) }
+        if let request, reply.count > Limits.rememberedReplyBytesMax, !isUnlogged {
+            keep(digested ?? Content(digesting: reply), to: request)
+        }
         guard reply.count <= Limits.replyBytesMax, mayLogDraft(answerBytes: reply.count) else {
             return .refused(.procedureTooLarge)
         }
@@ -72,15 +75,14 @@ extension Replicator {
 
     var expiryOfReplies: Timestamp { Timestamp(milliseconds: wallTime.milliseconds &+ Self.replyLifetime.wholeMilliseconds) }
 
-    func hasRoomForReplies(_ replica: Replica) -> Bool { replica.tally.spaces.replyBytes < Limits.keptReplyBytesPerSlotMax }
+    func hasRoomForReplies(_ replica: Replica) -> Bool { replica.tally.spaces.replyBytes < settings.keptReplyBytesMax }
 
-    private func keep(_ reply: [UInt8], to request: RequestID) {
+    private func keep(_ reply: Content, to request: RequestID) {
         // A node of the first release could not store it.
         guard procedures.olderNode() == nil, !has(.forgetLongReplies) else { return }
         let draft: Draft = view.draft
         draft.put(
-            Content(digesting: reply), expiry: expiryOfReplies,
-            at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
+            reply, expiry: expiryOfReplies, at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
     }
 
     private func unmetExpectation(of procedure: Procedure, _ replica: Replica) -> WriteAnswer? {
@@ -169,16 +171,18 @@ extension Replicator {
         procedures.holding = SlotSet()
         for slot in slots {
             guard let leadership = replica(slot).leadership else { continue }
-            var held = leadership.held[...]
-            leadership.removeHeld { _ in true }
-            while let item = held.first, age(of: item) >= settings.requestTimeout / 8 * 7 {
-                held.removeFirst()
+            // Those behind a long command are renewed one by one, so the first need not be the oldest.
+            leadership.removeHeld { item in
+                guard age(of: item) >= settings.requestTimeout / 8 * 7 else { return false }
                 let reason =
                     isStuck(replica(slot))
                     ? "writes of slot \(slot) wait for their majority"
                     : lockReason(replica(slot)) ?? "slow scripts, or keys that change their database, keep \(me.node) busy"
                 respond(.outcome(.busy(reason)), to: item.request.number, at: item.origin)
+                return true
             }
+            var held: ArraySlice<HeldRequest> = leadership.held[...]
+            leadership.removeHeld { _ in true }
             while let item = held.first, !mustHold(item.request, replica(slot)) {
                 held.removeFirst()
                 take(item.request, from: item.origin)

@@ -2,7 +2,7 @@
 extension Replicator {
     /// When this node wants a turn though nothing happens; nil: it wants none.
     package var nextTurnAt: Instant? {
-        if agenda.isReviewing || spreading.isAnyLagging { return now }
+        if agenda.isReviewing || spreading.isAnyLagging || hasUntoldEvents { return now }
         let flushes: Instant? = census.flushing.isEmpty ? nil : flushCollector.nextStepAt
         let evictions: Instant? = hasMemoryLimits ? evictor.nextStepAt : nil
         let removals: Instant? = earliest(earliest(collector.nextStepAt, flushes), evictions)

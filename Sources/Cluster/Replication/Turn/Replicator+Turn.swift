@@ -10,6 +10,7 @@ extension Replicator {
         if let time = locks.nextStepAt, time <= now { workOffLocks() }
         if let time = procedures.long.nextStepAt, time <= now { stepLongCommands() }
         if let time = leases.nextDueAt, time <= now { releaseHeldAccepts() }
+        if hasUntoldEvents { tellEvents() }
         sendUnsentWritesIfDue()
         guard !isQuiet || !batch.isSettled || !passed.areNone else { return }
         proposals.beginTurn()

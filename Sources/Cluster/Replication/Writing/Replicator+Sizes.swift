@@ -18,7 +18,7 @@ extension Replicator {
 
     private func mayLogLargeDraft(answerBytes: Int) -> Bool {
         var fits: Bool = answerBytes <= Limits.formerProcedureBytesMax && view.draft.changedBytes <= Limits.formerEntryBytesMax
-        view.draft.forEachChanged { if $0.bytes.count > Limits.formerValueBytesMax { fits = false } }
+        if fits { view.draft.forEachChanged { if $0.bytes.count > Limits.formerValueBytesMax { fits = false } } }
         return fits || obstacle(.five) == nil
     }
 

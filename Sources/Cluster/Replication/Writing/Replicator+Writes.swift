@@ -90,7 +90,7 @@ extension Replicator {
         return nil
     }
 
-    private func full(_ reason: String, for origin: Origin) -> Outcome {
+    func full(_ reason: String, for origin: Origin) -> Outcome {
         if let node = peers[origin]?.member?.node, !features(node).contains(.shortages) { return .busy(reason) }
         return .full(reason)
     }

@@ -152,6 +152,8 @@ extension RedisConversation {
                 if job === series { job = nil }
                 return refuse(sequence, retryable: fault)
             }
+            // These end the one command that ran long. The others have not begun.
+            if outcome == .refused(.killed) || outcome == .refused(.procedureTooSlow) { count = 1 }
             for _ in 0..<count { writer.refuse(fault.withoutRetry) }
             noteError(writer.output, place: nil)
         }

@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcModel
 import TorcProcedures
 import XCTest
@@ -138,6 +139,59 @@ final class LongCommandTests: XCTestCase {
         let long = script(fill(100))
         XCTAssertFalse(nodes.run(until: { replica(hosts[0])?.tally.spaces.locks == 1 }, within: .seconds(3)))
         XCTAssertEqual(reply(long), "1")
+    }
+
+    private func fillMemberWhileStaging(_ text: String) -> UInt64 {
+        let long = script(text)
+        XCTAssertTrue(nodes.run(until: { if case .staging? = phase { true } else { false } }))
+        guard let member = hosts[2].node?.replicator.me.node else { return long }
+        nodes.turn(hosts[0]) { $0.replicator.note(.disk, of: member) }
+        return long
+    }
+
+    func test_memberFills_whileDataIsStaged_refusesTheScript_andLeavesNothing() {
+        guard case .full? = outcome(fillMemberWhileStaging(fill(100))) else { return XCTFail() }
+        XCTAssertEqual(keyCount(), ":0")
+    }
+
+    func test_memberFills_whileRemovalsAreStaged_goesOn() {
+        XCTAssertEqual(reply(script(fill(100))), "1")
+        XCTAssertEqual(reply(fillMemberWhileStaging("for i = 1, 100 do redis.call('del', 'k' .. i) end return 7")), ":7")
+        XCTAssertEqual(keyCount(), ":0")
+    }
+
+    func test_keyCount_inALongScript_countsWhatItAddedAndRemoved() {
+        XCTAssertEqual(reply(script(fill(20))), "1")
+        let text = "for i = 11, 290 do redis.call('set', 'k' .. i, 1) end redis.call('del', 'k1') return redis.call('dbsize')"
+        XCTAssertEqual(reply(script(text)), ":289")
+    }
+
+    func test_longScript_withFewEffects_doesNotAskForLevelFive() {
+        var asked: [FeatureLevel] = []
+        hosts[0].node?.replicator.obstacle = {
+            asked.append($0)
+            return nil
+        }
+        XCTAssertEqual(reply(script("for i = 1, 100 do redis.call('get', 'k' .. i) end return redis.call('incr', 'n')")), ":1")
+        XCTAssertFalse(asked.contains(.five))
+    }
+
+    func test_keyEvents_ofOneLargeWrite_takeSeveralTurns_andStayInOrder() {
+        var keys: [[UInt8]] = []
+        var mostAtOnce = 0
+        guard let replicator = hosts[0].node?.replicator, let replica = replica(hosts[0]) else { return XCTFail() }
+        replicator.onKeyEvent = { keys.append($0.key) }
+        let expected = (0..<5_001).map { Array("k\($0)".utf8) }
+        for part in [expected.dropLast(), expected.suffix(1)] {
+            replicator.note(part.map { NameEvent(kind: .set, name: database.name(of: $0)) }, replica.log.commit, in: replica)
+        }
+        repeat {
+            let before = keys.count
+            replicator.tellEvents()
+            mostAtOnce = max(mostAtOnce, keys.count - before)
+        } while replicator.hasUntoldEvents
+        XCTAssertEqual(keys, expected)
+        XCTAssertEqual(mostAtOnce, 1_024)
     }
 
     func test_keyEvents_ofStagedEffects_areAllTold() {

@@ -16,9 +16,14 @@ final class ProcedureTests: XCTestCase {
     private var hosts: [TestHost] = []
 
     override func setUp() {
+        func settings(_ number: Int) -> NodeSettings {
+            var settings = TestNodes.settings(number)
+            settings.replication.keptReplyBytesMax = 64 << 20
+            return settings
+        }
         nodes = TestNodes()
-        let first = nodes.found(slots: [slot])
-        for number in 2...3 { _ = nodes.join(TestNodes.settings(number), through: first) }
+        let first = nodes.found(settings(1), slots: [slot])
+        for number in 2...3 { _ = nodes.join(settings(number), through: first) }
         nodes.run(for: .seconds(8))
         for host in nodes.hosts { host.node?.replicator.procedures.olderNode = { nil } }
         hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
@@ -168,7 +173,8 @@ final class ProcedureTests: XCTestCase {
         }
         procedure.manner = .whole
         submit(.procedure(procedure), at: hosts[0])
-        XCTAssertEqual(outcome(), .refused(.procedureTooLarge))
+        guard case .unavailable(let reason)? = outcome() else { return XCTFail() }
+        XCTAssertTrue(reason.hasSuffix("upgrade node3"), reason)
         XCTAssertEqual(run("return redis.call('keys', '*')"), "*1 $4 list")
     }
 
