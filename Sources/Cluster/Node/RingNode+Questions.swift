@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcWire
 
@@ -43,7 +44,9 @@ extension RingNode {
     /// Calls `take` with what the members of a key's slot have of it, those that say so in time.
     package func requestCopies(of key: [UInt8], in database: Database = .zero, _ take: @escaping ([NodeID: KeyCopy]) -> Void) {
         let members = replicator.configuration(of: database.slot(of: key))?.members.map(\.node) ?? []
-        let knowing = members.filter { database == .zero || $0 == me || features(of: $0).contains(.procedures) }
+        var needed: PeerFeatures = database == .zero ? [] : .procedures
+        if key.count > Limits.formerKeyBytesMax { needed.insert(.largeJobsAndCaches) }
+        let knowing: [NodeID] = members.filter { $0 == me || features(of: $0).isSuperset(of: needed) }
         ask(knowing.filter(canBeAsked).map { ($0, .copy(key: key, database: database)) }) { answers in
             take(answers.compactMapValues { if case .copy(let copy) = $0 { copy } else { nil } })
         }

@@ -51,6 +51,16 @@ final class SizeTests: XCTestCase {
         XCTAssertTrue(isWritten(nodes.ask(primary, .append([1]), key)))
     }
 
+    func test_copiesOfALongKey_areNotAskedOfAnEarlierRelease() throws {
+        let ring = nodes.makeRing(3)
+        nodes.run(for: .milliseconds(500))
+        ring[0].node?.links.open(to: ring[1].id, Self.lastRelease)
+        var copies: [NodeID: KeyCopy]?
+        nodes.turn(ring[0]) { $0.requestCopies(of: longKey) { copies = $0 } }
+        nodes.run(until: { copies != nil }, within: .seconds(4))
+        XCTAssertEqual(copies?.keys.sorted(), [ring[0].id, ring[2].id])
+    }
+
     func test_firstLongKey_recordsTheLevel_soThatEarlierReleasesStayOut() throws {
         let ring = nodes.makeRing(2, slots: Self.slots)
         nodes.run(for: .seconds(3))
