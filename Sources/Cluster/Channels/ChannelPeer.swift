@@ -34,9 +34,10 @@ final class ChannelPeer {
     var isBehind: Bool { said - heard > Self.window && !isSilent }
     var isFull: Bool { said - heard > Self.unheardMax }
 
-    /// Whether it can decode a message about this topic.
+    /// Whether it can decode a message about this topic. A script can build a payload that is longer than any value.
     func takes(_ topic: Topic, payloadBytes: Int = 0) -> Bool {
-        takesLargeSizes || topic.name.count <= Limits.formerNameBytesMax && payloadBytes <= Limits.formerValueBytesMax
+        guard !takesLargeSizes else { return payloadBytes <= Limits.valueBytesMax }
+        return topic.name.count <= Limits.formerNameBytesMax && payloadBytes <= Limits.formerValueBytesMax
     }
 
     func subscribers(hearing channel: Topic) -> Int {

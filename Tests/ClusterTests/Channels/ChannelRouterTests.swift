@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcWire
 import XCTest
@@ -47,6 +48,13 @@ final class ChannelRouterTests: XCTestCase {
         there.pass(to: here)
         XCTAssertEqual([news, Topic(.shard, news.name), Topic(.channel, [1])].map { here.publish(on: $0) }, [5, 0, 0])
         XCTAssertEqual(here.sent, [.publication(news, [0])])
+    }
+
+    func test_publish_longerThanAPeerDecodes_isDropped() throws {
+        let (here, _) = try linked()
+        XCTAssertEqual(here.publish(bytes: UInt64(Limits.valueBytesMax + 1), on: news), 0)
+        XCTAssertTrue(here.sent.isEmpty)
+        XCTAssertEqual(here.router.dropped, 1)
     }
 
     func test_monitor_isToldOnlyToNodesThatKnowIt_andEndsWithTheLink() throws {
