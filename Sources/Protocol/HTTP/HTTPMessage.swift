@@ -18,5 +18,8 @@ package struct HTTPMessage: Equatable, Sendable {
         set { fields[name] = newValue }
     }
 
+    /// Extends a repeated field in place. A head has room for tens of thousands of repetitions.
+    mutating func append(_ text: String, to name: HTTPFieldName) { fields[name, default: ""] += ", " + text }
+
     package var isHead: Bool { method == "HEAD" }
 }

@@ -142,9 +142,9 @@ struct HTTPMessageDraft {
     }
 
     private mutating func add(_ field: HTTPFieldName, _ text: String) throws(HTTPFault) {
-        guard let before = message[field] else { return message[field] = text }
+        guard message[field] != nil else { return message[field] = text }
         guard field != .host, field != .origin, field != .authorization else { throw .malformed("two \(field) headers") }
-        message[field] = before + ", " + text
+        message.append(text, to: field)
     }
 
     private mutating func endHead() throws(HTTPFault) {

@@ -186,6 +186,11 @@ final class HTTPMessageReaderTests: XCTestCase {
         XCTAssertEqual(read(chunks + "5\r\nabcde", bodyMax: 10).fault, .contentTooLarge)
     }
 
+    func test_field_repeatedThroughoutTheLongestHead_isJoined() {
+        let reading = read("GET / HTTP/1.1\r\n" + String(repeating: "accept:a\r\n", count: 39_000) + "\r\n")
+        XCTAssertEqual(reading.messages.first?[.accept]?.utf8.count, 3 * 39_000 - 2)
+    }
+
     func test_expect_isHeardOnce_andNotWhereTheBodyCameAtOnce() {
         let head = "PUT /a HTTP/1.1\r\nExpect: 100-Continue\r\nContent-Length: 2\r\n\r\n"
         XCTAssertEqual(read(head).continues, 1)
