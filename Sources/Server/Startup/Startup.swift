@@ -249,8 +249,7 @@ struct Startup {
         let least = ClientLimits.outputBytesMin
         guard options.outputBufferBytes == 0 || options.outputBufferBytes >= least else {
             throw StartError(
-                "-output-buffer must be at least \(least >> 20)MiB: one answer may have nearly as much", code: StartError.badUsage
-            )
+                "-output-buffer must be at least \(least >> 20)MiB: one value may have as much", code: StartError.badUsage)
         }
     }
 

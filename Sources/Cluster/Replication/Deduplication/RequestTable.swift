@@ -19,7 +19,7 @@ import TorcWire
 /// below its mark may have been done, even if the client says that it never sent it before. A coordinator numbers the writes of all
 /// its clients, and these may overtake each other: its mark tells only of writes that it sends again.
 package final class RequestTable {
-    /// A coordinator gives a request up within two seconds.
+    /// A coordinator gives an ordinary request up within two seconds. A later resend is judged by the marks.
     package static let age = Duration.seconds(10)
 
     private var requests = RememberedRequests()
