@@ -81,6 +81,17 @@ final class AsyncTests: XCTestCase {
         XCTAssertEqual(ring.ask(.query(.holders(kept))), .answer(.count(1)))
     }
 
+    func test_holders_ofAWriteThatOnlyOneFollowerHasDurably_areNone() throws {
+        ring.nodes.kill(ring.followers[0])
+        ring.nodes.run(for: .seconds(2))
+        ring.leader.store.syncTime = { .milliseconds(300) }
+        let version: Version = try XCTUnwrap(write())
+        ring.nodes.run(for: .milliseconds(100))
+        XCTAssertEqual(ring.ask(.query(.holders(version))), .answer(.count(0)))
+        ring.nodes.run(for: .milliseconds(400))
+        XCTAssertEqual(ring.ask(.query(.holders(version))), .answer(.count(1)))
+    }
+
     func test_cleanStop_losesNothing() {
         let leader = ring.leader
         XCTAssertNotNil(write())
