@@ -2,7 +2,8 @@ import TorcModel
 
 /// Parameters from a node's flags and configuration file.
 ///
-/// Invariant: they only fill in what the ring has no value for. So a restart with an old file never undoes an operator's change.
+/// Invariant: they only fill in what the ring has no value for. So a restart with an old file never replaces an operator's value.
+/// A parameter that was reset has none, and is filled in again.
 extension RingNode {
     /// Longer than a change of the history can take.
     private static let offerTimeout: Duration = .seconds(30)
