@@ -121,6 +121,28 @@ final class DiskStorePreparingTests: XCTestCase {
         }
     }
 
+    func test_fetch_ofMoreThanMayWait_stopsReading() throws {
+        try withStore(valueBytes: 60_000) { store in
+            let before = gate.reads.load(ordering: .relaxed)
+            XCTAssertNotNil(store.fetch((0..<100).map(key), in: place))
+            waitUntil("the round is over") { store.readLookUps.rounds.first?.isOver == true }
+            XCTAssertEqual(store.readLookUps.rounds.first?.findingCount, 2)
+            XCTAssertLessThanOrEqual(gate.reads.load(ordering: .relaxed) - before, 2 + LookUps.threads)
+        }
+    }
+
+    func test_fetch_ofAValueLargerThanTheMemory_endsWithItInMemory() throws {
+        try withStore { store in
+            let bytes = 40 << 20
+            store.put(entry(2, bytes: bytes), key: key(0), in: place)
+            emptyTable(of: store)
+            let number = try XCTUnwrap(store.fetch([key(0)], in: place))
+            waitUntil("the fetch ends") { store.takeFetched() == number }
+            XCTAssertEqual(try store.entry(in: place, key: key(0))?.value.count, bytes)
+            XCTAssertEqual(store.loopLookUps, 0)
+        }
+    }
+
     func test_store_isOverloaded_whileManyWritesAwaitTheirLookUps() throws {
         try withStore { store in
             gate.allow(0)

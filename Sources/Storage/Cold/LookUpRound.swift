@@ -24,14 +24,18 @@ final class LookUpRound: Sendable {
     /// What is found has every batch up to here.
     let stored: UInt64
     private let allowance: Allowance
+    /// True if the keys that are left are not read once a finding has had no room.
+    private let stopsWhenFull: Bool
+    private let isStopped: Atomic<Bool> = Atomic(false)
     private let left: Atomic<Int>
     private let kept: Mutex<[Finding]> = Mutex([])
 
-    init(_ names: [Name], ticket: Ticket, stored: UInt64, allowance: Allowance) {
+    init(_ names: [Name], ticket: Ticket, stored: UInt64, allowance: Allowance, stopsWhenFull: Bool) {
         self.names = names
         self.ticket = ticket
         self.stored = stored
         self.allowance = allowance
+        self.stopsWhenFull = stopsWhenFull
         left = Atomic(names.count)
     }
 
@@ -46,8 +50,11 @@ final class LookUpRound: Sendable {
 
     /// Once for each of its names, on any thread.
     /// - Returns: whether that was the last.
-    func lookUp(_ name: Name, in database: RocksDatabase) -> Bool {
-        try? keep(database.get(.data, key: StorageKey.data(name.slot, name.key)), of: name)
+    func lookUp(_ name: Name, in database: RocksDatabase, onRead: (@Sendable () -> Void)?) -> Bool {
+        if !isStopped.load(ordering: .relaxed) {
+            onRead?()
+            try? keep(database.get(.data, key: StorageKey.data(name.slot, name.key)), of: name)
+        }
         return left.subtract(1, ordering: .acquiringAndReleasing).newValue == 0
     }
 
@@ -58,6 +65,10 @@ final class LookUpRound: Sendable {
             bytes -= record.count
             return true
         }
-        if fits { kept.withLock { $0.append((name, record)) } }
+        if fits {
+            kept.withLock { $0.append((name, record)) }
+        } else if stopsWhenFull {
+            isStopped.store(true, ordering: .relaxed)
+        }
     }
 }

@@ -18,6 +18,7 @@ final class LookUps {
     private let wake: @Sendable () -> Void
     private let workers: Workers
     private let allowance: LookUpRound.Allowance
+    private let stopsWhenFull: Bool
     private var gathered: [LookUpRound.Name] = []
     private(set) var rounds: [LookUpRound] = []
     /// Of all names so far.
@@ -26,8 +27,15 @@ final class LookUps {
     private(set) var waitingCount: Int = 0
     private(set) var finishedRounds: UInt64 = 0
 
-    /// - Parameter wake: called on another thread when a round is over.
-    init(_ database: RocksDatabase, on workers: Workers, tuning: DiskTuning, wake: @escaping @Sendable () -> Void) {
+    /// - Parameters:
+    ///   - stopsWhenFull: true if keys without a finding will be asked for again. Otherwise they are read all the same, so that the
+    ///     loop finds them in the page cache.
+    ///   - wake: called on another thread when a round is over.
+    init(
+        _ database: RocksDatabase, on workers: Workers, tuning: DiskTuning, stopsWhenFull: Bool,
+        wake: @escaping @Sendable () -> Void
+    ) {
+        self.stopsWhenFull = stopsWhenFull
         self.database = database
         self.workers = workers
         self.wake = wake
@@ -55,12 +63,11 @@ final class LookUps {
     @discardableResult
     func begin(ticket: Ticket, stored: UInt64) -> UInt64? {
         guard !gathered.isEmpty else { return nil }
-        let round = LookUpRound(gathered, ticket: ticket, stored: stored, allowance: allowance)
+        let round = LookUpRound(gathered, ticket: ticket, stored: stored, allowance: allowance, stopsWhenFull: stopsWhenFull)
         gathered = []
         let jobs = round.names.map { name -> Workers.Job in
             { [database, onRead, wake] in
-                onRead?()
-                if round.lookUp(name, in: database) { wake() }
+                if round.lookUp(name, in: database, onRead: onRead) { wake() }
             }
         }
         guard workers.run(jobs) else {

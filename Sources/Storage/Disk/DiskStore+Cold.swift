@@ -82,8 +82,9 @@ extension DiskStore: ColdStore {
 
     // MARK: Leaving
 
+    /// One lap at most: a second one could evict the entry that has just come, before it is used.
     private func makeRoom(for record: [UInt8]?) {
-        makeRoom(bucketsMax: Self.bucketsPerFinding + (record?.count ?? 0) / Self.bytesPerBucket)
+        makeRoom(bucketsMax: min(Self.bucketsPerFinding + (record?.count ?? 0) / Self.bytesPerBucket, Table.bucketsPerLapMin))
     }
 
     /// Evicts until the table has no more than `bytesMax`. What the database got after a thread began to read it stays.

@@ -132,8 +132,8 @@ package final class DiskStore: Store {
         tableBytesMax = tuning.memoryBytesMax
         copyBehindBytesMax = tuning.copyBehindBytesMax
         admittedBytesMax = tuning.behindBytesMax / 4 * 3
-        writeLookUps = LookUps(database, on: workers, tuning: tuning, wake: wake)
-        readLookUps = LookUps(database, on: workers, tuning: tuning, wake: wake)
+        writeLookUps = LookUps(database, on: workers, tuning: tuning, stopsWhenFull: false, wake: wake)
+        readLookUps = LookUps(database, on: workers, tuning: tuning, stopsWhenFull: true, wake: wake)
         expiries = opening.expiries
         stretches = Stretches(database, tuning: tuning, wake: wake)
         self.policy = policy

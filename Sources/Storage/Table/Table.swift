@@ -18,6 +18,8 @@ final class Table {
     private static let evictionPart = 512
     /// To look at an empty slot costs as much as so many buckets.
     private static let slotCost = 8
+    /// A search that looks at so many buckets passes no entry twice.
+    static let bucketsPerLapMin: Int = Slot.count * slotCost
 
     /// Of each slot one, at the beginning of a line of the processor's cache: what a look-up needs is in the first. Where
     /// all of a page's slots were empty from the beginning it is not in memory (`SlotTable.init`).
