@@ -1,7 +1,8 @@
-import TorcCluster
 import TorcModel
+import TorcWire
 import XCTest
 
+@testable import TorcCluster
 @testable import TorcSimulator
 
 /// One slot whose keys are cold, at a leader whose disk stands still.
@@ -60,5 +61,31 @@ final class ColdReadTests: XCTestCase {
         XCTAssertEqual(leader.process?.coordinator.requestsInFlight, 0)
         ring.world.run(for: .seconds(3))
         XCTAssertEqual(replicator.replica(slot).log.position, position)
+    }
+
+    func test_write_behindALongCommand_isHeld_althoughTheDiskIsOverloaded() throws {
+        let replicator = try XCTUnwrap(leader.process?.replicator)
+        let leadership = try XCTUnwrap(replicator.replica(slot).leadership)
+        let epoch = replicator.replica(slot).epoch
+        let request = ForwardedRequest(
+            number: 0, request: RequestID(origin: 1, number: 1), slot: slot, epoch: epoch, firstEpoch: epoch, isResend: false,
+            consistency: .quorum, key: [], operation: .procedure(.inquiry))
+        leadership.longCommand = LongCommand(.inquiry, for: request, from: .coordinator, now: replicator.now)
+        stallLeader(for: .seconds(3))
+        leader.receive { [cold, slot = slot!] in
+            $0.coordinator.submit(
+                .set(value: [1], ttlMilliseconds: nil), key: cold, slot: slot, consistency: .quorum, token: 1 << 39)
+        }
+        ring.world.run(for: .milliseconds(20))
+        XCTAssertEqual([replicator.parkedCount, leadership.held.count], [0, 1])
+    }
+
+    func test_attempt_thatMissesAndOverruns_makesNoOtherProcedureLong() throws {
+        let replicator = try XCTUnwrap(leader.process?.replicator)
+        replicator.beginAttempt()
+        XCTAssertNil(replicator.tableEntry(cold, in: slot))
+        replicator.procedures.long.overrun = slot
+        XCTAssertFalse(replicator.endAttempt())
+        XCTAssertNil(replicator.procedures.long.overrun)
     }
 }

@@ -20,6 +20,8 @@ final class ParkedRequests {
         var requests: Deque<HeldRequest> = Deque()
         /// How many fetches the first request has waited for.
         var rounds: Int = 0
+        /// When the first of them began.
+        var fetchingSince: Instant = .zero
         /// The number of the latest one.
         var fetch: UInt64 = 0
 

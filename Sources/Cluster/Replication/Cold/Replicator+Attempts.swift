@@ -20,7 +20,10 @@ extension Replicator {
     func endAttempt() -> Bool {
         guard cold.isAttempting else { return true }
         cold.isAttempting = false
-        return cold.misses.isEmpty || has(.takeColdForMissing)
+        guard !cold.misses.isEmpty, !has(.takeColdForMissing) else { return true }
+        // The request is parked, so the slot's next procedure would become a long command in its place.
+        procedures.long.overrun = nil
+        return false
     }
 
     var hasMissed: Bool { cold.isAttempting && !cold.misses.isEmpty }

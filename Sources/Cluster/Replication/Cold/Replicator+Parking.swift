@@ -72,9 +72,13 @@ extension Replicator {
         }
     }
 
-    /// A write that comes again may only want its answer, and the node's own writes keep the ring going.
+    /// A write that comes again may only want its answer, and the node's own writes keep the ring going. One behind a long command is
+    /// held instead, for as long as that takes: the command's effects may be what overloads the disk.
     private func needsAdmission(_ request: ForwardedRequest) -> Bool {
-        request.operation.isWrite && !request.isResend && request.lane != .own && replica(request.slot).leadership != nil
+        guard request.operation.isWrite, !request.isResend, request.lane != .own,
+            let leadership = replica(request.slot).leadership
+        else { return false }
+        return leadership.longCommand == nil
     }
 
     /// - Returns: false if nothing was done, because the keys in `cold.misses` are cold.
@@ -92,6 +96,7 @@ extension Replicator {
     private func fetchMisses(of queue: ParkedRequests.Queue) -> Obstacle? {
         var names: [[UInt8]] = Swift.exchange(&cold.misses, with: [])
         if queue.rounds == 0 {
+            queue.fetchingSince = now
             for index in 0..<min(queue.requests.count, Self.lookAheadMax) {
                 names += declaredNames(of: queue.requests[index].request).filter { name in
                     name.withUnsafeBytes { isCold($0, in: queue.key.slot) }
@@ -102,6 +107,12 @@ extension Replicator {
         let fetch: UInt64? = cold.store?.fetch(names.filter { seen.insert($0).inserted }, in: queue.key.slot)
         queue.rounds = fetch == nil ? Self.roundsMax : queue.rounds + 1
         return fetch.map(Obstacle.fetch)
+    }
+
+    /// Keys that do not fit into memory together push each other out, round after round. Such a request reads on the loop before it is
+    /// overdue, or it would be refused at every retry.
+    private func mayFetchAgain(_ queue: ParkedRequests.Queue) -> Bool {
+        queue.rounds < 2 || queue.rounds < Self.roundsMax && now.since(queue.fetchingSince) < settings.requestTimeout / 4
     }
 
     private func declaredNames(of request: ForwardedRequest) -> [[UInt8]] {
@@ -141,7 +152,7 @@ extension Replicator {
             return nil
         }
         if needsAdmission(item.request), isOverloaded(replica(queue.key.slot)) { return .overload }
-        while !tryToTake(item, mayDrop: queue.rounds < Self.roundsMax) {
+        while !tryToTake(item, mayDrop: mayFetchAgain(queue)) {
             if let obstacle = fetchMisses(of: queue) { return obstacle }
         }
         return nil
