@@ -192,3 +192,18 @@ class OwnRingTests(unittest.TestCase):
         until(lambda: 11 * MIB < database(ring, 1)['bytes'] <= 12 * MIB, 30, lambda: f'the cache is at its bound: {database(ring, 1)}')
         self.assertEqual(client.ask('EXISTS', *hot), b':20\r\n')
         self.assertLess(number(client.ask('EXISTS', *[f'key{index}' for index in range(1_000)])), 50)
+
+    def cold_client(self):
+        """A ring of one node, whose database 1 has 1,000 keys with a ttl that are mostly on disk only."""
+        ring = Ring(settings.binaries, 1, '-memory', '4MiB', storage='rocksdb')
+        self.addCleanup(ring.close)
+        client = Client(ring.nodes, 1)
+        self.addCleanup(client.close)
+        for first in range(0, 1_000, 50): client.insist([('SET', f'ttl{index}', VALUE * 10, 'EX', 9000) for index in range(first, first + 50)])
+        for first in range(0, 4_000, 50): client.insist([('SET', f'kept{index}', VALUE * 10) for index in range(first, first + 50)])
+        return ring, client
+
+    def test_a_read_of_a_cold_key_is_one_hit(self):
+        ring, client = self.cold_client()
+        for index in range(100): client.insist([('GET', f'ttl{index}'), ('STRLEN', f'kept{index}')])
+        self.assertEqual([database(ring, 1)[name] for name in ('hits', 'misses')], [200, 0])

@@ -10,11 +10,11 @@ extension Replicator {
         if notesAccesses, let view { noteAccess(to: name, in: slot, writtenAt: view.timestamp) }
     }
 
-    /// The same for an entry that was copied.
+    /// The same for an entry that was copied. An attempt that has missed a cold key is repeated, and counts then.
     /// - Returns: `entry`.
     func noteRead(_ name: [UInt8], in slot: Slot, found entry: Entry?) -> Entry? {
         name.withUnsafeBytes { name in
-            guard Database(of: name, in: slot) != nil else { return }
+            guard !hasMissed, Database(of: name, in: slot) != nil else { return }
             lookups.note(name, in: slot, isHit: entry != nil)
             if notesAccesses, let entry { noteAccess(to: name, in: slot, writtenAt: entry.timestamp) }
         }
@@ -45,7 +45,7 @@ extension ProcedureView {
     }
 
     func noteLookups(_ count: Int, misses: Int, in database: Database) {
-        replicator.lookups.note(count, misses: misses, in: database)
+        if !replicator.hasMissed { replicator.lookups.note(count, misses: misses, in: database) }
     }
 
     func use(of entry: DraftEntry) -> KeyUse {
