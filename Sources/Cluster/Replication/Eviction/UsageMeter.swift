@@ -1,4 +1,3 @@
-import TorcBase
 import TorcModel
 
 /// What a database takes of `maxmemory` in the slots that one node leads.
@@ -85,7 +84,7 @@ struct UsageMeter {
             var space: Space?
             next = host.walkNames(in: replica.slot, after: next, countMax: Self.neighborSampleMax - keys) { view in
                 space = Space(of: view.key, in: replica.slot)
-                if space == nil, view.key.count <= Limits.keyBytesMax { (keys, bytes) = (keys + 1, bytes + view.storedBytes) }
+                if space == nil, !OwnEntry.isName(view.key) { (keys, bytes) = (keys + 1, bytes + view.storedBytes) }
                 return space == nil
             }
             if let space { next = space.end(in: replica.slot) }
