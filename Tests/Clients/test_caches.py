@@ -1,4 +1,5 @@
 """maxmemory and eviction on three nodes with default flags."""
+import concurrent.futures
 import json
 import os
 import unittest
@@ -77,6 +78,13 @@ class CacheTests(unittest.TestCase):
                 if policy.startswith('volatile'): self.assertEqual(self.present(client, 'kept', 40), 40)
                 if policy == 'allkeys-lru': self.assertLess(self.present(client, 'kept', 40), 10)
                 if policy == 'volatile-ttl': self.assertGreater(self.present(client, 'late', 40), 35)
+
+    def test_long_commands_without_a_gap_keep_the_bound(self):
+        script = "for i = 1, 5000 do redis.call('set', ARGV[1] .. i, ARGV[2]) end return redis.call('dbsize')"
+        clients = [self.client(8, maxmemory=MIB, policy='allkeys-lru'), self.client(8), self.client(8)]
+        def sizes(index): return [number(clients[index].insist([('EVAL', script, 0, f'{index}:{run}:', VALUE[:140])])[0]) for run in range(6)]
+        # The bound holds the keys of one script.
+        with concurrent.futures.ThreadPoolExecutor(3) as threads: self.assertLess(max(map(max, threads.map(sizes, range(3)))), 30_000)
 
     def test_noeviction_refuses_what_redis_refuses(self):
         for index in (1, 0):
@@ -207,3 +215,10 @@ class OwnRingTests(unittest.TestCase):
         ring, client = self.cold_client()
         for index in range(100): client.insist([('GET', f'ttl{index}'), ('STRLEN', f'kept{index}')])
         self.assertEqual([database(ring, 1)[name] for name in ('hits', 'misses')], [200, 0])
+
+    def test_a_volatile_policy_evicts_cold_keys(self):
+        ring, client = self.cold_client()
+        limit = database(ring, 1)['bytes'] - 900 * 10 * len(VALUE)
+        client.insist([('CONFIG', 'SET', 'db1.maxmemory', limit, 'db1.maxmemory-policy', 'volatile-lru')])
+        until(lambda: database(ring, 1)['bytes'] <= limit, 30, 'the cache is in its bound')
+        self.assertEqual(client.ask('EXISTS', *[f'kept{index}' for index in range(4_000)]), b':4000\r\n')

@@ -7,13 +7,25 @@ import TorcWire
 /// Invariant: a removal enters the log only for a key of a database whose policy allows it, judged by what the key holds after all
 /// writes before it. The pages of a collection become garbage in the same entry.
 final class Evictor {
+    /// How fast the keys of a pool come at this node.
+    private struct Pace {
+        /// Without those that are being evicted.
+        var keys: UInt64 = 0
+        /// Nil before the first step: the keys that a new bound finds were not just added.
+        var keysAtLastStep: UInt64?
+        /// Two for each key that was added while the pool had an excess, less the victims since.
+        var owedVictims: Int = 0
+    }
+
     /// Victims that are chosen from one sample.
     private static let batchMax: Int = 64
     private static let sampleMin: Int = 32
     /// Databases of a pool whose samples compete for one batch.
     private static let rivalsMax: Int = 4
-    /// Victims of one turn, besides two for each key that the turn has added. Eight times as many go when a pool is far over.
-    private static let victimsPerTurn: Int = 512
+    /// Victims and `VictimSampler.diskWork` of one turn, or eight times as much when a pool is far over.
+    private static let workPerTurn: Int = 512
+    /// With so many uncommitted victims a pool evicts only for new keys, so that the log keeps room for clients.
+    private static let pendingVictimsMax: UInt64 = 8_192
     /// Ticks between two reports are one for each so many peers.
     private static let peersPerTick: Int = 8
     private static let reportsPerRound: Int = 4
@@ -32,7 +44,8 @@ final class Evictor {
     private var usage: [DatabaseUsage] = []
     /// The census as of `usage`; nil if that is out of date for another reason.
     private var reviewed: SlotCensus.Counts?
-    private var keysAtLastStep: UInt64 = 0
+    /// One for each of `pools`.
+    private var paces: [Pace] = []
     /// Whether a sharded database 0 was last seen to have keys with a ttl here. To find out takes a look at every slot.
     private var zeroHasExpiringKeys: Bool = false
     /// `SlotCensus.bytesTakenOver` at the latest rounds, the oldest first.
@@ -58,6 +71,7 @@ final class Evictor {
             pools.append(MemoryPool(of: number, limit: limit, isSpread: number == 0))
             return pools.count - 1
         }
+        paces = Array(repeating: Pace(), count: pools.count)
         (reviewed, ticks, takenOver) = (nil, 0, [])
     }
 
@@ -67,10 +81,10 @@ final class Evictor {
     func isFull(_ database: Database) -> Bool {
         let policy: EvictionPolicy = parameters[database].policy
         guard policy == .noEviction || policy.isVolatile, let index = poolIndices[Int(database.number)] else { return false }
-        return pools[index].isFull
+        return pools[index].isFull || policy.isVolatile && pools[index].isStarved
     }
 
-    var isAnyPoolFull: Bool { pools.contains(where: \.isFull) }
+    var isAnyPoolFull: Bool { pools.contains { $0.isFull || $0.isStarved } }
 
     /// When `step` is due. Under load a turn comes sooner, and the removals share its sync.
     var nextStepAt: Instant? {
@@ -98,10 +112,11 @@ final class Evictor {
     }
 
     private func addUp() {
-        for index in pools.indices { (pools[index].own.bytes, pools[index].own.evictableBytes) = (0, 0) }
+        for index in pools.indices { (pools[index].own.bytes, pools[index].own.evictableBytes, paces[index].keys) = (0, 0, 0) }
         for item in usage {
             guard let index = poolIndices[Int(item.database.number)] else { continue }
             pools[index].own.bytes += item.bytes
+            paces[index].keys += item.keys
             if isEvictable(item) { pools[index].own.evictableBytes += item.bytes }
         }
         // The latest report of a slot's former leader may still count it.
@@ -110,6 +125,7 @@ final class Evictor {
             pools[index].own.bytes = pools[index].own.bytes.less(countedTwice)
             pools[index].own.evictableBytes = pools[index].own.evictableBytes.less(countedTwice)
         }
+        for index in pools.indices where !pools[index].isFarOver { pools[index].endLackOfVictims() }
     }
 
     private func isEvictable(_ item: DatabaseUsage) -> Bool {
@@ -166,32 +182,58 @@ final class Evictor {
 
     // MARK: Evicting
 
-    /// Without those that are being evicted.
-    private var keys: UInt64 { usage.reduce(0) { $0 + $1.keys } }
-
     /// Once in a turn.
     func step() {
         review()
-        let added: Int = Int(min(keys.less(keysAtLastStep), 1 << 16))
-        defer { keysAtLastStep = keys }
-        guard let due = nextStepAt, lastStep.foundVictims || due <= host.now else { return }
-        lastStep = (host.now, false)
-        for index in pools.indices where pools[index].excess > 0 {
-            let isFarOver: Bool = pools[index].excess > pools[index].limit / 16
-            var left: Int = Self.victimsPerTurn * (isFarOver ? 8 : 1) + 2 * added
-            while left > 0, pools[index].excess > 0, case let count = evictBatch(fromPool: index), count > 0 {
-                left -= count
+        let isDue: Bool = nextStepAt.map { lastStep.foundVictims || $0 <= host.now } ?? false
+        if isDue { lastStep = (host.now, false) }
+        for index in pools.indices {
+            let added: Int = Int(clamping: paces[index].keys.less(paces[index].keysAtLastStep ?? .max))
+            paces[index].keysAtLastStep = paces[index].keys
+            paces[index].owedVictims = pools[index].excess > 0 ? paces[index].owedVictims + 2 * added : 0
+            if isDue, pools[index].excess > 0, evict(fromPool: index, atLeast: 2 * min(added, 1 << 16)) {
                 lastStep.foundVictims = true
             }
         }
     }
 
+    /// Evicts before a long command starts, since a series of them holds its slot without a gap.
+    /// - Returns: true if the command should wait, because room is still being made for the writes before it.
+    func catchUp(in database: Database) -> Bool {
+        guard let index = poolIndices[Int(database.number)], pools[index].excess > 0 else { return false }
+        return evict(fromPool: index, atLeast: 0) && pools[index].excess > 0 && paces[index].owedVictims > 0
+    }
+
+    /// Does a turn's work, and more until it has `countMin` victims. It stops when the excess is gone.
+    /// - Returns: true if it has evicted keys, or waits for earlier removals to be committed.
+    private func evict(fromPool index: Int, atLeast countMin: Int) -> Bool {
+        let pending: UInt64 = meter.pendingVictims { poolIndices[Int($0.number)] == index }
+        let isFarOver: Bool = pools[index].excess > pools[index].limit / 16
+        let workMax: Int = pending >= Self.pendingVictimsMax ? 0 : Self.workPerTurn * (isFarOver ? 8 : 1)
+        var (evicted, hasVictims): (Int, Bool) = (0, true)
+        sampler.beginStep()
+        while hasVictims, pools[index].excess > 0, evicted < countMin || evicted + sampler.diskWork < workMax {
+            let count: Int = evictBatch(fromPool: index)
+            (evicted, hasVictims) = (evicted + count, count > 0)
+        }
+        if hasVictims {
+            pools[index].endLackOfVictims()
+        } else if !sampler.wasHindered {
+            pools[index].noteLackOfVictims(at: host.now)
+        }
+        paces[index].keysAtLastStep = paces[index].keys
+        paces[index].owedVictims = max(paces[index].owedVictims - evicted, 0)
+        return evicted > 0 || workMax == 0
+    }
+
     /// - Returns: how many keys were evicted.
     private func evictBatch(fromPool index: Int) -> Int {
         var best: (database: Database, victims: [Victim])?
-        for item in evictableDatabases(inPool: index).shuffled(using: &random).prefix(Self.rivalsMax) {
+        var rivals: Int = 0
+        for item in evictableDatabases(inPool: index).shuffled(using: &random) where rivals < Self.rivalsMax {
             let victims: [Victim] = chooseVictims(in: item, for: pools[index])
             guard let last = victims.last else { continue }
+            rivals += 1
             if let best, let rival = best.victims.last {
                 let isComparable: Bool = parameters[best.database].policy == parameters[item.database].policy
                 guard isComparable ? last.rank > rival.rank : last.idleMilliseconds > rival.idleMilliseconds else { continue }

@@ -11,6 +11,8 @@ import TorcWire
 struct MemoryPool {
     /// A leader that gives nothing up may grow by this fraction of the limit in a round.
     private static let growthDivisor: UInt64 = 16
+    /// For so long a pool may be far over its limit and lack victims before it is starved.
+    private static let starvedAfter: Duration = .milliseconds(250)
 
     let limit: UInt64
     /// Whether several nodes may lead parts of it.
@@ -21,6 +23,10 @@ struct MemoryPool {
     private var others: PoolUsage
     /// What this node may keep whatever the others report. Before the first round of a spread pool that is everything.
     private var share: UInt64
+    private var lacksVictimsSince: Instant?
+    /// True if it stays far over its limit because too few keys may be evicted. `isFull` does not see that: `evictableBytes` counts
+    /// all of a database that has a single key with a ttl.
+    private(set) var isStarved: Bool = false
 
     /// - Parameter database: nil for the ring's bound.
     init(of database: UInt8?, limit: UInt64, isSpread: Bool) {
@@ -39,6 +45,17 @@ struct MemoryPool {
 
     /// Whether it is over its limit, and no eviction can change that.
     var isFull: Bool { bytes.less(own.evictableBytes + others.evictableBytes) > limit }
+
+    var isFarOver: Bool { bytes.less(limit) > limit / 16 }
+
+    /// This node has evicted all that it could, and that was not enough.
+    mutating func noteLackOfVictims(at now: Instant) {
+        guard isFarOver else { return }
+        let since: Instant = lacksVictimsSince ?? now
+        (lacksVictimsSince, isStarved) = (since, now.since(since) >= Self.starvedAfter)
+    }
+
+    mutating func endLackOfVictims() { (lacksVictimsSince, isStarved) = (nil, false) }
 
     mutating func hear(_ usage: PoolUsage, from node: NodeID, at now: Instant) {
         if let old = reports.updateValue((usage, now), forKey: node) { subtract(old.usage) }

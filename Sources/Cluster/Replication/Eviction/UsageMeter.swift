@@ -36,6 +36,11 @@ struct UsageMeter {
         pending.append(PendingEviction(replica: replica, version: version, usage: usage))
     }
 
+    /// Victims whose removal was not committed at the last `measure`, and those that were chosen since.
+    func pendingVictims(where isCounted: (Database) -> Bool) -> UInt64 {
+        pending.reduce(0) { isCounted($1.usage.database) ? $0 + $1.usage.keys : $0 }
+    }
+
     /// An entry leaves the table.
     mutating func noteRemoval(of name: [UInt8], _ entry: Entry, in slot: Slot) {
         if let head = entry.content.head, head.id != nil {

@@ -19,12 +19,22 @@ final class VictimSampler {
     private static let keysPerCursor: UInt64 = 1_024
     /// Random draws that may miss before the slot is read in order.
     private static let drawsMax: Int = 8
+    /// A sample ends at this much `diskWork`, once it has `costlySampleMin` keys.
+    private static let diskWorkPerSampleMax: Int = 1_024
+    private static let costlySampleMin: Int = 5
+    private static let bytesPerDiskWork: Int = 4 << 10
 
     private unowned let host: any CacheHost
     private let store: any Store
+    private let coldStore: (any ColdStore)?
     private var random: Random = Random(seed: 0)
     private var slotDraw: SlotDraw = SlotDraw()
     private var cursors: [Slot: Cursors] = [:]
+
+    /// Since `beginStep`: one for each entry that was read from a slot that is partly on disk, and more for a large one.
+    private(set) var diskWork: Int = 0
+    /// Since `beginStep`: whether a sample has met a lock, a flush or cold keys with a ttl, so that a later one may find more.
+    private(set) var wasHindered: Bool = false
 
     // The sample that is being drawn.
     private var database: Database = .zero
@@ -36,18 +46,24 @@ final class VictimSampler {
     init(host: any CacheHost) {
         self.host = host
         store = host.store
+        coldStore = store as? any ColdStore
     }
+
+    func beginStep() { (diskWork, wasHindered) = (0, false) }
 
     /// About `count` different keys, the best victim first. Fewer or none where they are hard to find.
     func sample(_ count: Int, of database: Database, by policy: EvictionPolicy) -> [Victim] {
         (self.database, self.policy, found) = (database, policy, [])
         flushVersion = database.slot.flatMap { host.verifiedFlush(of: host.replica($0)) }?.version ?? .zero
+        if flushVersion != .zero { wasHindered = true }
         if database.slot == nil { weighSlots() }
+        let diskWorkMax: Int = diskWork + Self.diskWorkPerSampleMax
         var failuresLeft: Int = database.slot == nil ? count : Self.cursorsMax
         while found.count < count, failuresLeft > 0, let slot = database.slot ?? slotDraw.draw(using: &random) {
             let (replica, before): (Replica, Int) = (host.replica(slot), found.count)
-            if host.mayEvict(in: replica) { draw(from: replica) }
+            if host.mayEvict(in: replica) { draw(from: replica) } else { wasHindered = true }
             if found.count == before { failuresLeft -= 1 }
+            if diskWork >= diskWorkMax, found.count >= Self.costlySampleMin { break }
         }
         var names: Set<[UInt8]> = []
         return found.filter { names.insert($0.name).inserted }.sorted { $0.rank > $1.rank }
@@ -62,15 +78,17 @@ final class VictimSampler {
 
     private func draw(from replica: Replica) {
         let before: Int = found.count
-        // No entry has this name, which the store can tell only if all of the slot is in memory.
-        let isInMemory: Bool = Space.pages.name(of: [], in: replica.slot).withUnsafeBytes {
-            store.look(in: replica.slot, at: $0) { _ in }
-        }
+        let isInMemory: Bool = isAllInMemory(replica.slot)
         for _ in 0..<Self.drawsMax where isInMemory && found.count == before {
-            if let name = randomName(in: replica) { _ = consider(name, in: replica) }
+            if let name = randomName(in: replica) { consider(name, in: replica) }
         }
         if found.count == before, !isInMemory || !policy.isVolatile { readRun(of: replica) }
         if found.count == before, policy.isVolatile { readExpiries(of: replica) }
+    }
+
+    /// No entry has this name, which the store can tell only if all of the slot is in memory.
+    private func isAllInMemory(_ slot: Slot) -> Bool {
+        Space.pages.name(of: [], in: slot).withUnsafeBytes { store.look(in: slot, at: $0) { _ in } }
     }
 
     private func randomName(in replica: Replica) -> [UInt8]? {
@@ -104,11 +122,13 @@ final class VictimSampler {
     private func readRun(of replica: Replica, after: [UInt8]?) -> [UInt8]? {
         let slot: Slot = replica.slot
         let wanted: Space? = database.slot == nil ? nil : .database
+        let readsDisk: Bool = !isAllInMemory(slot)
         var (next, met): ([UInt8]?, Space?) = (after, wanted)
         if let wanted, after.flatMap({ Space(of: $0, in: slot) }) != wanted { next = wanted.start(in: slot) }
         repeat {
             met = wanted
             next = host.walkNames(in: slot, after: next, countMax: Self.runLength) { view in
+                if readsDisk { diskWork += 1 + (view.key.count + view.value.count) / Self.bytesPerDiskWork }
                 met = Space(of: view.key, in: slot)
                 if met == wanted { consider(view, in: replica) }
                 return met == wanted
@@ -126,19 +146,27 @@ final class VictimSampler {
             let expiries: [Expiry] = try store.expiries(in: slot, from: start, countMax: 4 * Self.runLength)
             let next: UInt64 = expiries.count < 4 * Self.runLength ? 0 : expiries[expiries.count - 1].at.milliseconds &+ 1
             cursors[slot, default: Cursors()].expiry = Timestamp(milliseconds: next)
-            // Keys on disk only are there for a later round.
-            let cold: [[UInt8]] = expiries.map(\.key).filter { !consider($0, in: replica) }
-            store.prepare(cold, in: slot)
+            let before: Int = found.count
+            for expiry in expiries { consider(expiry.key, in: replica) }
+            if found.count - before < Self.runLength { fetchColdExpiries(in: slot) }
         } catch {
             host.fail(error)
         }
     }
 
+    /// `Store.expiries` leaves cold keys out. Those that expire soonest are brought into memory for a later sample.
+    private func fetchColdExpiries(in slot: Slot) {
+        guard let coldStore, coldStore.soonestColdExpiry(in: slot) != nil else { return }
+        wasHindered = true
+        guard !coldStore.isFetchingExpired(in: slot) else { return }
+        coldStore.fetchExpired(in: slot, through: Timestamp(milliseconds: .max), countMax: 4 * Self.runLength)
+    }
+
     // MARK: Judging
 
-    /// - Returns: false if the entry is on disk only.
-    private func consider(_ name: [UInt8], in replica: Replica) -> Bool {
-        name.withUnsafeBytes { store.look(in: replica.slot, at: $0) { if let view = $0 { consider(view, in: replica) } } }
+    /// Passes over an entry that is on disk only.
+    private func consider(_ name: [UInt8], in replica: Replica) {
+        _ = name.withUnsafeBytes { store.look(in: replica.slot, at: $0) { if let view = $0 { consider(view, in: replica) } } }
     }
 
     private func consider(_ view: EntryView, in replica: Replica) {

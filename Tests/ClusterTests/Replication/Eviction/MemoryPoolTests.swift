@@ -50,6 +50,19 @@ final class MemoryPoolTests: XCTestCase {
         XCTAssertEqual(pool.excess, 250)
     }
 
+    func test_isStarved_onlyIfItStaysFarOverWithoutVictims() throws {
+        var (near, far) = (try pools(limit: 1_600, [(1_700, 1_700, 5)])[0], try pools(limit: 1_600, [(1_800, 1_800, 5)])[0])
+        near.noteLackOfVictims(at: .zero)
+        far.noteLackOfVictims(at: .zero)
+        XCTAssertFalse(far.isStarved)
+        near.noteLackOfVictims(at: .zero + .seconds(1))
+        far.noteLackOfVictims(at: .zero + .seconds(1))
+        XCTAssertEqual([near.isStarved, far.isStarved], [false, true])
+        far.endLackOfVictims()
+        far.noteLackOfVictims(at: .zero + .seconds(2))
+        XCTAssertFalse(far.isStarved)
+    }
+
     func test_isFull_onlyIfEvictionCannotHelp_andNotByASilentNode() throws {
         XCTAssertEqual(try pools(limit: 500, [(400, 0, 0), (400, 400, 5)]).map(\.isFull), [false, false])
         var pool = try pools(limit: 500, [(400, 0, 0), (400, 100, 5)])[0]
