@@ -139,8 +139,10 @@ extension Coordinator {
 
     private func request(_ index: Int, of group: ReadGroup) -> RequestInFlight {
         let item = group.items[index]
+        // The group does not keep levels, and a read at `all` must not be answered early.
+        let level: Consistency = replicator.asyncDatabases.mayHaveKeys(in: item.slot) ? .all : .quorum
         return RequestInFlight(
             token: item.token, request: RequestID(origin: origin, number: item.number), slot: item.slot, key: group.key(index),
-            operation: .get, consistency: .quorum, deadline: group.since + replicator.settings.requestTimeout, isRetry: false)
+            operation: .get, consistency: level, deadline: group.since + replicator.settings.requestTimeout, isRetry: false)
     }
 }
