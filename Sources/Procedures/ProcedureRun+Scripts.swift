@@ -38,7 +38,8 @@ extension ProcedureRun {
         let start = draft.mark()
         do throws(RedisFault) {
             // A script may name one long string thousands of times.
-            guard !words.isEmpty, words.reduce(0, { $0 + $1.count }) <= Limits.procedureBytesMax else { throw .tooLong }
+            let bytes: Int = words.reduce(0) { $0 + $1.count }
+            guard !words.isEmpty, bytes <= Limits.valueBytesMax || Self.areWithinLimits(words, bytes: bytes) else { throw .tooLong }
             let info = try info(of: words)
             guard info.isForScripts else { throw .notForScripts }
             if let rights { try check(words, by: rights) }
@@ -52,6 +53,10 @@ extension ProcedureRun {
         }
         if context.reply.output.hasShared { context.reply.output = Output(context.reply.output.whole) }
         return neededSlot == nil && !share.isUsedUp ? context.reply.output.bytes.withUnsafeBytes { $0 } : nil
+    }
+
+    private static func areWithinLimits(_ words: Words, bytes: Int) -> Bool {
+        bytes <= Limits.procedureBytesMax && words.allSatisfy { $0.count <= Limits.valueBytesMax }
     }
 
     private func publish(_ command: RESPCommand, _ info: CommandInfo) throws(RedisFault) {
