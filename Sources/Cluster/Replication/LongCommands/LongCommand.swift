@@ -9,7 +9,7 @@ final class LongCommand {
     ///
     /// Before `applying` nothing has taken effect, so the command can be dropped and its request taken up again.
     enum Phase {
-        /// The node runs as many long commands as it may.
+        /// The node runs as many long commands as it may, or eviction has to catch up.
         case queued
         case running(SlicedRun<LongResult>, ProcedureView)
         case computed(WriteAnswer)
@@ -41,6 +41,9 @@ final class LongCommand {
 
     var isRunning: Bool { if case .running = phase { true } else { false } }
     var isDecided: Bool { if case .applying = phase { true } else { false } }
+
+    /// True until it has read anything. Watched keys were checked before it was queued.
+    var allowsEviction: Bool { if case .queued = phase { procedure.expectations.isEmpty } else { false } }
 
     /// True while a script of it may still be running.
     var runsScript: Bool {

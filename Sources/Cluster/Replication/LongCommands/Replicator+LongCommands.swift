@@ -6,7 +6,8 @@ import TorcWire
 /// Runs procedures that have used up their share of a turn once more, from the start and in slices (docs/design/long-commands.md).
 ///
 /// Invariant: from the start of a long command to its answer the primary takes up no other request of the slot, and removes nothing by
-/// itself (`isLocked`). So all its slices see one state of the slot, and it is one step in the slot's order.
+/// itself (`isLocked`), but for evictions before the first slice. So all its slices see one state of the slot, and it is one step in the
+/// slot's order.
 extension Replicator {
     /// Each has a thread, a draft and an interpreter.
     private static let runningMax: Int = 16
@@ -83,6 +84,7 @@ extension Replicator {
     // MARK: Running
 
     private func start(_ command: LongCommand, _ replica: Replica) {
+        if hasMemoryLimits, command.allowsEviction, evictor.catchUp(in: command.procedure.database) { return }
         let (procedure, gate): (Procedure, Gate) = (command.procedure, Gate())
         guard longCommands.count(where: \.isRunning) < Self.runningMax, let runner = procedures.runner?.makeRunner(behind: gate)
         else { return }

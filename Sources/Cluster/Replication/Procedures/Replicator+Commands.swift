@@ -82,9 +82,6 @@ extension Replicator {
                 case .command(let command) = requests[count].kind, count == 0 || !isAnyDatabaseFull,
                 let result = runner.run(command, on: view)
             {
-                if !command.isWrite {
-                    lookups.note(Int(result.lookups.all), misses: Int(result.lookups.misses), in: command.database)
-                }
                 let copy: UnsafeMutableRawBufferPointer = draft.scratch(result.reply.count)
                 copy.copyMemory(from: result.reply)
                 replies.initializeElement(
@@ -100,6 +97,9 @@ extension Replicator {
             }
             let reached: Version = replica.log.position
             for (index, reply) in replies[..<count].enumerated() {
+                if let found = reply.lookups, case .command(let command) = requests[index].kind {
+                    lookups.note(Int(found.all), misses: Int(found.misses), in: command.database)
+                }
                 if failure != nil {
                     hear(index, nil, .unknown(failureReason))
                 } else if let withMessages, index == count - 1 {

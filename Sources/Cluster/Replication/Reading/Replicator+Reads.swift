@@ -55,11 +55,11 @@ extension Replicator {
                 noteRead(request.key, in: replica.slot, found: latestEntry(request.key, of: replica)).map { .found($0) }
                 ?? .notFound
         case .query(.entries(let keys)):
-            outcome =
-                entries(of: keys) {
-                    has(.readKeysApart) && $0 == keys.first
-                        ? visibleEntry($0, in: replica.slot) : noteRead($0, in: replica.slot, found: latestEntry($0, of: replica))
-                }.map { .answer(.entries($0)) } ?? .refused(.batchTooLarge)
+            let found: [Entry?]? = entries(of: keys) {
+                has(.readKeysApart) && $0 == keys.first ? visibleEntry($0, in: replica.slot) : latestEntry($0, of: replica)
+            }
+            for (key, entry) in zip(keys, found ?? []) { _ = noteRead(key, in: replica.slot, found: entry) }
+            outcome = found.map { .answer(.entries($0)) } ?? .refused(.batchTooLarge)
         case .query(.entriesSince(let keys, _)):
             outcome =
                 entries(of: keys) { latestEntry($0, of: replica) }.map { .answer(.entriesAt($0, replica.log.position)) }
@@ -116,6 +116,8 @@ extension Replicator {
     /// Members beside this one, the primary, that have `version` durably; none where it has not.
     private func holders(of version: Version, in replica: Replica) -> Int {
         guard let leadership = replica.leadership, let configuration = replica.configuration else { return 0 }
+        // In an async database a member may have it first, and that one copy is no majority.
+        guard version <= max(replica.log.durable, replica.log.commit) else { return 0 }
         return leadership.flows.count {
             configuration.members.contains($0.member) && $0.isDeclared && $0.acknowledged >= version
         }
