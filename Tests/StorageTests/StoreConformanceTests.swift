@@ -181,10 +181,14 @@ final class StoreConformanceTests: XCTestCase {
                     store.put(entry(1, expiry: number % 2 == 0 ? UInt64(number) : nil), key: key, in: slot(count))
                 }
                 thenCommitted(store) {
+                    let warm = stride(from: 0, to: count, by: 2).filter { number in
+                        [UInt8(number >> 8), UInt8(number & 255)].withUnsafeBytes { store.look(in: slot(count), at: $0) { _ in } }
+                    }
+                    XCTAssertEqual((store as? any ColdStore)?.coldExpiryCount(in: slot(count)) ?? 0, count / 2 - warm.count)
                     for time in [0, 1, 2, count / 2, count, Int.max] {
                         XCTAssertEqual(
                             store.expiryCount(in: slot(count), through: Timestamp(milliseconds: UInt64(time))),
-                            min(time / 2 + 1, count / 2), "\(time) of \(count)")
+                            warm.count { $0 <= time }, "\(time) of \(count)")
                     }
                 }
             }

@@ -31,7 +31,9 @@ extension DiskStore {
     /// read it already. A failure costs no more than a stale record.
     private func unindex(_ key: [UInt8], in slot: Slot) {
         guard expiries.count(in: slot) > 0, key.withUnsafeBytes({ isCold($0, in: slot) }) else { return }
-        _ = try? entry(in: slot, key: key)
+        guard let expiry = (try? entry(in: slot, key: key))?.expiry else { return }
+        // Making room for it may have put it out again.
+        key.withUnsafeBytes { if isCold($0, in: slot) { expiries.remove(expiry, of: $0, in: slot) } }
     }
 
     package func putAll(_ run: EntryRun, in slot: Slot) {

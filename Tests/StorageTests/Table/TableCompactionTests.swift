@@ -39,12 +39,14 @@ final class TableCompactionTests: XCTestCase {
         // Over the point at which the bits of a batch that an entry keeps begin anew.
         let first: UInt64 = 1 << 40 - 15_000
         var stored = first
+        let releases = seed % 2 == 0
         func isRight(_ key: [UInt8], _ index: Int) -> Bool {
             let (wanted, batch) = models[index][key] ?? (nil, 0)
             switch key.withUnsafeBytes({ table.find($0, in: slots[index]) }) {
             case .entry(let view): return view.entry == wanted
             case .removed: return wanted == nil
-            case .absent: return table.isWhole(slots[index]) ? wanted == nil : batch <= stored && wanted?.expiry == nil
+            case .absent:
+                return table.isWhole(slots[index]) ? wanted == nil : batch <= stored && (releases || wanted?.expiry == nil)
             }
         }
         for step in 1...30_000 {
@@ -60,7 +62,7 @@ final class TableCompactionTests: XCTestCase {
             if draw(50) == 0 { table.tidy() }
             if step > 14_000, draw(1_000) == 0 {
                 stored = max(stored, batch - UInt64(draw(2_000)))
-                table.evict(bytesMax: 0, stored: stored, bucketsMax: 70_000)
+                table.evict(bytesMax: 0, stored: stored, bucketsMax: 70_000) { _, _, _ in releases }
             }
             if draw(index == 0 ? 20_000 : 1_500) == 0 {
                 table.removeAll(in: slots[index], batch: batch)
@@ -80,7 +82,8 @@ final class TableCompactionTests: XCTestCase {
     }
 
     private func checkOrders(_ table: Table, _ slot: Slot, _ model: [[UInt8]: Entry]) {
-        let keys = model.keys.filter { table.entry(in: slot, key: $0) != nil }.sorted { $0.lexicographicallyPrecedes($1) }
+        let model = model.filter { table.entry(in: slot, key: $0.key) != nil }
+        let keys = model.keys.sorted { $0.lexicographicallyPrecedes($1) }
         XCTAssertTrue(table.chunk(of: slot, after: nil, bytesMax: 1 << 30).entries.map(\.key) == keys)
         let start = Timestamp(milliseconds: 0)
         XCTAssertTrue(
