@@ -8,8 +8,8 @@ import TorcModel
 /// Invariants: no key changes before the decision is committed. After it every primary of the slot applies all staged effects before it
 /// serves anything, and no copy is read meanwhile. An open lock whose command is gone is aborted: only that command could have decided it.
 extension Replicator {
-    /// Entries of one command that may be uncommitted.
-    static let stagedEntriesMax: Int = 4
+    /// Entries of one command that may be uncommitted. A member may get them all in one turn.
+    static let stagedEntriesMax: Int = 2
 
     func enterEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
         guard let version = replica.log.position.next(in: replica.epoch) else { return putBackLongCommand(of: leadership) }
