@@ -64,6 +64,7 @@ extension Coordinator {
     /// What is answered at once makes nothing wait.
     private var isAnyWaiting: Bool { !stalled.isEmpty || replicator.isAnyReconfigured || replicator.cold.isOn }
 
+    @inline(__always)
     private func begin(
         _ request: RequestView, isBehind: Bool, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool {
@@ -91,6 +92,7 @@ extension Coordinator {
 
     /// Reads what nothing has to be awaited for but that a majority confirms that this node still leads.
     /// - Returns: nil: something else has to.
+    @inline(__always)
     private func read(
         _ request: RequestView, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool? {

@@ -32,6 +32,7 @@ extension Replicator {
 
     /// Shows what a GET finds where nothing has to be awaited but that a majority confirms that this node still leads.
     /// - Returns: whether it was shown.
+    @inline(__always)
     func show(_ request: RequestView, of replica: Replica, _ see: (EntryView?) -> Void) -> Bool {
         guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed), mayReadTogether(replica) else {
             return false

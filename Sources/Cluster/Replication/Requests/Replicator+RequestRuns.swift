@@ -22,6 +22,7 @@ extension Replicator {
     }
 
     /// Reads it, or enters it in the log, where nothing else has to be awaited first.
+    @inline(__always)
     private func begin(
         _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, from peer: PeerConnection, _ origin: Origin,
         _ reads: inout ReadGroup?
