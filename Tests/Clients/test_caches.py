@@ -130,16 +130,16 @@ class CacheTests(unittest.TestCase):
         for node in range(3): until(lambda: int(self.info('evicted_keys', node)) > 130, 10, 'each node counts the evictions of all')
 
     def test_an_evicted_collection_takes_its_pages_along_and_is_announced(self):
-        client, link = self.client(3, maxmemory=LIMIT, policy='allkeys-lru'), Link(self.ring.nodes[0].address)
+        client, link = self.client(3, maxmemory=LIMIT, policy='volatile-lru'), Link(self.ring.nodes[0].address)
         self.addCleanup(link.close)
-        client.insist([('CONFIG', 'SET', 'notify-keyspace-events', 'Ee', 'maxmemory-samples', 10)])
+        client.insist([('CONFIG', 'SET', 'notify-keyspace-events', 'Ee')])
         link.ask(b'SUBSCRIBE', b'__keyevent@3__:evicted')
-        client.insist([('HSET', 'hash', *[word for field in range(1000) for word in (field, VALUE[:100])])])
+        client.insist([('HSET', 'hash', *[word for field in range(1000) for word in (field, VALUE[:100])]), ('EXPIRE', 'hash', 3600)])
         self.fill(client, 'key', 140)
         self.assertTrue(exchange([Errand(link, [], 1)])[0][0].endswith(b'\r\nhash\r\n'))
         self.await_bound(3, limit=150_000)
         self.assertEqual(self.present(client, 'key', 140), 140)
-        client.insist([('CONFIG', 'SET', 'notify-keyspace-events', '', 'maxmemory-samples', 5)])
+        client.insist([('CONFIG', 'SET', 'notify-keyspace-events', '')])
 
     def test_idle_time_and_frequency_survive_a_failover_and_the_return_of_the_leader(self):
         self.configure(**{'lfu-log-factor': 0, 'lfu-decay-time': 0})

@@ -62,8 +62,12 @@ final class LongWorkload {
             world.note("\(node) is asked the long script (\(token))", node: node.number)
             node.process?.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token)
         } hear: { [unowned self] outcome in
-            scripts.note(outcome)
-            if case .written(_, _, .reply(let reply)) = outcome { check(reply) }
+            // A script that fails for lack of room has done nothing, and must not count.
+            var whole: ProcedureReply? = outcome?.procedureReply
+            if whole?.next(publish: { _ in })?.starts(with: "-OOM".utf8) != true {
+                scripts.note(outcome)
+                if case .written(_, _, .reply(let reply)) = outcome { check(reply) }
+            }
             runScript()
         }
     }
