@@ -130,13 +130,13 @@ extension ProcedureView {
         return committedKeyCount() + keysGained(among: changed)
     }
 
-    func committedKeyCount() -> Int { isTableFlushed ? 0 : Int(replicator.keyCounts(of: replica).database.keys) }
+    func committedKeyCount() -> Int { isTableFlushed ? 0 : Int(replicator.keyCounts(of: replica, at: draft.now).database.keys) }
 
     /// How many more of these names are keys in the draft's view than in the table.
     func keysGained(among names: some Sequence<[UInt8]>) -> Int {
         let (prefix, isFlushed): ([UInt8], Bool) = (prefixOfKeys, isTableFlushed)
         return names.lazy.filter { $0.starts(with: prefix) }.reduce(0) {
-            $0 + (has($1) ? 1 : 0) - (isFlushed || replicator.visibleEntry($1, in: slot) == nil ? 0 : 1)
+            $0 + (has($1) ? 1 : 0) - (isFlushed || replicator.visibleEntry($1, in: slot, at: draft.now) == nil ? 0 : 1)
         }
     }
 

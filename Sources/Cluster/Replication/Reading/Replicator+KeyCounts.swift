@@ -13,10 +13,10 @@ extension Replicator {
     }
 
     /// Of database 0, and of the one that lives in the slot.
-    private func expiredKeys(of replica: Replica) -> (zero: UInt64, database: UInt64) {
+    private func expiredKeys(of replica: Replica, at time: Timestamp) -> (zero: UInt64, database: UInt64) {
         let slot = replica.slot
-        guard census.expiries.mayHaveExpired(slot, at: wallTime) else { return (0, 0) }
-        let count = store.expiryCount(in: slot, through: wallTime)
+        guard census.expiries.mayHaveExpired(slot, at: time) else { return (0, 0) }
+        let count = store.expiryCount(in: slot, through: time)
         guard count > 0, !replica.tally.spaces.isEmpty else { return (UInt64(count), 0) }
         let expired = (try? store.expiries(in: slot, from: replica.soonestExpiry, countMax: min(count, Self.sortedMax))) ?? []
         var spaces = expired.map { Space(of: $0.key, in: slot) }
@@ -30,12 +30,14 @@ extension Replicator {
         return (UInt64(spaces.count { $0 == nil }), UInt64(spaces.count { $0 == .database }))
     }
 
-    func keysOfZero(in replica: Replica) -> UInt64 { replica.tally.keysOfZero.less(expiredKeys(of: replica).zero) }
+    func keysOfZero(in replica: Replica) -> UInt64 { replica.tally.keysOfZero.less(expiredKeys(of: replica, at: wallTime).zero) }
 
-    func keyCounts(of replica: Replica) -> (zero: KeyCounts, database: KeyCounts) {
+    func keyCounts(of replica: Replica) -> (zero: KeyCounts, database: KeyCounts) { keyCounts(of: replica, at: wallTime) }
+
+    func keyCounts(of replica: Replica, at time: Timestamp) -> (zero: KeyCounts, database: KeyCounts) {
         let all = census.expiries[replica.slot] ?? countExpiries(in: replica.slot)
         census.expiries[replica.slot] = all
-        let expired = all > 0 ? expiredKeys(of: replica) : (zero: 0, database: 0)
+        let expired = all > 0 ? expiredKeys(of: replica, at: time) : (zero: 0, database: 0)
         let spaces = replica.tally.spaces
         let flushed: FlushMarker? = committedFlush(in: replica.slot)
         let expiring = UInt64(all).less(UInt64(spaces.expiring) + UInt64(spaces.replies))

@@ -83,8 +83,10 @@ extension Replicator {
         return entries
     }
 
-    func visibleEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
-        guard let entry = tableEntry(key, in: slot), !entry.isExpired(at: wallTime) else { return nil }
+    func visibleEntry(_ key: [UInt8], in slot: Slot) -> Entry? { visibleEntry(key, in: slot, at: wallTime) }
+
+    func visibleEntry(_ key: [UInt8], in slot: Slot, at time: Timestamp) -> Entry? {
+        guard let entry = tableEntry(key, in: slot), !entry.isExpired(at: time) else { return nil }
         return committedFlush(in: slot)?.hides(key, entry, in: slot) == true ? nil : entry
     }
 
