@@ -104,7 +104,7 @@ final class CommandTests: IntegrationTestCase {
         XCTAssertEqual(process.outputLines.count, 1)
         let object = try XCTUnwrap(
             JSONSerialization.jsonObject(with: Data(process.output.utf8)) as? [String: Any])
-        XCTAssertEqual(Set(object.keys), ["ring", "nodes", "waiting", "warnings", "slots"])
+        XCTAssertEqual(Set(object.keys), ["ring", "nodes", "waiting", "warnings", "slots", "databases"])
         XCTAssertEqual(object["slots"] as? [String: Int], ["under_replicated": 16_384, "without_majority": 0, "copies_min": 2])
         let text = try torc(ring[0], ["status"]).output
         XCTAssertTrue(

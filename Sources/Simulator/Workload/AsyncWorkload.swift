@@ -50,7 +50,7 @@ final class AsyncWorkload {
         let operation: Operation = operations[Int.random(in: operations.indices, using: &clients.random)]
         let level: Consistency = !isAtLeader && clients.random.chance(permille: 100) ? .all : .quorum
         send(operation, at: level, isAtLeader) { [unowned self] outcome in
-            if case .written(let version, _, _) = outcome {
+            if case .written(let version, _, _) = outcome, outcome?.lacksRoom != true {
                 writes.append(Call(begin: begin, end: world.now, version: version))
                 if level == .all, world.checks.judge(of: slot) != nil, !world.checks.wasEverywhere(version, in: slot) {
                     world.fail(.early, "\(version) was answered at `all` before every member had it")

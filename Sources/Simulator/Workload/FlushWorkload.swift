@@ -93,7 +93,11 @@ final class FlushWorkload {
         while let bytes = reply?.next(publish: { _ in }) {
             lines += bytes.split { $0 == 0x0D || $0 == 0x0A }.map { String(decoding: $0, as: UTF8.self) }
         }
-        if lines.count > 1, lines[0].dropFirst() != lines[1].dropFirst() {
+        // The one key with a ttl counts until it is removed, if it has expired on disk.
+        let mayCountExpired: Bool = world.settings.hasColdEntries && !lines.contains("brief")
+        if lines.count > 1, let size = Int(lines[0].dropFirst()), let listed = Int(lines[1].dropFirst()),
+            size != listed, size != listed + 1 || !mayCountExpired
+        {
             fail("DBSIZE is \(lines[0]), and KEYS has \(lines[1])", since: begin)
         }
         if case .found(let entry) = outcome { lines.append(String(decoding: entry.value, as: UTF8.self)) }

@@ -63,8 +63,7 @@ final class LongWorkload {
             node.process?.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token)
         } hear: { [unowned self] outcome in
             // A script that fails for lack of room has done nothing, and must not count.
-            var whole: ProcedureReply? = outcome?.procedureReply
-            if whole?.next(publish: { _ in })?.starts(with: "-OOM".utf8) != true {
+            if outcome?.lacksRoom != true {
                 scripts.note(outcome)
                 if case .written(_, _, .reply(let reply)) = outcome { check(reply) }
             }

@@ -104,3 +104,11 @@ final class SideClients {
         for token in pending.filter({ $1.node == node.number }).keys.sorted() { pending.removeValue(forKey: token)?.hear(nil) }
     }
 }
+
+extension Outcome {
+    /// True if a procedure was logged, but its first command was refused for lack of room and has changed nothing.
+    var lacksRoom: Bool {
+        var reply: ProcedureReply? = procedureReply
+        return reply?.next { _ in }?.starts(with: "-OOM".utf8) == true
+    }
+}
