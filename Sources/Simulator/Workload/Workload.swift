@@ -186,9 +186,25 @@ final class Workload {
                 if pending[token]?.retriesLeft == attempt { retryOrGiveUp(token) }
             }
         }
+        awaitAnswer(to: token, attempt: attempt, rounds: world.settings.hasLongCommands ? Workload.roundsBehindLongCommands : 1)
+    }
+
+    /// A request is not timed out while it waits behind long commands.
+    private static let roundsBehindLongCommands: Int = 10
+
+    private func awaitAnswer(to token: UInt64, attempt: Int, rounds: Int) {
         world.schedule(after: Workload.patience) { [unowned self] in
-            if pending[token]?.retriesLeft == attempt { noAnswer(token) }
+            guard let item = pending[token], item.retriesLeft == attempt else { return }
+            if rounds > 1, isAtRunningNode(item) {
+                awaitAnswer(to: token, attempt: attempt, rounds: rounds - 1)
+            } else {
+                noAnswer(token)
+            }
         }
+    }
+
+    private func isAtRunningNode(_ item: AwaitedAnswer) -> Bool {
+        item.wasThere && world.nodes[item.node].life == item.life && world.nodes[item.node].isRunning
     }
 
     // MARK: Answers
@@ -256,7 +272,7 @@ final class Workload {
         guard let item = pending[token] else { return }
         world.countUnanswered()
         let node = world.nodes[item.node]
-        if item.wasThere, node.life == item.life, node.isRunning {
+        if isAtRunningNode(item) {
             let what = "\(item.operation.words) (\(token)) of client \(item.client)"
             world.fail(.hang, "\(node) has not answered \(what)")
         }
