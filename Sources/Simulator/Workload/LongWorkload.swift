@@ -3,9 +3,9 @@ import TorcModel
 
 /// Clients of one database with a script that runs in slices and whose effects are staged.
 ///
-/// The script raises a number that stands in several keys and in all fields of a hash, which it builds anew and renames, at times after
-/// a flush. It also adds to a sum that other clients increment. So whoever looks finds one number, no two scripts answer with the same, and
-/// in the end the sum has every increment.
+/// The script raises a number that stands in several keys and in all fields of a hash, which it changes in place or builds anew and
+/// renames, at times after a flush. It also adds to a sum that other clients increment. So whoever looks finds one number, no two scripts
+/// answer with the same, and in the end the sum has every increment.
 final class LongWorkload {
     static let database: Database = Database(number: 21)
     private static let keys: [String] = (1...6).map { "k\($0)" }
@@ -14,8 +14,9 @@ final class LongWorkload {
         local sum, number = redis.call('get', 'sum') or 0, (redis.call('get', 'k1') or 0) + 1
         if number % 3 == 0 then redis.call('flushdb') end
         for i = 1, 6 do redis.call('set', 'k' .. i, number) end
-        for i = 1, \(fields) do redis.call('hset', 'next', string.rep('f', 80) .. i, number) end
-        redis.call('rename', 'next', 'hash')
+        local name = number % 2 == 0 and 'hash' or 'next'
+        for i = 1, \(fields) do redis.call('hset', name, string.rep('f', 80) .. i, number) end
+        if name == 'next' then redis.call('rename', 'next', 'hash') end
         redis.call('set', 'sum', sum + 1)
         return ARGV[1] .. number
         """
