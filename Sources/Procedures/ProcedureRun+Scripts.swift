@@ -39,7 +39,9 @@ extension ProcedureRun {
         do throws(RedisFault) {
             // A script may name one long string thousands of times.
             let bytes: Int = words.reduce(0) { $0 + $1.count }
-            guard !words.isEmpty, bytes <= Limits.valueBytesMax || Self.areWithinLimits(words, bytes: bytes) else { throw .tooLong }
+            guard !words.isEmpty, bytes <= Limits.valueBytesMax || Self.areWithinLimits(words, bytes: bytes) else {
+                throw .tooLong
+            }
             let info = try info(of: words)
             guard info.isForScripts else { throw .notForScripts }
             if let rights { try check(words, by: rights) }

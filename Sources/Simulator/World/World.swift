@@ -29,7 +29,8 @@ package final class World {
     private(set) lazy var channels = settings.hasChannels ? ChannelWorkload(self) : nil
     private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
     var sideClients: [SideClients] {
-        [collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients, cache?.clients].compactMap { $0 }
+        [collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients, cache?.clients]
+            .compactMap { $0 }
     }
     let targets = TargetTables()
     /// The slots that exist, and the keys that clients use, by slot.
