@@ -25,8 +25,8 @@ import upkeep  # noqa: E402
 from stores import Redis8, Valkey  # noqa: E402
 
 # What docs/performance.md shows.
-PAGE = {'reference': reference.scene, 'async': asynchronous.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
-SCENES = PAGE | scenes.ALL | {'security': security.scene}
+PAGE = {'reference': reference.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
+SCENES = PAGE | scenes.ALL | {'async': asynchronous.scene, 'security': security.scene}
 
 
 def output(*command):
