@@ -226,7 +226,7 @@ final class Workload {
             world.countUnavailable()
             checkMemory(outcome.unavailability ?? "", item)
             if item.node == node.number { retryOrGiveUp(token) }
-        case .refused(.interrupted): finish(token, nil, isRefused: true)
+        case .refused(.interrupted), .refused(.killed), .refused(.procedureTooSlow): finish(token, nil, isRefused: true)
         case .written(let version, _, .reply(let reply)):
             let result = result(of: reply, item)
             switch (result, world.checks.judge(of: ledgers[item.ledger].slot)) {
