@@ -141,6 +141,17 @@ class CacheTests(unittest.TestCase):
         self.assertEqual(self.present(client, 'key', 140), 140)
         client.insist([('CONFIG', 'SET', 'notify-keyspace-events', '')])
 
+    def test_allkeys_lru_evicts_an_idle_collection(self):
+        client, rounds = self.client(7, maxmemory=LIMIT, policy='allkeys-lru'), iter(range(1_000_000))
+        self.addCleanup(client.insist, [('FLUSHDB',)])
+        client.insist([('HSET', 'hash', *[word for field in range(1000) for word in (field, VALUE[:100])])])
+
+        def is_evicted():
+            self.fill(client, f'key{next(rounds)}:', 20)
+            return not number(client.insist([('EXISTS', 'hash')])[0])
+        until(is_evicted, 30, 'the collection is evicted')
+        self.await_bound(7)
+
     def test_idle_time_and_frequency_survive_a_failover_and_the_return_of_the_leader(self):
         self.configure(**{'lfu-log-factor': 0, 'lfu-decay-time': 0})
         client, recent = self.client(4, policy='allkeys-lfu'), self.client(5, policy='allkeys-lru')
