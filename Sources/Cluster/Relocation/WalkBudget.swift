@@ -5,9 +5,11 @@ import TorcModel
 struct WalkBudget {
     fileprivate var entries: Int
     private var bytes = Limits.piecePayloadMax
+    /// For how many entries one counts; nil: for one.
+    private var weight: ((EntryView) -> Int)?
 
     init(_ settings: ReplicatorSettings) { entries = settings.relocationEntriesMax }
-    init(entries: Int) { self.entries = entries }
+    init(entries: Int, weight: ((EntryView) -> Int)? = nil) { (self.entries, self.weight) = (entries, weight) }
 
     var isSpent: Bool { entries <= 0 || bytes <= 0 }
 
@@ -15,7 +17,7 @@ struct WalkBudget {
     fileprivate mutating func skip() { bytes -= Limits.piecePayloadMax / 16_384 }
 
     fileprivate mutating func take(_ view: EntryView) {
-        entries -= 1
+        entries -= weight?(view) ?? 1
         bytes -= view.key.count + view.value.count
     }
 }

@@ -1,24 +1,63 @@
-/// The form in which one change of a long command waits in `Space.staged` for the decision: its name behind one byte for its kind.
+import TorcBase
+
+/// The forms in which the changes of a long command wait in `Space.staged` for the decision. A name begins with one byte for its form.
+///
+/// Small changes share an entry, since each entry costs every member an insertion and a removal, in its table and in RocksDB.
 package enum StagedEffect: UInt8 {
     // The numbers are on disk: do not change them. Effects are applied in their order.
     /// First, so that it hides none of the others.
     case flush = 0
+    /// Followed by the name that goes. Only read, since removals are staged in bundles.
     case removal = 1
+    /// Followed by the name that gets the entry's value. Large values take this form, so that nobody copies them.
     case value = 2
+    /// Followed by the version that staged it. Its value is a list of changes.
+    case bundle = 3
 
-    /// The change that stages `item`.
-    package static func staging(_ item: LogEntry.KeyedChange, in slot: Slot) -> LogEntry.KeyedChange {
-        let kind: StagedEffect = Space(of: item.key, in: slot) == .flush ? .flush : item.change == .delete ? .removal : .value
-        return LogEntry.KeyedChange(
-            key: Space.staged.name(of: [kind.rawValue] + item.key, in: slot),
-            change: kind == .removal ? .set(.plain([]), expiry: nil) : item.change)
+    /// The changes that stage `items` in the write of `version`.
+    package static func staging(_ items: [LogEntry.KeyedChange], in slot: Slot, at version: Version) -> [LogEntry.KeyedChange] {
+        var (staged, small): ([LogEntry.KeyedChange], [LogEntry.KeyedChange]) = ([], [])
+        func stage(_ change: LogEntry.Change, as form: StagedEffect, _ name: [UInt8]) {
+            staged.append(LogEntry.KeyedChange(key: Space.staged.name(of: [form.rawValue] + name, in: slot), change: change))
+        }
+        for item in items {
+            if Space(of: item.key, in: slot) == .flush {
+                stage(item.change, as: .flush, item.key)
+            } else if item.change.size >= Limits.largeValueBytes {
+                stage(item.change, as: .value, item.key)
+            } else {
+                small.append(item)
+            }
+        }
+        guard !small.isEmpty else { return staged }
+        var writer: ByteWriter = ByteWriter()
+        writer.write(small)
+        let name: [UInt8] = withUnsafeBytes(of: version.rawValue.bigEndian) { Array($0) }
+        stage(.set(Content(digesting: writer.bytes), expiry: nil), as: .bundle, name)
+        return staged
     }
 
-    /// The change that an entry of `Space.staged` stands for, also if it has expired meanwhile.
-    package static func change(stagedAs item: KeyedEntry) -> LogEntry.KeyedChange {
-        let isRemoval: Bool = item.key.dropFirst(Space.prefixBytes).first == StagedEffect.removal.rawValue
-        return LogEntry.KeyedChange(
-            key: Array(item.key.dropFirst(Space.prefixBytes + 1)),
-            change: isRemoval ? .delete : .set(item.entry.content, expiry: item.entry.expiry))
+    private init?(ofName name: some Collection<UInt8>) {
+        guard let byte = name.dropFirst(Space.prefixBytes).first else { return nil }
+        self.init(rawValue: byte)
+    }
+
+    /// How many changes an entry of `Space.staged` stands for.
+    package static func changeCount(of entry: EntryView) -> Int {
+        guard StagedEffect(ofName: entry.key) == .bundle, entry.value.count >= 4 else { return 1 }
+        return max(Int(entry.value.littleEndian(at: 0) as UInt32), 1)
+    }
+
+    /// Those changes, also if they have expired meanwhile.
+    package static func changes(stagedAs item: KeyedEntry) throws(DecodeError) -> [LogEntry.KeyedChange] {
+        let name: [UInt8] = Array(item.key.dropFirst(Space.prefixBytes + 1))
+        switch StagedEffect(ofName: item.key) {
+        case .flush, .value: return [LogEntry.KeyedChange(key: name, change: .set(item.entry.content, expiry: item.entry.expiry))]
+        case .removal: return [LogEntry.KeyedChange(key: name, change: .delete)]
+        case .bundle:
+            var reader: ByteReader = ByteReader(item.entry.value)
+            return try reader.readArray(elementBytesMin: 5)
+        case nil: throw .invalid("form of a staged effect")
+        }
     }
 }

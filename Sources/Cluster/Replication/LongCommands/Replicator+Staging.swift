@@ -33,7 +33,7 @@ extension Replicator {
         let isFirst: Bool = lock.id.version > replica.log.position
         guard replica.log.pendingCount < Self.stagedEntriesMax else { return }
         guard let version = replica.log.position.next(in: replica.epoch) else { return putBackLongCommand(of: leadership) }
-        var changes: [LogEntry.KeyedChange] = (command.effects.popLast() ?? []).map { StagedEffect.staging($0, in: replica.slot) }
+        var changes: [LogEntry.KeyedChange] = StagedEffect.staging(command.effects.popLast() ?? [], in: replica.slot, at: version)
         let isLast: Bool = command.effects.isEmpty
         var lock: SlotLock = lock
         if isLast { lock.state = .committed }
@@ -69,24 +69,37 @@ extension Replicator {
             let version = replica.log.position.next(in: replica.epoch)
         else { return }
         var (lock, budget, staged): (SlotLock, WalkBudget, [KeyedEntry]) = (
-            lock, WalkBudget(entries: settings.stagedChangesMax), []
+            lock, WalkBudget(entries: settings.stagedChangesMax, weight: StagedEffect.changeCount), []
         )
         lock.after = walk(.space(.staged), after: lock.after, of: replica, &budget) {
             staged.append(KeyedEntry(key: Array($0.key), entry: $0.entry))
         }
         if integrity.verifiesData(of: replica) { for item in staged { _ = integrity.verify(item.key, in: replica) } }
         guard failure == nil, !integrity.stopIfCorrupt(replica) else { return }
+        guard let effects = lock.state == .committed ? effects(stagedAs: staged, in: replica.slot) : [] else { return }
         let draft: Draft = beginDraft(version, of: replica).draft
         defer { draft.end() }
-        for item in staged {
-            draft.make(LogEntry.KeyedChange(key: item.key, change: .delete))
-            if lock.state == .committed { draft.replay(renewed(StagedEffect.change(stagedAs: item), in: replica.slot)) }
-        }
+        for item in staged { draft.make(LogEntry.KeyedChange(key: item.key, change: .delete)) }
+        for effect in effects { draft.replay(renewed(effect, in: replica.slot)) }
         draft.make(lock.after == nil ? LogEntry.KeyedChange(key: SlotLock.name(in: replica.slot), change: .delete) : lock.change)
-        draft.events = replica.leadership?.longCommand?.takeEvents(countMax: lock.after == nil ? .max : 2 * staged.count)
+        draft.events = replica.leadership?.longCommand?.takeEvents(countMax: lock.after == nil ? .max : 2 * effects.count)
         // The command has named its garbage already. A piece may show a renamed collection without its head, or with two.
         finishDraft(of: replica, findsGarbage: false)
         enterOwn(draft.change, version, in: replica)
+    }
+
+    /// Nil if they cannot be read. The node then stops, since it must not apply a part of a command.
+    private func effects(stagedAs items: [KeyedEntry], in slot: Slot) -> [LogEntry.KeyedChange]? {
+        var effects: [LogEntry.KeyedChange] = []
+        do throws(DecodeError) {
+            for item in items { effects += try StagedEffect.changes(stagedAs: item) }
+            return effects
+        } catch {
+            fail(
+                StoreError(
+                    "the staged effects of a command in slot \(slot) are corrupt: start this node with an empty data folder"))
+            return nil
+        }
     }
 
     /// A kept reply gets its whole lifetime from now on.
