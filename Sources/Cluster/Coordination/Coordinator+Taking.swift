@@ -77,8 +77,8 @@ extension Coordinator {
             if replicator.asyncDatabases.areAny, let takesMore = replicator.readEarly(request, hear) { return takesMore }
             if case .get = request.kind {
                 if let takesMore = read(request, token: token, &reads, hear) { return takesMore }
-            } else if request.isWrite, enter(request, token: token) {
-                return hear(request, .underWay)
+            } else if request.isWrite, let takesMore = enter(request, token: token, hear) {
+                return takesMore
             }
         }
         if !isBehind, isLed || !request.isInOrder, let outcome = replicator.carryOutAtOnce(request) {
@@ -104,18 +104,27 @@ extension Coordinator {
         return takesMore
     }
 
-    /// - Returns: whether the write is in the log.
-    private func enter(_ request: RequestView, token: UInt64) -> Bool {
-        let number = inFlight.next
-        guard
-            let entry = replicator.enter(
-                request, as: RequestID(origin: origin, number: number), number: number, from: .coordinator)
-        else {
-            return false
+    /// Enters a write in the log.
+    /// - Returns: what `hear` returned; nil if nothing was done.
+    @inline(__always)
+    private func enter(_ request: RequestView, token: UInt64, _ hear: (RequestView, Reception) -> Bool) -> Bool? {
+        let number: UInt64 = inFlight.next
+        var takesMore: Bool?
+        let id: RequestID = RequestID(origin: origin, number: number)
+        let entry: LogEntry? = replicator.enter(request, as: id, number: number, from: .coordinator) { answer in
+            // Its id is in the log, so no other request may get this number.
+            inFlight.reserve()
+            takesMore = hear(request, .answered(answer))
         }
+        guard let entry, takesMore == nil else { return takesMore }
+        keep(request, enteredAs: entry, token: token)
+        return hear(request, .underWay)
+    }
+
+    private func keep(_ request: RequestView, enteredAs entry: LogEntry, token: UInt64) {
+        let number: UInt64 = inFlight.next
         guard request.isCommand else {
-            inFlight.append(EnteredRequest(request, entry, token: token, deadline: nextDeadline))
-            return true
+            return inFlight.append(EnteredRequest(request, entry, token: token, deadline: nextDeadline))
         }
         let kept: SentRequests =
             ownCommands
@@ -123,7 +132,6 @@ extension Coordinator {
         inFlight.append(
             kept.run.append(request, RequestRun.Address(number: number, epoch: entry.version.epoch)), in: kept, token: token)
         ownCommands = kept.run.size > Self.runBytesMax ? nil : kept
-        return true
     }
 
     func onEnd(of group: ReadGroup, _ end: ReadGroup.End) {

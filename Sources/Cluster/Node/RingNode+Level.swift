@@ -44,7 +44,7 @@ extension RingNode {
     }
 
     /// Cheap enough for every request. A ring with settings has level two, which scripts, databases and the history itself need.
-    var nodeBelowLevelTwo: NodeID? { sharedSettings == nil ? nodes(below: .two).first : nil }
+    var nodeBelowLevelTwo: NodeID? { sharedSettings?.level == nil ? nodes(below: .two).first : nil }
 
     /// The founding plan counts too: a node that dies in a ring's first second must not hold up databases and scripts.
     private func lastLevel(of node: NodeID) -> FeatureLevel {

@@ -79,13 +79,12 @@ extension Replicator {
 
     // MARK: Writes
 
-    /// Puts a write into the log and answers it. Its sync and its way to the members follow with `sendUnsentWrites`.
-    func enterEarly(_ entry: LogEntry, answering write: WaitingWrite, in replica: Replica, _ leadership: Leadership) {
+    /// Puts a write into the log, for the caller to answer. Its sync and its way to the members follow with `sendUnsentWrites`.
+    func enterEarly(_ entry: LogEntry, in replica: Replica, _ leadership: Leadership) {
         replica.share()
         addToLog(entry, of: replica)
         leadership.earlyWindow.note(entry.version, commit: replica.log.commit, now: now)
         unsent.add(bytes: entry.size, of: replica.slot, now: now, delay: settings.asyncDelay)
-        answer(write)
     }
 
     /// They also leave with any batch that is synced anyway. So they are durable before a promise that names their position.

@@ -110,20 +110,14 @@ extension Replicator {
         outgoing.answer(write, sum: sum, to: peer)
     }
 
-    /// A long reply goes as an outcome, after which its coordinator deletes the entry that keeps it.
     private func answerInRun(_ write: WaitingWrite) -> Bool {
-        var isAnswered: Bool = false
-        _ = write.answer.withReply { resp in
-            isAnswered = ProcedureReply.headBytes + resp.count <= Limits.rememberedReplyBytesMax
-            guard isAnswered else { return }
-            let reply: ReplyView = ReplyView(resp, version: write.version)
+        write.showReply { reply in
             if write.origin == .coordinator {
                 loopback.answer(reply, number: write.number)
             } else if let peer = peers[write.origin] {
                 outgoing.answer(.reply(reply), number: write.number, to: peer)
             }
         }
-        return isAnswered
     }
 
     func sendResponses() {
@@ -144,5 +138,25 @@ extension ForwardedRequest {
             number: address.number, request: id, slot: request.slot, epoch: address.epoch, firstEpoch: address.epoch,
             isResend: false, consistency: request.consistency, key: request.keyOfOperation, operation: request.operation,
             lane: address.lane)
+    }
+}
+
+extension WaitingWrite {
+    /// Shows the answer of a bare SET, or the short reply of a command.
+    /// - Returns: whether `see` was called.
+    func showAnswer(_ see: (AnswerView) -> Void) -> Bool {
+        guard !isOfCommandView else { return showReply { see(.reply($0)) } }
+        see(.written(version, timestamp))
+        return true
+    }
+
+    /// A long reply is not shown. It goes as an outcome, after which its coordinator deletes the entry that keeps it.
+    fileprivate func showReply(_ see: (ReplyView) -> Void) -> Bool {
+        var isShown: Bool = false
+        _ = answer.withReply { resp in
+            isShown = ProcedureReply.headBytes + resp.count <= Limits.rememberedReplyBytesMax
+            if isShown { see(ReplyView(resp, version: version)) }
+        }
+        return isShown
     }
 }

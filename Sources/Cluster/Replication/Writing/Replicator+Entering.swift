@@ -9,8 +9,11 @@ extension Replicator {
     /// - Parameters:
     ///   - id: a new one, of the coordinator.
     ///   - number: under which that will hear of the outcome, not before the turn ends.
+    ///   - see: gets the answer instead, if this node's coordinator may have it at once.
     /// - Returns: its entry; nil: nothing was done.
-    func enter(_ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin) -> LogEntry? {
+    func enter(
+        _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin, _ see: (AnswerView) -> Void = { _ in }
+    ) -> LogEntry? {
         guard let replica = replicasBySlot[request.slot.index], takesData(replica),
             case let isEarly = mayAnswerEarly(request, in: replica), isEarly || isLedSteadily(replica),
             let leadership = replica.leadership, leadership.phase == .open, hasRoom(replica), !mustAwaitAdmission(replica),
@@ -25,7 +28,8 @@ extension Replicator {
             version: version, timestamp: wallTime, answer: answer, number: number, consistency: request.consistency,
             isOfCommandView: request.isCommand, origin: origin, since: now)
         if isEarly {
-            enterEarly(entry, answering: write, in: replica, leadership)
+            enterEarly(entry, in: replica, leadership)
+            if origin != .coordinator || !write.showAnswer(see) { self.answer(write) }
         } else {
             enter(entry, in: replica, leadership)
             wait(write, replica, leadership)

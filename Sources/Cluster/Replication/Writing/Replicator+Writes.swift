@@ -36,8 +36,8 @@ extension Replicator {
             return wait(replica.log.position, wallTime, answer, request, from: origin, replica, leadership)
         }
         if mayAnswerEarly(request, in: replica) {
-            return enterEarly(
-                entry, answering: waitingWrite(version, wallTime, answer, request, from: origin), in: replica, leadership)
+            enterEarly(entry, in: replica, leadership)
+            return self.answer(waitingWrite(version, wallTime, answer, request, from: origin))
         }
         enter(entry, in: replica, leadership)
         wait(version, wallTime, answer, request, from: origin, replica, leadership)

@@ -36,6 +36,17 @@ final class AsyncTests: XCTestCase {
         for host in ring.nodes.hosts { XCTAssertEqual(ring.replica(at: host)?.keys, 1) }
     }
 
+    func test_take_ofPlainWrites_answersWithinTheCall_andGivesEachItsOwnID() throws {
+        ring = DatabaseRing { $0.alwaysAsync = .zero }
+        let (leader, key) = (ring.leader, Array("{db1}a".utf8))
+        ring.nodes.turn(leader) { _ in
+            leader.take([(key, [1]), (key, [2]), (key, [3])], token: 1)
+            XCTAssertEqual((1...3).count { leader.answers[$0] != nil }, 3)
+        }
+        let replica = try XCTUnwrap(ring.replica(at: leader))
+        XCTAssertEqual(Set(replica.log.entries(after: replica.log.commit).map(\.request)).count, 3)
+    }
+
     func test_otherRequests_ofTheSameSlot_wait() {
         XCTAssertEqual(now("set a 1"), "+OK")
         XCTAssertNil(now("get {db1}a", in: .zero, isWrite: false))
