@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 
 /// The calls of the operating system that a data folder needs, with errors as values.
 enum FileSystem {
@@ -90,13 +91,19 @@ enum FileSystem {
         guard fsync(file) == 0 else { throw .last }
     }
 
-    static func writeAll(_ bytes: [UInt8], to file: Int32) throws(Failure) {
-        var done = 0
-        while done < bytes.count {
-            let count = bytes.withUnsafeBytes { Glibc.write(file, $0.baseAddress.map { $0 + done }, $0.count - done) }
-            if count < 0, errno != EINTR { throw .last }
-            done += max(count, 0)
+    static func writeAll(_ bytes: [UInt8], to file: Int32) throws(Failure) { try writeAll(Output(bytes), to: file) }
+
+    static func writeAll(_ output: Output, to file: Int32) throws(Failure) {
+        var failure: Failure?
+        output.forEachPiece { piece in
+            var done: Int = 0
+            while done < piece.count, failure == nil {
+                let count: Int = Glibc.write(file, piece.baseAddress.map { $0 + done }, piece.count - done)
+                if count < 0, errno != EINTR { failure = .last }
+                done += max(count, 0)
+            }
         }
+        if let failure { throw failure }
     }
 
     static func syncFolder(_ path: String) throws(Failure) {

@@ -5,11 +5,13 @@
 struct SharedPieces {
     /// Copies are put together up to so many bytes.
     private static let copyBytesMax = 64 * 1024
+    private static let piecesPerPartMax: Int = 64
 
     /// Those before `first` have been written, and are empty.
-    private var pieces: [[UInt8]] = []
+    private var pieces: [ArraySlice<UInt8>] = []
     private var first = 0
-    /// How much of the first has been taken.
+    /// The first piece that has not been taken whole, and how much of it has.
+    private var next: Int = 0
     private var taken = 0
     /// Whether the last one is a copy, to which more may be added.
     private var isLastCopy = false
@@ -21,7 +23,7 @@ struct SharedPieces {
     var count: Int { pieces.count - first }
 
     /// - Parameter piece: not empty.
-    mutating func append(_ piece: [UInt8]) {
+    mutating func append(_ piece: ArraySlice<UInt8>) {
         pieces.append(piece)
         bytes += piece.count
         isLastCopy = false
@@ -29,34 +31,38 @@ struct SharedPieces {
 
     /// - Parameter piece: not empty.
     mutating func append(copyOf piece: UnsafeRawBufferPointer) {
-        // A part of the first may be under way: it must not move.
-        if isLastCopy, count > 1, pieces[pieces.count - 1].count + piece.count <= Self.copyBytesMax {
+        // What is under way must not move.
+        if isLastCopy, next + (taken > 0 ? 1 : 0) < pieces.count,
+            pieces[pieces.count - 1].count + piece.count <= Self.copyBytesMax
+        {
             pieces[pieces.count - 1].append(contentsOf: piece)
             bytes += piece.count
         } else {
-            append(Array(piece))
+            append(ArraySlice(piece))
             isLastCopy = true
         }
     }
 
-    /// The next part of the first piece.
+    /// The next bytes, which may lie in several pieces.
     /// - Precondition: it is not empty, and no part is under way.
-    mutating func takePart(bytesMax: Int) -> UnsafeRawBufferPointer {
-        let part = taken..<min(taken + bytesMax, pieces[first].count)
-        taken = part.upperBound
-        bytes -= part.count
-        return pieces[first].withUnsafeBytes { UnsafeRawBufferPointer(rebasing: $0[part]) }
+    mutating func takePart(bytesMax: Int) -> [UnsafeRawBufferPointer] {
+        var (part, room): ([UnsafeRawBufferPointer], Int) = ([], bytesMax)
+        while room > 0, next < pieces.count, part.count < Self.piecesPerPartMax {
+            let range: Range<Int> = taken..<min(taken + room, pieces[next].count)
+            part.append(pieces[next].withUnsafeBytes { UnsafeRawBufferPointer(rebasing: $0[range]) })
+            (room, bytes) = (room - range.count, bytes - range.count)
+            (next, taken) = range.upperBound == pieces[next].count ? (next + 1, 0) : (next, range.upperBound)
+        }
+        return part
     }
 
     /// The part that was taken is not needed any more.
     mutating func endPart() {
-        guard !isEmpty, taken == pieces[first].count else { return }
-        pieces[first] = []
-        first += 1
-        taken = 0
+        for index in first..<next { pieces[index] = [] }
+        first = next
         // Moved only when it is the smaller part: each piece once on average.
         guard 2 * first >= pieces.count else { return }
         if isEmpty { pieces = [] } else { pieces.removeSubrange(..<first) }
-        first = 0
+        (first, next) = (0, 0)
     }
 }

@@ -38,9 +38,11 @@ extension Stream {
     }
 
     /// Sends `bytes` after everything before them, without a copy and a part in each turn: for many.
-    package func write(shared bytes: [UInt8]) {
+    package func write(shared bytes: [UInt8]) { write(shared: bytes[...]) }
+
+    package func write(shared bytes: ArraySlice<UInt8>) {
         guard isOpen, phase != .finishing, !bytes.isEmpty else { return }
-        guard !isShakingHands else { return write(bytes) }
+        guard !isShakingHands else { return bytes.withUnsafeBytes { write($0) } }
         let isFirst = pieces.isEmpty
         pieces.append(bytes)
         if isFirst { writePart() }
@@ -52,16 +54,15 @@ extension Stream {
         let memory = UnsafeMutableRawPointer.allocate(byteCount: header + bytes.count, alignment: 16)
         let body = UnsafeMutableRawBufferPointer(start: memory + header, count: bytes.count)
         body.copyMemory(from: bytes)
-        submit(memory, UnsafeRawBufferPointer(body), ended)
+        submit(memory, [UnsafeRawBufferPointer(body)], ended)
     }
 
-    /// The next part of the first piece.
     private func writePart() {
         if turnOfPart != loop.turn { (turnOfPart, sharedBytesOfTurn) = (loop.turn, 0) }
-        let part = pieces.takePart(bytesMax: max(Self.partBytesMax, sharedBytesPerTurn / 4))
-        sharedBytesOfTurn += part.count
+        let part: [UnsafeRawBufferPointer] = pieces.takePart(bytesMax: max(Self.partBytesMax, sharedBytesPerTurn / 4))
+        sharedBytesOfTurn += part.reduce(0) { $0 + $1.count }
         if let tls {
-            do { try tls.session.encrypt(part) } catch { return fail(error, tls) }
+            do { for piece in part { try tls.session.encrypt(piece) } } catch { return fail(error, tls) }
             enqueue(tls.session.output, partEnded)
             return tls.session.clearOutput()
         }
@@ -70,10 +71,9 @@ extension Stream {
     }
 
     /// - Parameter memory: of the request, which is freed when it has ended.
-    private func submit(_ memory: UnsafeMutableRawPointer, _ bytes: UnsafeRawBufferPointer, _ ended: uv_write_cb) {
+    private func submit(_ memory: UnsafeMutableRawPointer, _ pieces: [UnsafeRawBufferPointer], _ ended: uv_write_cb) {
         let request = memory.bindMemory(to: uv_write_t.self, capacity: 1)
-        var buffer = uv_buf_t(lending: bytes)
-        let code = uv_write(request, stream, &buffer, 1, ended)
+        let code = uv_write(request, stream, pieces.map { uv_buf_t(lending: $0) }, UInt32(pieces.count), ended)
         guard code == 0 else {
             memory.deallocate()
             return fail(code)

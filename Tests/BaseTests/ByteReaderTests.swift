@@ -51,12 +51,30 @@ final class ByteReaderTests: XCTestCase {
         XCTAssertTrue(reader.isAtEnd)
     }
 
-    func test_patch_ofALength_overwritesItAlone() {
+    func test_endLength_countsWhatFollowsTheField() {
         var writer = ByteWriter()
         writer.write(UInt8(9))
-        writer.write(UInt32(0))
-        writer.write(UInt8(8))
-        writer.patch(0x0102_0304, at: 1)
-        XCTAssertEqual(writer.bytes, [9, 4, 3, 2, 1, 8])
+        let length = writer.beginLength()
+        writer.write(UInt16(8))
+        writer.endLength(length)
+        XCTAssertEqual(writer.bytes, [9, 2, 0, 0, 0, 8, 0])
+    }
+
+    func test_appendToOutput_sharesLargeFields_andWritesTheSameBytes() {
+        let sizes = [0, Limits.largeValueBytes, 3, Limits.largeValueBytes - 1, 2 << 20, 2 << 20]
+        let fields = sizes.enumerated().map { [UInt8](repeating: UInt8($0), count: $1) }
+        func write(_ writer: inout ByteWriter) {
+            for field in fields {
+                let length = writer.beginLength()
+                writer.write(field)
+                writer.endLength(length)
+            }
+        }
+        var (copying, output, shared) = (ByteWriter(), Output(), [Int]())
+        write(&copying)
+        ByteWriter.append(to: &output, write)
+        output.forEachPiece(bytes: { _ in }, shared: { shared.append($0.count) })
+        XCTAssertEqual(shared, sizes.filter { $0 >= Limits.largeValueBytes })
+        XCTAssertTrue(output.whole == copying.bytes)
     }
 }

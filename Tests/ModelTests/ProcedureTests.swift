@@ -20,6 +20,22 @@ final class ProcedureTests: XCTestCase {
         }
     }
 
+    func test_command_fromTheWire_keepsLargeWordsApart_withTheirDigests() throws {
+        let large = [UInt8](repeating: 7, count: Limits.largeValueBytes)
+        let sent = RESPCommand([[1], large, [], Array(large.dropLast()), large + [8], [2]])
+        var writer = ByteWriter()
+        writer.write(sent)
+        var reader = ByteReader(writer.bytes + [9])
+        let received = try RESPCommand(from: &reader)
+        XCTAssertTrue(received == sent)
+        XCTAssertEqual(reader.readRest(), [9])
+        XCTAssertEqual(
+            (0..<6).map(received.digest), [nil, ContentDigest(of: large), nil, nil, ContentDigest(of: large + [8]), nil])
+        var output = Output()
+        ByteWriter.append(to: &output) { $0.write(received) }
+        XCTAssertTrue(output.hasShared && output.whole == writer.bytes)
+    }
+
     private func alternating(calls: Int) -> Procedure {
         let scripts = [1, 2].map {
             Script(sha: Array(repeating: $0, count: 40), text: Array(repeating: $0, count: 23_000), isReadOnly: false)

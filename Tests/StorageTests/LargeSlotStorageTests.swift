@@ -76,9 +76,9 @@ final class LargeSlotStorageTests: XCTestCase {
             var removals = 0
             var writer = DatabaseWriter(database, behind: 0, replayTo: isReplay ? 1 : 0, tuning: tuning) { removals += $0 }
             var batch = LogBatch()
-            let start = batch.bytes.count
+            let start = batch.count
             batch.clear(slot(2))
-            _ = try writer.take(1, batch.bytes, start..<batch.bytes.count)
+            _ = try writer.take(1, batch.output.whole, start..<batch.count)
             try writer.write()
             XCTAssertEqual(removals == 6_000, isReplay, "\(removals)")
             let counts = try (1...3).map { StorageKey.range(of: slot($0)) }.map {

@@ -18,6 +18,21 @@ final class SharedWritingTests: LoopTestCase {
         XCTAssertEqual(client.writeQueueBytes, 0)
     }
 
+    func test_manySmallSharedPieces_amongCopiesThatComeMeanwhile_arriveInOrder() throws {
+        let (client, server) = try connectedPair()
+        let inbox = Inbox(of: server)
+        var sent: [UInt8] = []
+        for number in 0..<3_000 {
+            let piece = payload(1 + number * 37 % 2_000, seed: UInt64(number))
+            if number % 3 == 0 { client.write(shared: ([0] + piece).dropFirst()) } else { client.write(piece) }
+            sent += piece
+            if number % 500 == 499 { try run { inbox.bytes.count > sent.count - 200_000 } }
+        }
+        try run { inbox.bytes.count >= sent.count }
+        XCTAssertTrue(inbox.bytes == sent)
+        XCTAssertEqual(client.writeQueueBytes, 0)
+    }
+
     func test_sharedPiece_whileConnecting_isSentWhenItStands() throws {
         let listener = try listenAndEcho()
         let client = try connect(to: listener.address)

@@ -1,9 +1,9 @@
-/// What is to be written to a client: bytes, and among them large values that others have too and that nobody copies.
-package struct Output {
+/// What is to be written to a client, a peer or the log: bytes, and among them large values that others have too and that nobody copies.
+package struct Output: Sendable {
     /// A large value, and how many of `bytes` come before it.
     private struct Shared {
         let place: Int
-        let value: [UInt8]
+        let value: ArraySlice<UInt8>
     }
 
     /// All but the large values. To be appended to.
@@ -26,9 +26,16 @@ package struct Output {
         }
     }
 
-    package mutating func append(shared value: [UInt8]) {
+    package mutating func append(shared value: [UInt8]) { append(shared: value[...]) }
+
+    package mutating func append(shared value: ArraySlice<UInt8>) {
         append(Shared(place: bytes.count, value: value))
         sharedBytes += value.count
+    }
+
+    /// Shares a large piece, and copies a small one.
+    package mutating func append(slice piece: ArraySlice<UInt8>) {
+        if piece.count >= Limits.largeValueBytes { append(shared: piece) } else { piece.withUnsafeBytes { append($0) } }
     }
 
     private mutating func append(_ item: Shared) {
@@ -66,7 +73,7 @@ package struct Output {
     }
 
     /// Calls one of the two with each piece, in order.
-    package func forEachPiece(bytes take: (UnsafeRawBufferPointer) -> Void, shared takeShared: ([UInt8]) -> Void) {
+    package func forEachPiece(bytes take: (UnsafeRawBufferPointer) -> Void, shared takeShared: (ArraySlice<UInt8>) -> Void) {
         bytes.withUnsafeBytes { bytes in
             var start = 0
             for item in shared ?? [] {
@@ -78,10 +85,17 @@ package struct Output {
         }
     }
 
+    /// Shows each piece, in order.
+    package func forEachPiece(_ body: (UnsafeRawBufferPointer) -> Void) {
+        forEachPiece(bytes: body, shared: { $0.withUnsafeBytes(body) })
+    }
+
     /// All in one.
     package var whole: [UInt8] {
+        guard hasShared else { return bytes }
         var all: [UInt8] = []
-        forEachPiece(bytes: { all += $0 }, shared: { all += $0 })
+        all.reserveCapacity(count)
+        forEachPiece { all += $0 }
         return all
     }
 }

@@ -92,9 +92,7 @@ final class Tunnel {
 
     func send(_ message: PeerMessage) {
         var writer: ByteWriter = ByteWriter()
-        writer.write(UInt32(0))
-        writer.write(message)
-        writer.patch(UInt32(writer.count - Self.lengthBytes), at: 0)
+        writer.writeFramed(message)
         output += writer.bytes
     }
 

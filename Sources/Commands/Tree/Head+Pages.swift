@@ -65,10 +65,12 @@ extension Head {
 
     func addOverflow(_ bytes: Bytes) throws(RedisFault) -> Item.Overflow {
         try context.admit(elementOf: bytes.count)
+        try context.expect(copyOf: bytes.count)
         return Item.Overflow(page: try addPage(bytes).number, count: bytes.count)
     }
 
     func read(_ overflow: Item.Overflow) throws(RedisFault) -> Bytes {
+        try context.expect(copyOf: overflow.count)
         let bytes = try page(overflow.page).bytes
         guard bytes.count == overflow.count else { throw .damaged }
         try context.spend(bytes.count / 100)

@@ -129,7 +129,8 @@ extension Procedure: WireFormat {
 extension RESPCommand: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(UInt32(count))
-        withWords { for word in $0 { writer.write(word) } }
+        guard hasLargeWords else { return withWords { for word in $0 { writer.write(word) } } }
+        for index in 0..<count { writer.write(self[index]) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -137,8 +138,29 @@ extension RESPCommand: WireFormat {
         guard count > 0 else { throw .invalid("command") }
         var start: ByteReader = reader
         let before: Int = reader.remaining
-        for _ in 0..<count { _ = try reader.readRange(max: Limits.procedureBytesMax) }
+        var longest: Int = 0
+        for _ in 0..<count { longest = max(longest, try reader.readRange(max: Limits.procedureBytesMax).count) }
+        guard longest < Limits.largeValueBytes else {
+            self = try RESPCommand(count: count, withLargeWordsFrom: &start)
+            return
+        }
         let fields: Range<Int> = start.skip(before - reader.remaining)
         self = reader.withBytes { RESPCommand(count: count, fields: UnsafeRawBufferPointer(rebasing: $0[fields])) }
+    }
+
+    /// Large words get memory of their own and a digest, as those of a client do.
+    private init(count: Int, withLargeWordsFrom reader: inout ByteReader) throws(DecodeError) {
+        var (small, words, large): ([UInt8], [Range<Int>], [LargeWord]) = ([], [], [])
+        for _ in 0..<count {
+            let word: [UInt8] = try reader.readBytes(max: Limits.procedureBytesMax)
+            if word.count < Limits.largeValueBytes {
+                words.append(small.count..<small.count + word.count)
+                small += word
+            } else {
+                words.append(Self.placeOfLarge(large.count))
+                large.append(LargeWord(bytes: word, digest: ContentDigest(of: word)))
+            }
+        }
+        self = small.withUnsafeBytes { RESPCommand($0, words: words, large: large) }
     }
 }

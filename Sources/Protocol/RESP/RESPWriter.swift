@@ -59,6 +59,11 @@ package struct RESPWriter: Sendable {
     /// A large value is not copied.
     package mutating func bulk(_ value: [UInt8]) {
         guard value.count >= Limits.largeValueBytes else { return value.withUnsafeBytes { bulk($0) } }
+        bulk(slice: value[...])
+    }
+
+    package mutating func bulk(slice value: ArraySlice<UInt8>) {
+        guard value.count >= Limits.largeValueBytes else { return value.withUnsafeBytes { bulk($0) } }
         header("$", Int64(value.count))
         output.append(shared: value)
         endLine()

@@ -71,7 +71,7 @@ package struct MergedReply {
         case .sum: writer.integer(sum)
         case .values:
             writer.array(values.count)
-            for value in values { if let value { value.withUnsafeBytes { writer.bulk($0) } } else { writer.null() } }
+            for value in values { if let value { writer.bulk(slice: value) } else { writer.null() } }
         }
     }
 }

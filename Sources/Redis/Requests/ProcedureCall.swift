@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcProtocol
 
@@ -75,7 +76,7 @@ package struct ProcedureCall: Equatable, Sendable {
     ) {
         if case .aborted = outcome { return writer.nullArray() }
         guard var reply = outcome.procedureReply else { return writer.refuse(RedisFault(ofProcedure: outcome)) }
-        writer.output.bytes.reserveCapacity(writer.output.bytes.count + reply.bytes.count + 8)
+        writer.output.bytes.reserveCapacity(writer.output.bytes.count + min(reply.bytes.count, Limits.largeValueBytes) + 8)
         guard let transaction else { return Self.writeNext(of: &reply, to: &writer, serve) }
         transaction.write(at: now, to: &writer, serve: serve) { Self.writeNext(of: &reply, to: &$0, serve) }
     }
@@ -87,7 +88,7 @@ package struct ProcedureCall: Equatable, Sendable {
             var unheard = RESPWriter(.two)
             serve(command, &unheard)
         }
-        if let bytes { writer.output.bytes += bytes } else { writer.refuse(.unexpected) }
+        if let bytes { writer.output.append(slice: bytes) } else { writer.refuse(.unexpected) }
     }
 }
 

@@ -119,6 +119,7 @@ final class Links {
         }
         for node in nodes {
             guard let link = open[node] else { continue }
+            link.onTick()
             if link.burstBytes > 0, now.since(link.lastHeard) < Links.silenceReplaceable {
                 owner.isSending(bytes: link.burstBytes)
             }

@@ -23,15 +23,12 @@ protocol PeerLinkOwner: AnyObject {
 ///     handshaking ── Welcome.accepted ──▶ open ──▶ closed
 ///         └──────── refusal, time-out, nonsense ─────▲
 ///
-/// A frame is a length of 32 bits and messages one after another. What is sent in a turn leaves in one write
-/// at its end, unless it is large: then it is not copied again, and leaves over several turns.
+/// A frame is a length of 32 bits and messages one after another (`FrameWriter`).
+///
+/// Invariant: the owner gets the messages in the order in which they were sent. So nothing is read while a `LargeFrame` is decoded.
 final class PeerLink {
     enum Phase { case handshaking, open, closed }
 
-    /// A frame is closed when it has grown to this size, so that the other side can begin with it.
-    private static let frameBytesWanted = 1024 * 1024
-    /// Output of this size is sealed.
-    private static let sealBytesMin: Int = 4 << 20
     /// Output of this size in one turn is a burst.
     private static let burstBytesMin: Int = 16 << 20
 
@@ -58,14 +55,11 @@ final class PeerLink {
 
     private unowned let owner: any PeerLinkOwner
     private var input: [UInt8] = []
-    private var output = ByteWriter()
-    /// Whole frames of this turn that come before `output`, in buffers that no longer grow; and their size.
-    private var sealed: [[UInt8]] = []
-    private(set) var sealedBytes: Int = 0
+    private var output: FrameWriter = FrameWriter()
     /// The bursts of earlier turns, as far as they may still wait.
     private var earlierBurstBytes: Int = 0
-    /// Where the length of the frame that is being filled stands.
-    private var frameStart: Int?
+    /// The size of the frame that another thread is decoding.
+    private var decodingBytes: Int?
     private var fault: String?
 
     /// Takes over a stream: one that is connecting, or an accepted one that has already said `firstBytes`.
@@ -81,7 +75,7 @@ final class PeerLink {
         lastHeard = owner.now
         lastSent = owner.now
         input = firstBytes
-        stream.sharedBytesPerTurn = Self.sealBytesMin
+        stream.sharedBytesPerTurn = FrameWriter.sealBytesMin
         stream.onRead = { [self] bytes in take(bytes) }
         stream.onClose = { [self] reason in closed(reason) }
     }
@@ -121,49 +115,24 @@ final class PeerLink {
     // MARK: Sending
 
     /// Bytes that wait for the system to take them.
-    var unsentBytes: Int { output.count + sealedBytes + stream.writeQueueBytes }
+    var unsentBytes: Int { output.count + stream.writeQueueBytes }
+
+    var sealedBytes: Int { output.sealedBytes }
 
     /// How many of them came in bursts. Such a backlog is due to a large command, and is no sign of a slow peer.
     var burstBytes: Int { earlierBurstBytes + (sealedBytes >= Self.burstBytesMin ? sealedBytes : 0) }
 
     var isOverfull: Bool { unsentBytes > Limits.peerOutputBytesMax + min(burstBytes, Limits.peerBurstBytesMax) }
 
-    func send(_ message: PeerMessage) {
-        guard phase == .open else { return }
-        if let start = frameStart, output.count - start > PeerLink.frameBytesWanted { endFrame() }
-        if frameStart == nil {
-            frameStart = output.count
-            output.write(UInt32(0))
-        }
-        output.write(message)
-        if output.count >= Self.sealBytesMin { seal() }
-    }
-
-    private func seal() {
-        endFrame()
-        sealed.append(output.bytes)
-        sealedBytes += output.count
-        output = ByteWriter()
-    }
+    func send(_ message: PeerMessage) { if phase == .open { output.append(message) } }
 
     /// Hands all that was sent in this turn to the system.
     func flush() {
-        guard output.count + sealedBytes > 0 else { return }
-        endFrame()
+        guard output.count > 0 else { return }
         lastSent = owner.now
-        if sealedBytes + earlierBurstBytes > 0 {
-            for frames in sealed { stream.write(shared: frames) }
-            earlierBurstBytes = min(burstBytes, stream.writeQueueBytes)
-            (sealed, sealedBytes) = ([], 0)
-        }
-        stream.write(output.bytes)
-        output.removeAll(keepingCapacity: output.count <= PeerLink.frameBytesWanted)
-    }
-
-    private func endFrame() {
-        guard let start = frameStart else { return }
-        output.patch(UInt32(output.count - start - 4), at: start)
-        frameStart = nil
+        let burstBytes: Int = burstBytes
+        output.flush(to: stream)
+        if burstBytes > 0 { earlierBurstBytes = min(burstBytes, stream.writeQueueBytes) }
     }
 
     /// Ends the link without a further word to its owner.
@@ -193,6 +162,7 @@ final class PeerLink {
         do throws(LinkFault) {
             while let range = try nextPiece(from: offset) {
                 offset = range.upperBound
+                guard range.count < LargeFrame.bytesMin || phase != .open else { return decodeOffLoop(range) }
                 do throws(DecodeError) { try receive(range) } catch { throw LinkFault("\(error)") }
                 guard phase != .closed, fault == nil else { return input.removeAll() }
             }
@@ -201,10 +171,36 @@ final class PeerLink {
             return close(fault: error.text)
         }
         if offset == input.count {
-            return input.removeAll(keepingCapacity: input.count <= PeerLink.frameBytesWanted)
+            return input.removeAll(keepingCapacity: input.count <= FrameWriter.frameBytesWanted)
         }
-        if offset >= Self.sealBytesMin { input = Array(input[offset...]) } else if offset > 0 { input.removeFirst(offset) }
+        if offset >= LargeFrame.bytesMin { input = Array(input[offset...]) } else if offset > 0 { input.removeFirst(offset) }
         if phase == .open, input.count >= 4 { onPartOfFrame() }
+    }
+
+    private func decodeOffLoop(_ range: Range<Int>) {
+        let rest: [UInt8] = Array(input[range.upperBound...])
+        let frame: LargeFrame = LargeFrame(exchange(&input, with: rest), in: range)
+        decodingBytes = range.count
+        stream.pauseReading()
+        Work(stream.loop).run({ frame.decode() }) { [self] in onDecoded($0) }
+    }
+
+    private func onDecoded(_ frame: LargeFrame.Contents) {
+        decodingBytes = nil
+        guard phase == .open, fault == nil else { return }
+        (lastHeard, hasReceivedMessage) = (owner.now, true)
+        for message in frame.messages where phase == .open && fault == nil { owner.link(self, received: message) }
+        if let error = frame.error { close(fault: "\(error)") }
+        guard phase == .open, fault == nil else { return }
+        consume()
+        if decodingBytes == nil { stream.resumeReading() }
+    }
+
+    /// While a frame is decoded, the link's silence is not the peer's.
+    func onTick() {
+        guard let decodingBytes else { return }
+        lastHeard = owner.now
+        owner.link(self, receivedPartOfFrame: decodingBytes)
     }
 
     /// `input` holds the start of a frame, whose length has been checked.
@@ -262,15 +258,5 @@ final class PeerLink {
         guard phase != .closed else { return }
         phase = .closed
         owner.link(self, closed: reason, fault: fault)
-    }
-}
-
-extension ByteWriter {
-    /// A length of 32 bits, then the value.
-    mutating func writeFramed(_ value: some WireFormat) {
-        let start = count
-        write(UInt32(0))
-        write(value)
-        patch(UInt32(count - start - 4), at: start)
     }
 }

@@ -124,7 +124,7 @@ extension RedisConversation {
         var writer: RESPWriter = RESPWriter(.two, output: takePieces(of: sequence))
         var reply: ProcedureReply? = outcome.procedureReply
         if let bytes = reply?.next(publish: clients.redis.publishUnheard) {
-            bytes.withUnsafeBytes { writer.output.append($0) }
+            writer.output.append(slice: bytes)
         } else {
             writer = RESPWriter(.two)
             writer.refuse(RedisFault(ofProcedure: outcome))

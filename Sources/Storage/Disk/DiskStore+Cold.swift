@@ -14,7 +14,7 @@ extension DiskStore: ColdStore {
     package var isBeyondMemory: Bool { table.hasOverflowed }
 
     package var isOverloaded: Bool {
-        writeLookUps.waitingCount >= Self.waitingLookUpsMax || writeBack.unreadBytes + batch.bytes.count > admittedBytesMax
+        writeLookUps.waitingCount >= Self.waitingLookUpsMax || writeBack.unreadBytes + batch.count > admittedBytesMax
     }
 
     package func fetch(_ keys: [[UInt8]], in slot: Slot) -> UInt64? {

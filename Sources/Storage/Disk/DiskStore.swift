@@ -228,7 +228,7 @@ package final class DiskStore: Store {
             return thread.close(hasChanges: true, mustSync: true).ticket
         }
         let hasChanges = !batch.isEmpty
-        let bytes: Int = batch.bytes.count
+        let bytes: Int = batch.count
         if hasChanges {
             do throws(StorageFailure) {
                 try log.append(&batch)

@@ -38,10 +38,10 @@ final class ExpiryDatabase: Sendable {
     func onTick() { allowance.store(tuning.findingBytesMax, ordering: .relaxed) }
 
     func submit(_ changes: LogBatch) {
-        waiting.add(changes.bytes.count, ordering: .relaxed)
+        waiting.add(changes.count, ordering: .relaxed)
         run { [self] () throws(StoreError) in
-            defer { waiting.subtract(changes.bytes.count, ordering: .relaxed) }
-            try write(changes.bytes)
+            defer { waiting.subtract(changes.count, ordering: .relaxed) }
+            try write(changes.output.whole)
         }
     }
 

@@ -86,7 +86,7 @@ final class ExpiryIndex {
 
     private func set(_ expiry: Timestamp, _ key: UnsafeRawBufferPointer, _ slot: Slot, to value: UnsafeRawBufferPointer?) {
         StorageKey.expiry(expiry, of: key, in: slot).withUnsafeBytes { changes.set(.data, key: $0, to: value) }
-        if changes.bytes.count >= Self.pieceBytes { submitChanges() }
+        if changes.count >= Self.pieceBytes { submitChanges() }
     }
 
     private func submitChanges() {

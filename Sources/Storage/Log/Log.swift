@@ -123,7 +123,7 @@ final class Log: Sendable {
         batch = state.withLock { state in
             state.appended += 1
             state.waiting.append(batch)
-            state.waitingBytes += min(batch.bytes.count, Self.countedBytesMax)
+            state.waitingBytes += min(batch.count, Self.countedBytesMax)
             return state.emptied.popLast() ?? LogBatch()
         }
     }
@@ -145,11 +145,11 @@ final class Log: Sendable {
         if isFull { try beginSegment() }
         let (file, sequence, synced, salt) = state.withLock { ($0.file, $0.written + 1, $0.synced, $0.segment.salt) }
         batch.seal(sequence: sequence, synced: synced, salt: salt)
-        try FileSystem.writeAll(batch.bytes, to: file)
+        try FileSystem.writeAll(batch.output, to: file)
         state.withLock { state in
             state.written = sequence
             state.appended = max(state.appended, sequence)
-            state.bytes += batch.bytes.count
+            state.bytes += batch.count
         }
         onStep?(.appended)
     }

@@ -3,24 +3,26 @@ import TorcCluster
 import TorcModel
 
 /// The open batch, in the form in which the log gets it: room for the frame's head, then the changes.
+/// Large values are shared with the table, so only the thread that writes the batch touches their bytes.
 struct LogBatch {
-    private(set) var bytes = [UInt8](repeating: 0, count: LogFrame.headBytes)
+    private(set) var output: Output = Output([UInt8](repeating: 0, count: LogFrame.headBytes))
     /// A buffer that has grown beyond this is given back.
     private static let bytesKept = 4 << 20
 
-    var isEmpty: Bool { bytes.count == LogFrame.headBytes }
+    var count: Int { output.count }
+    var isEmpty: Bool { count == LogFrame.headBytes }
 
     mutating func removeAll() {
-        guard bytes.capacity <= Self.bytesKept else { return self = LogBatch() }
-        bytes.removeSubrange(LogFrame.headBytes...)
+        output.removeAll(keptMax: Self.bytesKept)
+        output.bytes.append(contentsOf: repeatElement(0, count: LogFrame.headBytes))
     }
 
     /// Whether it is not too large for a frame.
-    var isFrame: Bool { UInt32(exactly: bytes.count - LogFrame.headBytes) != nil }
+    var isFrame: Bool { UInt32(exactly: count - LogFrame.headBytes) != nil }
 
     /// Makes it a frame, which it must be able to be.
     mutating func seal(sequence: UInt64, synced: UInt64, salt: UInt64) {
-        LogFrame.seal(&bytes, sequence: sequence, synced: synced, salt: salt)
+        LogFrame.seal(&output, sequence: sequence, synced: synced, salt: salt)
     }
 
     // MARK: Changes
@@ -30,8 +32,9 @@ struct LogBatch {
         let key = record.key
         let keyBytes = StorageKey.dataPrefixBytes + key.count
         let recordBytes = record.recordBytes
-        let count = 2 + 4 + keyBytes + 4 + recordBytes
-        bytes.append(upTo: count) { start in
+        let shared: [UInt8]? = record.value.count >= Limits.largeValueBytes ? record.shared : nil
+        let count = 2 + 4 + keyBytes + 4 + (shared == nil ? recordBytes : record.headBytes)
+        output.bytes.append(upTo: count) { start in
             let start = UnsafeMutableRawPointer(start)
             start.storeBytes(of: LogChange.Tag.put.rawValue, as: UInt8.self)
             start.storeBytes(of: UInt8(RocksFamily.data.rawValue), toByteOffset: 1, as: UInt8.self)
@@ -41,9 +44,14 @@ struct LogBatch {
                 (start + 6 + StorageKey.dataPrefixBytes).copyMemory(from: base, byteCount: key.count)
             }
             start.storeBytes(of: UInt32(recordBytes).littleEndian, toByteOffset: 6 + keyBytes, as: UInt32.self)
-            record.writeRecord(to: start + 10 + keyBytes)
+            if shared == nil {
+                record.writeRecord(to: start + 10 + keyBytes)
+            } else {
+                record.writeHead(to: start + 10 + keyBytes)
+            }
             return count
         }
+        if let shared { output.append(shared: shared) }
     }
 
     mutating func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
@@ -55,7 +63,7 @@ struct LogBatch {
     /// A put, or a delete if `value` is nil.
     mutating func set(_ family: RocksFamily, key: UnsafeRawBufferPointer, to value: UnsafeRawBufferPointer?) {
         let count: Int = 6 + key.count + (value.map { 4 + $0.count } ?? 0)
-        bytes.append(upTo: count) { start in
+        output.bytes.append(upTo: count) { start in
             start[0] = (value == nil ? LogChange.Tag.delete : .put).rawValue
             start[1] = UInt8(family.rawValue)
             Self.write(key, to: start + 2)
@@ -66,13 +74,15 @@ struct LogBatch {
 
     /// Encodes the entry straight into the buffer.
     mutating func put(_ entry: LogEntry, in slot: Slot) {
-        StorageKey.ShortKey(log: slot, entry.version).withBytes {
-            set(.log, key: $0, to: UnsafeRawBufferPointer(start: nil, count: 0))
-        }
-        let start: Int = bytes.count
-        ByteWriter.append(to: &bytes) { writer in
-            writer.write(entry)
-            writer.patch(UInt32(writer.count - start), at: start - 4)
+        ByteWriter.append(to: &output) { writer in
+            StorageKey.ShortKey(log: slot, entry.version).withBytes { key in
+                writer.pack(count: 6 + key.count) {
+                    $0.pack(LogChange.Tag.put.rawValue)
+                    $0.pack(UInt8(RocksFamily.log.rawValue))
+                    $0.pack(field: key)
+                }
+            }
+            writer.writeFramed(entry)
         }
     }
 
@@ -86,7 +96,7 @@ struct LogBatch {
         append(.putAll)
         append(slot.rawValue)
         append(UInt32(run.count))
-        bytes.append(contentsOf: run.bytes)
+        output.bytes.append(contentsOf: run.bytes)
     }
 
     mutating func clear(_ slot: Slot) {
@@ -94,9 +104,9 @@ struct LogBatch {
         append(slot.rawValue)
     }
 
-    private mutating func append(_ tag: LogChange.Tag) { bytes.append(tag.rawValue) }
+    private mutating func append(_ tag: LogChange.Tag) { output.bytes.append(tag.rawValue) }
 
     private mutating func append(_ value: some FixedWidthInteger) {
-        withUnsafeBytes(of: value.littleEndian) { bytes.append(contentsOf: $0) }
+        withUnsafeBytes(of: value.littleEndian) { output.bytes.append(contentsOf: $0) }
     }
 }

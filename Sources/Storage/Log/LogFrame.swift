@@ -1,5 +1,6 @@
 import CTorcXXHash
 import Glibc
+import TorcBase
 
 /// A batch as it lies in a segment of the log. Numbers are little endian; on disk, do not change:
 ///
@@ -20,17 +21,17 @@ struct LogFrame {
     /// Where the changes are.
     let changes: Range<Int>
 
-    /// - Parameter bytes: room for the head, then the changes, less than 4 GiB.
-    static func seal(_ bytes: inout [UInt8], sequence: UInt64, synced: UInt64, salt: UInt64) {
-        let count = UInt32(truncatingIfNeeded: bytes.count - headBytes)
-        bytes.withUnsafeMutableBytes { buffer in
+    /// - Parameter frame: room for the head, then the changes, less than 4 GiB.
+    static func seal(_ frame: inout Output, sequence: UInt64, synced: UInt64, salt: UInt64) {
+        let count = UInt32(truncatingIfNeeded: frame.count - headBytes)
+        frame.bytes.withUnsafeMutableBytes { buffer in
             buffer.storeBytes(of: sequence.littleEndian, toByteOffset: 8, as: UInt64.self)
             buffer.storeBytes(of: synced.littleEndian, toByteOffset: 16, as: UInt64.self)
             buffer.storeBytes(of: count.littleEndian, toByteOffset: 24, as: UInt32.self)
             for (index, byte) in magic.enumerated() { buffer[28 + index] = byte }
-            let sum = checksum(UnsafeRawBufferPointer(buffer), 8..<buffer.count, salt)
-            buffer.storeBytes(of: sum.littleEndian, as: UInt64.self)
         }
+        let sum: UInt64 = checksum(of: frame, salt)
+        frame.bytes.withUnsafeMutableBytes { $0.storeBytes(of: sum.littleEndian, as: UInt64.self) }
     }
 
     /// The frame that begins at `offset`; nil: no whole one does.
@@ -72,6 +73,20 @@ struct LogFrame {
         self.sequence = sequence
         self.synced = synced
         self.changes = changes
+    }
+
+    private static func checksum(of frame: Output, _ salt: UInt64) -> UInt64 {
+        guard frame.hasShared, let state = XXH3_createState() else {
+            return frame.whole.withUnsafeBytes { checksum($0, 8..<$0.count, salt) }
+        }
+        defer { XXH3_freeState(state) }
+        XXH3_64bits_reset_withSeed(state, salt)
+        var skipped: Int = 8
+        frame.forEachPiece { piece in
+            torc_xxh3_wide_update(state, piece.baseAddress?.advanced(by: skipped), piece.count - skipped)
+            skipped = 0
+        }
+        return XXH3_64bits_digest(state)
     }
 
     private static func checksum(_ buffer: UnsafeRawBufferPointer, _ range: Range<Int>, _ salt: UInt64) -> UInt64 {

@@ -4,11 +4,18 @@
 #define XXH_DISPATCH_DISABLE_REPLACE
 #include <xxh_x86dispatch.h>
 #define TORC_XXH3_LONG XXH3_64bits_withSeed_dispatch
+#define TORC_XXH3_UPDATE XXH3_64bits_update_dispatch
 #else
 #define TORC_XXH3_LONG XXH3_64bits_withSeed
+#define TORC_XXH3_UPDATE XXH3_64bits_update
 #endif
 
 /* XXH3_64bits_withSeed, with the widest vector instructions of this processor where the input is long enough to use any. */
 static inline XXH64_hash_t torc_xxh3_wide(const void *bytes, size_t count, XXH64_hash_t seed) {
     return count > 240 ? TORC_XXH3_LONG(bytes, count, seed) : XXH3_64bits_withSeed(bytes, count, seed);
+}
+
+/* XXH3_64bits_update, with the same instructions. */
+static inline void torc_xxh3_wide_update(XXH3_state_t *state, const void *bytes, size_t count) {
+    TORC_XXH3_UPDATE(state, bytes, count);
 }

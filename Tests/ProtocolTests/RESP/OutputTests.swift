@@ -34,7 +34,7 @@ final class OutputTests: XCTestCase {
             var writer = RESPWriter(.two)
             let bytes = Array(value.prefix(count))
             writer.bulk(bytes)
-            var shared: [[UInt8]] = []
+            var shared: [ArraySlice<UInt8>] = []
             writer.output.forEachPiece(bytes: { _ in }, shared: { shared.append($0) })
             XCTAssertEqual(shared.count, count == value.count ? 1 : 0)
             for piece in shared {

@@ -101,6 +101,27 @@ final class LinksTests: XCTestCase {
         run { [unowned self] in owner.messages == 1 }
     }
 
+    func test_largeFrames_amongSmallOnes_arriveInOrder() throws {
+        let sent = try [1, LargeFrame.bytesMin, 2, 3, LargeFrame.bytesMin + 1, LargeFrame.bytesMin + 2, 4].map(Self.append)
+        var frames = ByteWriter()
+        for message in sent { frames.writeFramed(message) }
+        peer.send(frames.bytes)
+        run { [unowned self] in owner.messages == sent.count }
+        XCTAssertTrue(owner.received == sent)
+    }
+
+    func test_largeFrame_thatEndsInNonsense_closesTheLink_afterItsSoundMessages() throws {
+        var frames = ByteWriter()
+        let length = frames.beginLength()
+        frames.write(try Self.append(bytes: LargeFrame.bytesMin))
+        frames.write(UInt8(0))
+        frames.endLength(length)
+        frames.writeFramed(PeerMessage.keepAlive)
+        peer.send(frames.bytes)
+        run { [unowned self] in !owner.closed.isEmpty }
+        XCTAssertEqual(owner.messages, 1)
+    }
+
     func test_peerThatReads_isNotCutOff() throws {
         peer.reads = true
         let message = try Self.append(bytes: 1 << 20)

@@ -10,7 +10,8 @@ final class TestLinksOwner: LinksOwner {
     let log = Logger(level: .error, format: .text)
     let ownID = TestLinksOwner.id("here")
     private(set) var closed: [NodeID] = []
-    private(set) var messages = 0
+    private(set) var received: [PeerMessage] = []
+    var messages: Int { received.count }
     private(set) var partialFrames: [Int] = []
     private(set) var sending = 0
 
@@ -36,7 +37,7 @@ final class TestLinksOwner: LinksOwner {
     func linkOpened(with record: RingRecord, features: PeerFeatures) {}
     func linkClosed(with node: NodeID) { closed.append(node) }
     func connectionRefused(by node: NodeID) {}
-    func received(_ message: PeerMessage, from node: NodeID) { messages += 1 }
+    func received(_ message: PeerMessage, from node: NodeID) { received.append(message) }
     func receivedPart(ofFrame bytes: Int, from node: NodeID) { partialFrames.append(bytes) }
     func isSending(bytes: Int) { sending = max(sending, bytes) }
     func refused(by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64) {}

@@ -1,4 +1,5 @@
 import Foundation
+import TorcBase
 import TorcCluster
 import XCTest
 
@@ -64,6 +65,36 @@ final class LogRecoveryTests: XCTestCase {
         XCTAssertEqual(recover(folder.file("log"), stored: 17).found, Array(18...40))
         XCTAssertEqual(recover(folder.file("log"), stored: 40).found, [])
         XCTAssertEqual(LogSegment.firsts(in: folder.file("log")), [firsts[firsts.count - 1]], "old ones are removed")
+    }
+
+    func test_run_batchesThatShareLargeValues_findsThemWhole() throws {
+        for isWrittenBySync in [false, true] {
+            let folder = try TemporaryFolder()
+            try FileManager.default.createDirectory(atPath: folder.file("log"), withIntermediateDirectories: true)
+            let log = try Log(folder: folder.file("log"), last: 0, firsts: [], isWrittenBySync: isWrittenBySync, tuning: .tiny)
+            var (batch, written, found) = (LogBatch(), [[UInt8]](), [[UInt8]]())
+            for number: UInt64 in 1...3 {
+                let (stored, logged) = (entry(number, bytes: 70_000), logEntry(number, bytes: 300_000))
+                batch.put(stored, key: [1], in: slot(1))
+                batch.put(logged, in: slot(1))
+                batch.put(.meta, key: [1], value: [2])
+                XCTAssertLessThan(batch.output.bytes.count, 1_000)
+                var writers = (ByteWriter(), ByteWriter())
+                writers.0.write(stored)
+                writers.1.write(logged)
+                written += [writers.0.bytes, writers.1.bytes, [2]]
+                try log.append(&batch)
+                try log.sync()
+            }
+            log.close()
+            _ = try LogRecovery(folder: folder.file("log"), mustExist: true, stored: 0, storedMax: 0).run {
+                _, bytes, range throws(StorageFailure) in
+                try LogChange.forEach(in: bytes, range) { change throws(StorageFailure) in
+                    if case .put(_, _, let value) = change { found.append(Array(value)) }
+                }
+            }
+            XCTAssertTrue(found == written)
+        }
     }
 
     /// What a file had before is no part of the segment that it is now.

@@ -167,7 +167,7 @@ extension RedisConversation {
     /// - Returns: how many commands have replies.
     private func write(_ reply: ProcedureReply, of series: CommandSeries, to writer: inout RESPWriter) -> Int {
         var (reply, count) = (reply, 0)
-        writer.output.bytes.reserveCapacity(reply.bytes.count)
+        writer.output.bytes.reserveCapacity(min(reply.bytes.count, Limits.largeValueBytes))
         while let bytes = reply.next(publish: { clients.redis.publishUnheard($0) }) {
             if bytes.first == UInt8(ascii: "-") {
                 clients.redis.counters.fail(bytes, place: series.isJob ? nil : series.commandPlace)
@@ -175,7 +175,7 @@ extension RedisConversation {
             if let fault = series.timeoutFault.take() {
                 writer.refuse(fault)
             } else {
-                bytes.withUnsafeBytes { writer.output.append($0) }
+                writer.output.append(slice: bytes)
             }
             count += 1
         }
