@@ -1,13 +1,18 @@
 """Three nodes on disk with far more data than -memory."""
+import json
+import os
 import re
 import signal
+import socket
 import unittest
 import urllib.request
 
+import processes
 import settings
 from processes import HOST, Ring, until
 from wire import Errand, Link, encode, exchange
 
+ALERTS = os.path.join(os.path.dirname(__file__), '..', '..', 'docs', 'alerts.yml')
 MEMORY = 6 << 20
 COUNT = 3_000  # of 8 kB in each database
 OK = b'+OK\r\n'
@@ -79,6 +84,27 @@ class MemoryTests(unittest.TestCase):
             self.assertGreater(self.total('torc_disk_lookups_total') - reads, 500)
             # With so little memory an entry may leave again between a write's look-up and its commit.
             self.assertLess(self.total('torc_disk_blocking_lookups_total') - blocking, 50)
+
+    def test_memory_over_the_bound_shows_in_status_and_fires_the_alert(self):
+        node = self.node
+        def warned(): return [item['node'] for item in node.status()['warnings'] if '-memory allows' in item['warning']]
+        with socket.create_connection(node.address, 60) as link:
+            link.sendall(b'*9\r\n$4\r\nMSET\r\n')
+            for _ in range(3): link.sendall(bulk(b'key') + bulk(bytes(80 << 20)))
+            excess = until(lambda: metric(node, 'torc_memory_excess_bytes'), 30, 'an unfinished command takes too much')
+            until(lambda: node.name in warned(), 30, 'STATUS warns')
+        until(lambda: metric(node, 'torc_memory_excess_bytes') == 0 and node.name not in warned(), 60, 'the memory comes back')
+
+        def firing(time, count):
+            return {'expr': 'count(ALERTS{alertname="TorcMemoryOverLimit", alertstate="firing"}) or vector(0)', 'eval_time': time,
+                    'exp_samples': [{'labels': '{}', 'value': count}]}
+        path = os.path.join(self.ring.folder, 'alert.yml')
+        with open(path, 'w', encoding='utf-8') as file:
+            json.dump({'rule_files': [os.path.abspath(ALERTS)], 'tests': [{
+                'interval': '1m', 'input_series': [{'series': 'torc_memory_excess_bytes', 'values': f'0 {excess} {excess} 0'}],
+                'promql_expr_test': [firing('0m', 0), firing('2m', 1), firing('3m', 0)]}]}, file)
+        code, said, errors = processes.run(['promtool', 'test', 'rules', path], 60)
+        self.assertEqual(code, 0, said + errors)
 
     def test_cold_keys_expire_with_their_events(self):
         until(lambda: self.node.ask('CONFIG', 'SET', 'notify-keyspace-events', 'Ex') == ('+', b'OK'), 30, 'events are on')
