@@ -127,6 +127,15 @@ class BesideRedis(unittest.TestCase):
     def test_waiters_are_served_in_the_same_order_and_by_the_same_writes(self):
         for story in STORIES: self.tell(*story)
 
+    def test_each_large_element_goes_to_the_first_of_many_waiters(self):
+        with Scene(targets.addresses()) as scene:
+            waiters, pusher = [scene.waiter('BLPOP a 0') for _ in range(16)], scene.client()
+            for number, waiter in enumerate(waiters[:6]):
+                element = b'%d' % number + bytes(5 << 20)
+                pusher.ask(b'RPUSH', b'a', element)
+                self.assertTrue(waiter.reply() == encode([b'a', element]), number)
+                scene.await_blocked(len(waiters) - number - 1)
+
     def test_each_command_times_out_and_takes_nothing_later(self):
         for before, command, serving in COMMANDS:
             limited = command.replace(' 0', ' 10' if 'BLOCK' in command else ' 0.01')

@@ -70,7 +70,8 @@ extension Head {
     }
 
     func read(_ overflow: Item.Overflow) throws(RedisFault) -> Bytes {
-        try context.expect(copyOf: overflow.count)
+        // A copy runs no long commands, and its primary may be out of reach.
+        if overflow.count > Context.bytesAtOnceMax, context.view?.isOfCopy != true { try context.expect(copyOf: overflow.count) }
         let bytes = try page(overflow.page).bytes
         guard bytes.count == overflow.count else { throw .damaged }
         try context.spend(bytes.count / 100)

@@ -46,11 +46,12 @@ struct FrameWriter {
 
     private mutating func flushSealed(to stream: Stream) {
         for frames in sealed {
-            if frames.hasShared {
-                frames.forEachPiece(bytes: { stream.write($0) }, shared: { stream.write(shared: $0) })
-            } else {
-                stream.write(shared: frames.bytes)
-            }
+            var start: Int = 0
+            frames.forEachPiece(
+                bytes: { piece in
+                    stream.write(shared: frames.bytes[start..<start + piece.count])
+                    start += piece.count
+                }, shared: { stream.write(shared: $0) })
         }
         (sealed, sealedBytes) = ([], 0)
     }

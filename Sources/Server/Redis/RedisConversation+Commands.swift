@@ -110,7 +110,12 @@ extension RedisConversation {
     }
 
     func noteError(_ output: Output, place: Int?) {
-        if output.bytes.first == UInt8(ascii: "-") { clients.redis.counters.fail(output.bytes, place: place) }
+        var isFirst: Bool = true
+        output.forEachPiece { piece in
+            guard isFirst, !piece.isEmpty else { return }
+            isFirst = false
+            if piece[0] == UInt8(ascii: "-") { clients.redis.counters.fail(piece, place: place) }
+        }
     }
 
     func submit(

@@ -129,7 +129,7 @@ extension RedisConversation {
             writer = RESPWriter(.two)
             writer.refuse(RedisFault(ofProcedure: outcome))
         }
-        if !writer.output.hasShared { noteError(writer.output, place: commandPlace) }
+        noteError(writer.output, place: commandPlace)
         answers.answer(sequence) { _, output in output += writer.output }
     }
 }

@@ -61,8 +61,9 @@ extension Replicator {
         guard let first = line.first, isServed(first) else { return [] }
         // A command that only reads leaves everything to the next one.
         guard first.procedure.isWrite else { return line[...] }
-        let count: Int =
-            1 + line.dropFirst().prefix(Self.wokenAtOnceMax - 1).prefix { !procedures.isTurnLong() && isServed($0) }.count
+        // A try that was too long for the loop is undone, so the next one would find the same element.
+        let others: ArraySlice<WaiterTable.Waiter> = line.dropFirst().prefix(Self.wokenAtOnceMax - 1)
+        let count: Int = 1 + others.prefix { procedures.long.overrun == nil && !procedures.isTurnLong() && isServed($0) }.count
         // The tries of different nodes race each other. Except in a burst, the first waiter is to get the first element.
         return count >= Self.burstMin ? line.prefix(count) : line.prefix(count).prefix { $0.id.node == first.id.node }
     }
