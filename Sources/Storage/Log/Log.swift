@@ -39,8 +39,6 @@ final class Log: Sendable {
     private let isWrittenBySync: Bool
     /// Batches are kept for their memory, so many: those of a turn and of the sync before.
     private static let emptiedMax = 2
-    /// The most that one batch counts towards `waitingBytesMax`, so that a large value does not make the loop wait for the disk.
-    private static let countedBytesMax: Int = 16 << 20
     private let onStep: (@Sendable (StorageStep) -> Void)?
     private let state: Mutex<State>
     private let syncing = Mutex(())
@@ -123,7 +121,7 @@ final class Log: Sendable {
         batch = state.withLock { state in
             state.appended += 1
             state.waiting.append(batch)
-            state.waitingBytes += min(batch.count, Self.countedBytesMax)
+            state.waitingBytes += batch.weight
             return state.emptied.popLast() ?? LogBatch()
         }
     }

@@ -8,9 +8,19 @@ struct LogBatch {
     private(set) var output: Output = Output([UInt8](repeating: 0, count: LogFrame.headBytes))
     /// A buffer that has grown beyond this is given back.
     private static let bytesKept = 4 << 20
+    private static let largeBytes: Int = 16 << 20
 
     var count: Int { output.count }
     var isEmpty: Bool { count == LogFrame.headBytes }
+
+    /// What it counts towards `DiskTuning.waitingBytesMax`, beyond which the loop waits for the disk.
+    ///
+    /// The largest command must not get there, or its nodes would be taken for dead. Its values pass through four batches each, which
+    /// all share the same memory, so very large shared values count a thirty-second.
+    var weight: Int {
+        let shared: Int = count - output.bytes.count
+        return min(output.bytes.count, Self.largeBytes) + (shared < Self.largeBytes ? shared : shared / 32)
+    }
 
     mutating func removeAll() {
         output.removeAll(keptMax: Self.bytesKept)

@@ -1,5 +1,6 @@
 import Glibc
 import Synchronization
+import TorcBase
 import TorcCluster
 
 /// The thread that writes the log back to RocksDB: it reads the log behind the one who writes it, as a start would, and
@@ -17,6 +18,8 @@ final class WriteBack: Sendable {
         var bytes = 0
         /// Bytes of log that have come, that were read again, and that RocksDB has.
         var noted: Int = 0
+        /// `noted` after the latest very large batch.
+        var veryLargeEnd: Int = 0
         var read: Int = 0
         var written: Int = 0
         /// When to check whether the log is quiet, and `noted` at the last check.
@@ -155,10 +158,12 @@ final class WriteBack: Sendable {
     /// - Returns: how many have come in all.
     func note(bytes: Int) -> Int {
         room.take(bytes)
+        let isVeryLarge: Bool = bytes >= Limits.countedBytesMax && room.isAmple
         let (isNews, isFull, noted) = state.withLock { state in
             let before = state.bytes
             state.bytes += bytes
             state.noted += bytes
+            if isVeryLarge { state.veryLargeEnd = state.noted }
             let isNews = before < tuning.writeBackBytes && state.bytes >= tuning.writeBackBytes
             return (isNews, mustWait(state), state.noted)
         }
@@ -169,8 +174,11 @@ final class WriteBack: Sendable {
         return noted
     }
 
+    /// To wait for a very large batch would stop the loop for seconds. So while one is unread, the log may take the whole of the
+    /// largest command on top: its values come four times, staged and applied, each as a log entry and as data.
     private func mustWait(_ state: State) -> Bool {
-        state.noted - state.read > tuning.behindBytesMax + (tuning.behindSlackBytes ?? tuning.behindBytesMax / 4)
+        let extra: Int = state.read < state.veryLargeEnd ? 4 * Limits.effectBytesMax : 0
+        return state.noted - state.read > tuning.behindBytesMax + (tuning.behindSlackBytes ?? tuning.behindBytesMax / 4) + extra
     }
 
     /// RocksDB has all that was read.

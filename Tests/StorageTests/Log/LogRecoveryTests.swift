@@ -97,6 +97,21 @@ final class LogRecoveryTests: XCTestCase {
         }
     }
 
+    func test_append_ofAllBatchesOfTheLargestCommand_leavesTheWritingToTheSync() throws {
+        let folder = try TemporaryFolder()
+        try FileManager.default.createDirectory(atPath: folder.file("log"), withIntermediateDirectories: true)
+        let tuning = DiskTuning.tiny { XCTAssertNotEqual($0, .appended) }
+        let log = try Log(folder: folder.file("log"), last: 0, firsts: [], isWrittenBySync: true, tuning: tuning)
+        defer { log.close() }
+        let value = entry(1, bytes: Limits.valueBytesMax - 64 << 10)
+        for _ in 0..<4 * Limits.procedureBytesMax / Limits.valueBytesMax {
+            var batch = LogBatch()
+            batch.put(value, key: [1], in: slot(1))
+            try log.append(&batch)
+        }
+        XCTAssertEqual(log.ends.appended, 16)
+    }
+
     /// What a file had before is no part of the segment that it is now.
     func test_run_segmentsInFilesThatWereUsedBefore_findsWhatWasWrittenSince() throws {
         let base = try TemporaryFolder()
