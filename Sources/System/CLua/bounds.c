@@ -12,6 +12,8 @@ enum {
     // What the host is told of the work between two checks.
     HOST_STEPS = 32,
     HOST_STEPS_OF_BULK_WORK = 256,
+    // More than the host does between two looks at its clock: comparing one long string can take longer than a whole turn.
+    HOST_STEPS_WITH_LARGE_BLOCKS = 2048,
     MALLOC_OVERHEAD_BYTES = 16,
 };
 
@@ -29,7 +31,7 @@ static bool has_compiled_too_long(torc_lua *lua) {
 
 bool clua_has_ended(torc_lua *lua) {
     if (lua->end) return true;
-    size_t steps = lua->steps_left < 0 || lua->large_blocks ? HOST_STEPS_OF_BULK_WORK : HOST_STEPS;
+    size_t steps = lua->large_blocks ? HOST_STEPS_WITH_LARGE_BLOCKS : lua->steps_left < 0 ? HOST_STEPS_OF_BULK_WORK : HOST_STEPS;
     lua->steps_left = CLUA_STEPS_BETWEEN_CHECKS;
     if (lua->is_compiled) {
         if (lua->script->must_end(lua->script->host, steps)) lua->end = CLUA_END_HOST;
