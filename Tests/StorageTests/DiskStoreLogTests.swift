@@ -1,5 +1,6 @@
 import Foundation
 import Synchronization
+import TorcBase
 import TorcCluster
 import XCTest
 
@@ -88,6 +89,27 @@ final class DiskStoreLogTests: XCTestCase {
         write(store, 200)
         waitUntil("all is in the database") { store.writeBack.behindBytes == 0 }
         XCTAssertEqual(store.stored + 1, store.sequence)
+    }
+
+    func test_veryLargeValues_farAheadOfTheDatabase_doNotMakeTheLoopWait() throws {
+        let folder = try TemporaryFolder()
+        let isStuck = Atomic(true)
+        let wasFreed = Atomic(false)
+        let tuning = DiskTuning.tiny { step in
+            let end = ContinuousClock.now + .seconds(60)
+            while step == .writtenBack, isStuck.load(ordering: .acquiring) {
+                guard ContinuousClock.now < end else { return wasFreed.store(true, ordering: .releasing) }
+                usleep(200)
+            }
+        }
+        let store = try DiskStore(path: folder.path, policy: .never, tuning: tuning, wake: {})
+        defer { store.close() }
+        for number: UInt64 in 1...2 {
+            store.put(entry(number, bytes: Limits.countedBytesMax), key: [1], in: slot(1))
+            _ = store.commit(mustSync: false)
+        }
+        XCTAssertFalse(wasFreed.load(ordering: .acquiring), "the loop has waited for the database")
+        isStuck.store(false, ordering: .releasing)
     }
 
     func test_farBehind_checkpointsAreSmall_soThatWritersNeverWaitLong() throws {
