@@ -3,7 +3,7 @@ import TorcWire
 
 /// What is asked about the ring as a whole, of all its nodes.
 extension RingNode {
-    /// For so long a count waits for slots that nobody leads at the moment, as after a start.
+    /// A count waits for slots without a leader, as after a start, until no more of them have opened for this long.
     private static let countPatience = Duration.seconds(2)
     /// Where nodes come and go so many slots may be closed at any time.
     private static let closingSlotsMax = Slot.count / 64
@@ -21,19 +21,21 @@ extension RingNode {
     /// Calls `take` with how many keys the ring has.
     package func requestKeyCount(_ take: @escaping (UInt64) -> Void) { countKeys(since: now, take) }
 
-    private func countKeys(since: Instant, _ take: @escaping (UInt64) -> Void) {
+    /// - Parameter mostOpen: the most slots that it has seen open, first at `since`.
+    private func countKeys(since: Instant, mostOpen: Int = 0, _ take: @escaping (UInt64) -> Void) {
         requestStatuses { [unowned self] statuses in
-            guard isAnyLeaderless(statuses), now.since(since) < Self.countPatience else {
+            let open: Int = statuses.values.reduce(0) { $0 + Int($1.leads) }
+            let since: Instant = open > mostOpen ? now : since
+            guard isAnyLeaderless(open: open), now.since(since) < Self.countPatience else {
                 return take(statuses.values.reduce(0) { $0 &+ $1.keysLed })
             }
-            surveys.lookAgain { [unowned self] in countKeys(since: since, take) }
+            surveys.lookAgain { [unowned self] in countKeys(since: since, mostOpen: max(open, mostOpen), take) }
         }
     }
 
     /// Whether slots wait for a leader as they do after a start or a death.
-    private func isAnyLeaderless(_ statuses: [NodeID: NodeStatus]) -> Bool {
-        let open = statuses.values.reduce(0) { $0 + Int($1.leads) }
-        return replicator.census.counts.toReopen > 0 || open < Slot.count - Self.closingSlotsMax
+    private func isAnyLeaderless(open: Int) -> Bool {
+        replicator.census.counts.toReopen > 0 || open < Slot.count - Self.closingSlotsMax
     }
 
     /// Calls `take` with a slot of a node that is drawn, each as often as it leads keys; nil: there are none.
