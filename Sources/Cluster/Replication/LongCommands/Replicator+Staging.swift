@@ -97,7 +97,8 @@ extension Replicator {
         } catch {
             fail(
                 StoreError(
-                    "the staged effects of a command in slot \(slot) are corrupt: start this node with an empty data folder"))
+                    "the staged effects of a command in slot \(slot) are corrupt: restart this node, and restore a backup if that fails too"
+                ))
             return nil
         }
     }
