@@ -5,7 +5,7 @@ import TorcModel
 struct WalkBudget {
     fileprivate var entries: Int
     private var bytes = Limits.piecePayloadMax
-    /// For how many entries one counts; nil: for one.
+    /// How much of the budget an entry uses. Without it, each uses 1.
     private var weight: ((EntryView) -> Int)?
 
     init(_ settings: ReplicatorSettings) { entries = settings.relocationEntriesMax }

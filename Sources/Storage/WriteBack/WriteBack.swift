@@ -174,8 +174,8 @@ final class WriteBack: Sendable {
         return noted
     }
 
-    /// To wait for a very large batch would stop the loop for seconds. So while one is unread, the log may take the whole of the
-    /// largest command on top: its values come four times, staged and applied, each as a log entry and as data.
+    /// Waiting for a very large batch would block the loop for seconds. So while one is unread, the limit grows by what the largest
+    /// command logs: four copies of its values, since they are staged and then applied, each time as a log entry and as data.
     private func mustWait(_ state: State) -> Bool {
         let extra: Int = state.read < state.veryLargeEnd ? 4 * Limits.effectBytesMax : 0
         return state.noted - state.read > tuning.behindBytesMax + (tuning.behindSlackBytes ?? tuning.behindBytesMax / 4) + extra
