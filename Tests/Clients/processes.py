@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 import threading
 import time
+import unittest
 
 from wire import Link, tree
 
@@ -134,6 +135,13 @@ class Server:
         link = Link(self.address)
         try: return tree(link.ask(*[arg if isinstance(arg, bytes) else str(arg).encode() for arg in args]))
         finally: link.close()
+
+
+def newer_oracle(name):
+    """The program of today's 'redis' or 'valkey', which scripts/setup installs. Skips the test if it is missing."""
+    program = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', '.build', name, 'bin', f'{name}-server')
+    if not os.path.exists(program): raise unittest.SkipTest(f'no {name}-server from conda-forge: install micromamba, and run scripts/setup')
+    return os.path.normpath(program)
 
 
 class Redis(Server):
