@@ -8,6 +8,8 @@ import TorcWire
 extension Replicator {
     /// After this long without a commit, a slot counts as stuck rather than busy.
     private static let commitPatience: Duration = .seconds(10)
+    /// Added for each MiB that is uncommitted. A member whose RocksDB is far behind acknowledges only as fast as that catches up.
+    private static let commitPatiencePerMiB: Duration = .milliseconds(250)
 
     func hearsOfLongCommands(_ origin: Origin) -> Bool {
         origin == .coordinator || peers[origin]?.member.map { features($0.node).contains(.largeJobsAndCaches) } ?? true
@@ -37,7 +39,9 @@ extension Replicator {
             replica.isTrusted, !replica.isSealed, !replica.isDisputed, replica.configuration.map(reachesMajority) == true
         else { return false }
         guard let oldest = replica.log.entries(after: replica.log.commit).first else { return true }
-        return oldest.timestamp.milliseconds &+ Self.commitPatience.wholeMilliseconds > wallTime.milliseconds
+        let bytes: Int = replica.log.entries(after: replica.log.commit).reduce(0) { $0 + $1.size }
+        let patience: Duration = Self.commitPatience + Self.commitPatiencePerMiB * (bytes >> 20)
+        return oldest.timestamp.milliseconds &+ patience.wholeMilliseconds > wallTime.milliseconds
     }
 
     /// - Returns: whether the coordinator was told.

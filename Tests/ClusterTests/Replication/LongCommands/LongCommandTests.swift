@@ -100,6 +100,24 @@ final class LongCommandTests: XCTestCase {
         XCTAssertEqual(replica(hosts[0])?.log.position, position)
     }
 
+    /// The members acknowledge nothing for 14 s after the script has begun.
+    private func outcomeBehindSlowDisks(_ text: String) -> Outcome? {
+        let end = nodes.now + .seconds(14)
+        for store in hosts.dropFirst().map(\.store) {
+            store.syncTime = { [unowned store] in store.now < end ? end.since(store.now) : .milliseconds(1) }
+        }
+        return outcome(script(text, at: hosts[0]))
+    }
+
+    func test_stagedLargeValues_behindSlowDisks_areWaitedFor() {
+        let text = "for i = 1, 2 do redis.call('setrange', 'large' .. i, 15000000, 'x') end"
+        XCTAssertNotNil(outcomeBehindSlowDisks(text)?.procedureReply)
+    }
+
+    func test_stagedSmallValues_behindSlowDisks_timeOut() throws {
+        XCTAssertNil(try XCTUnwrap(outcomeBehindSlowDisks(fill(100))).procedureReply)
+    }
+
     func test_scriptKill_endsTheScript_afterOthersGotBusy() {
         let long = script(Self.endless)
         nodes.run(for: .milliseconds(100))
