@@ -26,6 +26,7 @@ enum StringCommands {
             let value: Bytes? = entry.kind == .plain ? entry.bytes : nil
             total += value?.count ?? 0
             guard total <= Limits.replyBytesMax else { throw RedisFault(.procedureTooLarge) }
+            try context.expect(copyOf: value?.count ?? 0)
             context.reply(element: value)
             try context.spend(bytes: value?.count ?? 0)
         }
@@ -58,6 +59,7 @@ enum StringCommands {
         let value: Bytes = try context.string(1).bytes
         guard first >= 0 || last >= 0 || first <= last else { return context.reply.bulk(Bytes.empty) }
         let range: Range<Int> = Range(first: first, last: max(last, -value.count), among: value.count)
+        try context.expect(copyOf: range.count)
         context.reply.bulk(Bytes(rebasing: value[range]))
         try context.spend(bytes: range.count)
     }
