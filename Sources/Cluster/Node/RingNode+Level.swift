@@ -9,12 +9,18 @@ extension RingNode {
     /// - Parameter orAway: whether to list every member without a link, too.
     func nodes(below level: FeatureLevel, orAway: Bool = false) -> [NodeID] {
         let isRecorded: Bool = sharedSettings?.level ?? .one >= level
-        let members: [NodeID] = ring.records.filter { $0.status != .down && $0.status != .gone }.map(\.node)
-        return (members + linkedNodes.filter { !members.contains($0) }).filter { node in
+        func isBelow(_ node: NodeID) -> Bool {
             guard node != me else { return false }
             if links.contains(node) { return FeatureLevel(of: features(of: node)) < level }
             return orAway || !isRecorded && lastLevel(of: node) < level
         }
+        // Newer commands ask each time they run, so nothing is allocated unless a node is found.
+        var found: [NodeID] = []
+        for record in ring.records where record.status != .down && record.status != .gone && isBelow(record.node) {
+            found.append(record.node)
+        }
+        for node in linkedNodes where isBelow(node) && !found.contains(node) { found.append(node) }
+        return found
     }
 
     /// Why what needs `level` is refused, in words for an operator; nil if it may go ahead.
