@@ -40,7 +40,8 @@ ON_ANY_KEY = _patterns("""DEL|UNLINK|TYPE|TTL|PERSIST|GET|GETDEL|GETEX|STRLEN|IN
 FILLING = {'hash': 'HSET key fields', 'list': 'RPUSH key members', 'set': 'SADD key members', 'zset': 'ZADD key scored',
            'names': 'ZADD key scored'}
 # With a word more or less these would draw, or end a scan early.
-NEVER_BENT = ('SPOP', 'HSCAN', 'SSCAN', 'ZSCAN', 'HRANDFIELD', 'SRANDMEMBER', 'ZRANDMEMBER')
+# Redis 7.0 counts the arguments of ZRANK and ZREVRANK without WITHSCORE; later_commands.py has their wrong forms.
+NEVER_BENT = ('ZRANK', 'ZREVRANK', 'SPOP', 'HSCAN', 'SSCAN', 'ZSCAN', 'HRANDFIELD', 'SRANDMEMBER', 'ZRANDMEMBER')
 
 
 class Words:

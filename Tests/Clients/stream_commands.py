@@ -29,6 +29,7 @@ def streams(r):
 
     def sources(special):
         ids = [pick([special, special, special, '0', one()]) for _ in range(pick([1, 1, 2]))]
+        ids = [special if id == '+' else id for id in ids]  # Redis 7.0 has no +; later_commands.py has it
         return f'{maybe(f"COUNT {count()}", 0.7)} STREAMS {" ".join(key() for _ in ids)} {" ".join(ids)}'
 
     makers = [

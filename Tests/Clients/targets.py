@@ -2,13 +2,19 @@
 import functools
 
 import settings
-from processes import Redis, Ring
+from processes import Redis, Ring, newer_oracle
 
 
 @functools.cache
 def oracle():
     """A redis-server: what is right."""
     return Redis()
+
+
+@functools.cache
+def newer(name):
+    """Today's 'redis' or 'valkey': what is right for commands that came after Redis 7.0."""
+    return Redis(program=newer_oracle(name))
 
 
 @functools.cache

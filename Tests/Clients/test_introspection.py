@@ -21,6 +21,11 @@ SUPPORTED = sorted({name.decode() for table in (
        'PUBSUB', 'SLOWLOG', 'MONITOR'}
     | {'EVAL', 'EVALSHA', 'EVAL_RO', 'EVALSHA_RO', 'SCRIPT', 'MOVE', 'SWAPDB'})
 
+# What Redis 7.0 does not have, with the server that describes it.
+LATER = {'delifeq': 'valkey'} | dict.fromkeys(('delex', 'digest', 'increx', 'msetex', 'xackdel', 'xdelex'), 'redis')
+# Commands of Redis 7.0 with later options, which today's Redis describes.
+EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill')
+
 
 def asked(address, *args, protocol=2):
     """A reply as a tree."""
@@ -64,7 +69,7 @@ def documentation(node):
 
 def argument(node):
     said = as_map(node)
-    for name in (b'since', b'deprecated_since', b'summary'): said.pop(name, None)
+    for name in (b'since', b'deprecated_since', b'summary', b'display_text'): said.pop(name, None)
     said[b'arguments'] = [argument(item) for item in said.get(b'arguments', ('*', []))[1]]
     return said
 
@@ -86,6 +91,11 @@ def is_number(text):
 class Introspection(unittest.TestCase):
     def both(self, *args, protocol=2):
         return [asked(address, *args, protocol=protocol) for address in (targets.oracle().address,
+                                                                         targets.addresses()[0])]
+
+    def newer(self, name, *args, protocol=2):
+        """The replies of the newer server that has the command, and of Torc."""
+        return [asked(address, *args, protocol=protocol) for address in (targets.newer(LATER.get(name, 'redis')).address,
                                                                          targets.addresses()[0])]
 
     def test_replies_have_the_form_of_redis(self):
@@ -179,11 +189,12 @@ class Introspection(unittest.TestCase):
         """Every command that Torc has, with those beneath others, and the same of Redis."""
         redis_has, torc_has = [{item[1].decode() for item in reply[1]} for reply in self.both('COMMAND', 'LIST')]
         self.assertEqual({name.lower() for name in SUPPORTED} - torc_has, set())
-        return sorted(torc_has & redis_has), torc_has - redis_has
+        return sorted(torc_has & redis_has), torc_has - redis_has - set(LATER)
 
     def test_command_info_says_what_redis_says(self):
         """All of it, of every command: flags, categories, tips, ranges of keys, and what is beneath."""
         names, own = self.listed()
+        names = [name for name in names if name not in ('zrank', 'zrevrank')]  # their arity has changed since
         if targets.is_torc(): self.assertEqual(own, {'client|consistency', 'client|no-touch', 'client|setinfo'})
         for protocol in (2, 3):
             replies = self.both('COMMAND', 'INFO', *names, protocol=protocol)
@@ -191,10 +202,20 @@ class Introspection(unittest.TestCase):
                 with self.subTest(name, protocol=protocol): self.assertEqual(information(yours), information(mine))
         with client() as r: self.assertEqual(r.command_count(), len(r.command()))
 
+    @unittest.skipUnless(targets.is_torc(), 'redis-server 7.0 does not have them')
+    def test_later_commands_are_described_as_newer_servers_describe_them(self):
+        for name in [*LATER, *EXTENDED]:
+            for protocol in (2, 3):
+                with self.subTest(name, protocol=protocol):
+                    self.assertEqual(*[information(reply[1][0]) for reply in self.newer(name, 'COMMAND', 'INFO', name, protocol=protocol)])
+                    self.assertEqual(*[documentation(reply[1][1]) for reply in self.newer(name, 'COMMAND', 'DOCS', name, protocol=protocol)])
+        for line in ('msetex 2 a b c d ex 1', 'delex a', 'delex a ifeq b', 'xackdel a g ids 1 1'):
+            with self.subTest(line): self.assertEqual(*self.newer(None, 'COMMAND', 'GETKEYSANDFLAGS', *line.split()))
+
     def test_every_command_on_a_type_is_there(self):
         for category in ('string', 'bitmap', 'hash', 'list', 'set', 'sortedset', 'stream', 'geo', 'hyperloglog', 'blocking'):
             mine, yours = [{item[1] for item in reply[1]} for reply in self.both('COMMAND', 'LIST', 'FILTERBY', 'ACLCAT', category)]
-            self.assertEqual((mine ^ yours) - {b'pfdebug', b'pfselftest'}, set(), category)
+            self.assertEqual((mine ^ yours) - {b'pfdebug', b'pfselftest', *map(str.encode, LATER)}, set(), category)
 
     def test_keys_are_found_as_redis_finds_them(self):
         for line in ('blpop a b 0', 'lcs a b', 'bitop and a b c', 'zunionstore a 2 b c', 'zunion 3 a b', 'blmpop 0 2 a b left',
@@ -204,7 +225,7 @@ class Introspection(unittest.TestCase):
 
     def test_command_docs_say_what_redis_says(self):
         """All but the sentences, since when an argument is there, and what has changed."""
-        names, _ = self.listed()
+        names = [name for name in self.listed()[0] if name not in EXTENDED]
         for protocol in (2, 3):
             mine, yours = [as_map(reply) for reply in self.both('COMMAND', 'DOCS', *names, protocol=protocol)]
             self.assertEqual(sorted(mine), sorted(yours))

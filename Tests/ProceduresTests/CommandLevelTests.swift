@@ -28,4 +28,29 @@ final class CommandLevelTests: XCTestCase {
         XCTAssertEqual(Array(view.draft.entry([0x6E]).bytes), [0x31])
         withExtendedLifetime(runner) {}
     }
+
+    func test_laterCommandsAndOptions_duringARollingUpgrade_areRefused() throws {
+        let lines = [
+            "set n a ifeq b", "set n a ifdne b", "delex n", "delifeq n a", "digest n", "increx n", "msetex 1 n a",
+            "xdelex n ids 1 1", "xackdel n g ids 1 1", "xread streams n +", "zrank n a withscore", "hscan h{n} 0 novalues",
+        ]
+        for (line, level) in lines.flatMap({ [($0, FeatureLevel.four), ($0, .five)] }) {
+            let (runner, view) = (CommandRunner(), DictionaryView())
+            let run = ProcedureRun(of: runner, on: view)
+            view.level = level
+            view.draft.begin(Version(epoch: 1, sequence: 1), in: Slot(key: [0x6E]), at: Timestamp(milliseconds: 1))
+            var refusals = 0
+            for command in ["hset h{n} f v", line].map({ RESPCommand($0.utf8.split(separator: 0x20).map(Array.init)) }) {
+                let info = try XCTUnwrap(CommandTable.find(command))
+                command.withWords { words in
+                    do throws(RedisFault) { try run.carryOut(words, info) } catch {
+                        XCTAssertTrue(error.bytes[...].text.hasSuffix("needs a newer release on all nodes: upgrade n3"), line)
+                        refusals += 1
+                    }
+                }
+            }
+            XCTAssertEqual(refusals, level == .four ? 1 : 0, line)
+            withExtendedLifetime(runner) {}
+        }
+    }
 }

@@ -8,7 +8,7 @@ extension Context {
     @inline(never)
     func admit(longKey key: Bytes) throws(RedisFault) {
         if let fault = RedisFault(ofKey: key) { throw fault }
-        try requireLevelFive(for: "a key", over: Limits.formerKeyBytesMax)
+        try require(.five, for: "a key of more than \(Limits.formerKeyBytesMax) bytes")
     }
 
     @inline(__always)
@@ -25,11 +25,6 @@ extension Context {
     @inline(never)
     private func admit(large count: Int, over former: Int) throws(RedisFault) {
         guard count <= Limits.valueBytesMax else { throw .tooLong }
-        try requireLevelFive(for: "a value", over: former)
-    }
-
-    private func requireLevelFive(for what: String, over bytes: Int) throws(RedisFault) {
-        guard let reason = view?.obstacle(to: .five) else { return }
-        throw RedisFault("ERR \(what) of more than \(bytes) bytes needs a newer release on all nodes: \(reason)")
+        try require(.five, for: "a value of more than \(former) bytes")
     }
 }

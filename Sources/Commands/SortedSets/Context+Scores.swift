@@ -27,7 +27,11 @@ extension Context {
 
     func reply(score: Double?) {
         guard let score else { return reply.null() }
-        let text = text(ofScore: score)
+        reply(double: text(ofScore: score))
+    }
+
+    /// RESP2 has no doubles, and gets a string.
+    func reply(double text: Bytes) {
         guard reply.version == .three else { return reply.bulk(text) }
         reply.output.bytes.append(upTo: text.count + 3) { start in
             UnsafeMutableRawPointer(start + 1).setBytes(text)

@@ -44,9 +44,19 @@ enum SortedSetCommands {
     }
 
     private static func rank(_ context: Context, from side: Side) throws(RedisFault) {
-        guard let set = try set(context), let score = try set.score(of: context[2]) else { return context.reply.null() }
+        guard context.count <= 4 else { throw .arity(context.name) }
+        let withScore: Bool = context.count == 4
+        if withScore {
+            guard context[3].means("withscore") else { throw .syntax }
+            try context.require(.five, for: "WITHSCORE")
+        }
+        guard let set = try set(context), let score = try set.score(of: context[2]) else {
+            return withScore ? context.reply.nullArray() : context.reply.null()
+        }
         let rank = try set.byScore.rank(of: set.key(score, context[2]))
+        if withScore { context.reply.array(2) }
         context.reply.integer(side == .front ? rank : try set.count - 1 - rank)
+        if withScore { context.reply(score: score) }
     }
 
     private static func count(_ context: Context, by kind: Bounds.Kind) throws(RedisFault) {

@@ -70,6 +70,13 @@ struct Stream {
         return place.isFound ? try place.item : nil
     }
 
+    /// - Returns: whether the message was there. It stays pending for the groups that have not acknowledged it.
+    func delete(_ id: StreamID) throws(RedisFault) -> Bool {
+        guard try messages.remove(key: context.key(of: id)) else { return false }
+        highestDeletedID = max(highestDeletedID, id)
+        return true
+    }
+
     func ranks(from first: StreamID, through last: StreamID = .max) throws(RedisFault) -> Range<Int> {
         let start = try count(below: first)
         return start..<max(start, try count(below: last.next))

@@ -5,6 +5,7 @@ enum StreamCommands {
     static let table: [String: Handler] = [
         "xadd": add, "xdel": delete, "xtrim": trim, "xsetid": setID, "xgroup": GroupCommand.run, "xinfo": StreamInformation.run,
         "xack": PendingCommands.acknowledge, "xpending": PendingCommands.list, "xclaim": Claim.named, "xautoclaim": Claim.found,
+        "xdelex": MessageRemoval.delete, "xackdel": MessageRemoval.acknowledgeAndDelete,
         "xlen": { c throws(RedisFault) in c.reply.integer(try Stream(1, in: c)?.count ?? 0) },
         "xrange": { c throws(RedisFault) in try range(c, reversed: false) },
         "xrevrange": { c throws(RedisFault) in try range(c, reversed: true) },
@@ -101,9 +102,7 @@ enum StreamCommands {
         for index in 2..<c.count {
             try c.spend(8)
             let id = try c.streamID(index)
-            guard try stream.messages.remove(key: c.key(of: id)) else { continue }
-            stream.highestDeletedID = max(stream.highestDeletedID, id)
-            count += 1
+            if try stream.delete(id) { count += 1 }
         }
         if count > 0 { stream.head.note(.xdel) }
         c.reply.integer(count)

@@ -97,7 +97,14 @@ struct StreamRead {
             throw RedisFault(
                 "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.")
         }
+        if c[index].is("+") { return try idBeforeLastMessage(of: stream) }
         return c[index].is("$") ? stream?.lastID ?? .zero : try c.streamID(index)
+    }
+
+    private func idBeforeLastMessage(of stream: Stream?) throws(RedisFault) -> StreamID {
+        try c.require(.five, for: "XREAD with +")
+        guard let stream, try stream.count > 0 else { return .zero }
+        return try stream.id(at: stream.count - 1).previous ?? .zero
     }
 
     private func serve(_ key: Int) throws(RedisFault) -> Bool {
@@ -125,10 +132,11 @@ struct StreamRead {
 
     private func serve(_ key: Int, to name: Bytes, of group: ConsumerGroup) throws(RedisFault) -> Bool {
         let (index, stream) = (key + keys.count, group.stream)
-        guard !c[index].is("$") else {
+        guard !c[index].is("$"), !c[index].is("+") else {
+            let id: String = c[index].is("$") ? "The $ ID" : "The + ID"
             throw RedisFault(
-                "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by "
-                    + "specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set."
+                "ERR \(id) is meaningless in the context of XREADGROUP: you want to read the history of this consumer by "
+                    + "specifying a proper ID, or use the > ID to get new messages. \(id) would just return an empty result set."
             )
         }
         if !c[index].is(">"), let first = try c.streamID(index).next {
@@ -180,7 +188,7 @@ struct StreamRead {
 
     private static func purpose(ofGroup name: Bytes) -> [UInt8] { Array("g:".utf8) + name }
 
-    /// `$` becomes the id that it means now, so that nothing is missed until the next try, at whichever primary.
+    /// `$` and `+` become the ids that they mean now, so that nothing is missed until the next try, at whichever primary.
     private func wait(_ milliseconds: UInt64) throws(RedisFault) {
         // Each line bears the name of the group.
         guard keys.count * (reader?.group.count ?? 0) <= Limits.formerValueBytesMax else { throw RedisFault(.procedureTooLarge) }

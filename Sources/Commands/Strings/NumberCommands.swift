@@ -13,6 +13,7 @@ enum NumberCommands {
             try add(-amount, context)
         },
         "incrbyfloat": addDecimal,
+        "increx": { context throws(RedisFault) in try BoundedIncrement(context).run() },
     ]
 
     private static func add(_ amount: Int, _ context: Context) throws(RedisFault) {

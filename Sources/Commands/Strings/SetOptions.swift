@@ -1,9 +1,13 @@
+import TorcEngine
 import TorcModel
 import TorcRedis
 
-/// The options of SET and GETEX.
+/// The options of SET, MSETEX and GETEX.
 struct SetOptions {
-    enum Condition { case always, ifMissing, ifPresent }
+    enum Condition: Equatable {
+        case always, ifMissing, ifPresent
+        case comparing(Comparison)
+    }
 
     var condition: Condition = .always
     /// The unit, and the argument that has the time.
@@ -15,6 +19,8 @@ struct SetOptions {
     /// Whether the command has to look at what it replaces.
     var readsOld: Bool { condition != .always || keepsExpiry || returnsOld }
 
+    var compares: Bool { if case .comparing = condition { true } else { false } }
+
     init() {}
 
     init(_ context: Context, from first: Int) throws(RedisFault) {
@@ -24,9 +30,9 @@ struct SetOptions {
             if let unit = TimeUnit(option: word), allows(unit), index + 1 < context.count {
                 index += 1
                 time = (unit, index)
-            } else if word.means("nx"), condition != .ifPresent {
+            } else if word.means("nx"), condition == .always || condition == .ifMissing {
                 condition = .ifMissing
-            } else if word.means("xx"), condition != .ifMissing {
+            } else if word.means("xx"), condition == .always || condition == .ifPresent {
                 condition = .ifPresent
             } else if word.means("get") {
                 returnsOld = true
@@ -34,6 +40,11 @@ struct SetOptions {
                 keepsExpiry = true
             } else if word.means("persist"), time == nil, !keepsExpiry {
                 persists = true
+            } else if condition == .always, index + 1 < context.count,
+                let comparison = Comparison(option: word, operand: index + 1)
+            {
+                index += 1
+                condition = .comparing(comparison)
             } else {
                 throw .syntax
             }
@@ -43,6 +54,16 @@ struct SetOptions {
 
     /// A unit may be repeated; the last time counts.
     private func allows(_ unit: TimeUnit) -> Bool { !keepsExpiry && !persists && time?.unit ?? unit == unit }
+
+    @inline(__always)
+    func permits(replacing entry: DraftEntry, in context: Context) throws(RedisFault) -> Bool {
+        switch condition {
+        case .always: true
+        case .ifMissing: !entry.isThere
+        case .ifPresent: entry.isThere
+        case .comparing(let comparison): try comparison.holds(for: entry, in: context)
+        }
+    }
 
     /// - Returns: nil if no time was given.
     func expiry(in context: Context) throws(RedisFault) -> Timestamp? {

@@ -8,6 +8,7 @@ enum StoringCommands {
         "set": { context throws(RedisFault) in
             let options: SetOptions = try SetOptions(context, from: 3)
             guard !options.persists else { throw .syntax }
+            if options.compares { try context.require(.five, for: "SET with a comparison") }
             try set(context, to: 2, options)
         },
         "setex": { context throws(RedisFault) in try setExpiring(context, .seconds) },
@@ -22,7 +23,7 @@ enum StoringCommands {
             try storePairs(context)
             context.reply.ok()
         },
-        "setnx": setIfAllMissing, "msetnx": setIfAllMissing, "getex": getAndExpire,
+        "setnx": setIfAllMissing, "msetnx": setIfAllMissing, "msetex": setManyExpiring, "getex": getAndExpire,
     ]
 
     private static func set(_ context: Context, to valueIndex: Int, _ options: SetOptions) throws(RedisFault) {
@@ -32,7 +33,7 @@ enum StoringCommands {
             guard entry.kind != .collection else { throw .wrongType }
             try context.reply(oldString: entry)
         }
-        let applies: Bool = options.condition == .always || entry.isThere == (options.condition == .ifPresent)
+        let applies: Bool = try options.permits(replacing: entry, in: context)
         if !options.returnsOld { if applies { context.reply.ok() } else { context.reply.null() } }
         guard applies else { return }
         try context.store(argument: valueIndex, at: entry, expiry: options.keepsExpiry ? entry.expiry : expiry)
@@ -51,6 +52,28 @@ enum StoringCommands {
             return context.reply.integer(0)
         }
         try storePairs(context)
+        context.reply.integer(1)
+    }
+
+    private static func setManyExpiring(_ context: Context) throws(RedisFault) {
+        guard let count = context[1].integer, (1...Int64(Int32.max)).contains(count) else {
+            throw RedisFault("ERR invalid numkeys value")
+        }
+        let end: Int = 2 + 2 * Int(count)
+        guard end <= context.count else { throw RedisFault("ERR wrong number of key-value pairs") }
+        let options: SetOptions = try SetOptions(context, from: end)
+        guard !options.persists, !options.returnsOld, !options.compares else { throw .syntax }
+        let expiry: Timestamp? = try options.expiry(in: context)
+        let keys: StrideTo<Int> = stride(from: 2, to: end, by: 2)
+        for index in keys where options.condition != .always {
+            try context.spend()
+            guard try options.permits(replacing: context.key(index), in: context) else { return context.reply.integer(0) }
+        }
+        for index in keys {
+            let entry: DraftEntry = try options.keepsExpiry ? context.key(index) : context.keyToReplace(index)
+            try context.store(argument: index + 1, at: entry, expiry: options.keepsExpiry ? entry.expiry : expiry)
+            if expiry != nil, entry.isThere { context.draft.note(.expire, of: entry) }
+        }
         context.reply.integer(1)
     }
 

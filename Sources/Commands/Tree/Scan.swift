@@ -11,6 +11,7 @@ struct Scan {
     private let start: UInt64
     private var count = 10
     private var pattern: [UInt8]?
+    private var omitsValues: Bool = false
     private var found: [Bytes] = []
 
     init(_ context: Context) throws(RedisFault) {
@@ -26,7 +27,14 @@ struct Scan {
 
     /// Redis reads them only where the key is there.
     mutating func readOptions() throws(RedisFault) {
-        for index in stride(from: 3, to: context.count, by: 2) {
+        var index: Int = 3
+        while index < context.count {
+            if context[index].means("novalues") {
+                guard context[0].means("hscan") else { throw RedisFault("ERR NOVALUES option can only be used in HSCAN") }
+                try context.require(.five, for: "NOVALUES")
+                (omitsValues, index) = (true, index + 1)
+                continue
+            }
             guard index + 1 < context.count else { throw .syntax }
             if context[index].means("count") {
                 count = min(try context.integer(index + 1), Self.countMax)
@@ -36,6 +44,7 @@ struct Scan {
             } else {
                 throw .syntax
             }
+            index += 2
         }
     }
 
@@ -48,7 +57,7 @@ struct Scan {
             guard name.isEmpty ? pattern.isEmpty : Glob.matches(pattern, Array(name)) else { return }
         }
         found.append(name)
-        if let value = try value() { found.append(value) }
+        if !omitsValues, let value = try value() { found.append(value) }
     }
 
     mutating func reply(from members: Members, value: (Item) throws(RedisFault) -> Bytes?) throws(RedisFault) {

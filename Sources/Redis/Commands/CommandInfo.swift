@@ -21,7 +21,7 @@ package final class CommandInfo: Sendable {
     package let level: FeatureLevel
     /// How its replies are merged if its keys are in several slots. Nil: all keys must be in one.
     package let merge: SplitCommand.Merge?
-    /// The distance between two of its keys among the arguments.
+    /// The distance between two of its keys, if keys and their values fill all arguments; otherwise 1.
     package let keyStep: Int
     /// Whether it may name a second database: MOVE, COPY and SWAPDB.
     let mayRelocate: Bool
@@ -64,7 +64,7 @@ package final class CommandInfo: Sendable {
         }
         isOnStrings = if case .data = kind { !Self.collectionCommands.contains(page.name) } else { false }
         merge = Self.merges[page.name]
-        keyStep = page.keys.first?.step ?? 1
+        keyStep = page.keys.first { $0.search == .fixed }?.step ?? 1
     }
 
     private static let collectionCommands: Set<String> = Set(CommandPage.collections.map(\.name))

@@ -12,7 +12,7 @@ package enum Help {
         "MEMORY": ["USAGE <key> [SAMPLES <count>]"],
         "CLIENT": [
             "CONSISTENCY [one|quorum|all]", "GETNAME", "ID", "INFO", "KILL <address>",
-            "KILL [ID <id>] [ADDR <address>] [LADDR <address>] [TYPE <type>] [USER <name>] [SKIPME yes|no]",
+            "KILL [ID <id>] [ADDR <address>] [LADDR <address>] [TYPE <type>] [USER <name>] [SKIPME yes|no] [MAXAGE <seconds>]",
             "LIST [TYPE <type>] [ID <id> ...]", "NO-EVICT on|off", "NO-TOUCH on|off", "PAUSE <milliseconds> [WRITE|ALL]",
             "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>", "UNBLOCK <id> [TIMEOUT|ERROR]", "UNPAUSE",
         ],

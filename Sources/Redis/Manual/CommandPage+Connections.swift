@@ -35,9 +35,9 @@ extension CommandPage {
                     .init(
                         "kill", -3, "2.4.0", flags: "admin noscript loading stale", cost: "O(N)",
                         takes: """
-                            filter(ip:port:string|new-format([ID client-id:integer]\
-                            |[TYPE normal_master_slave_pubsub(NORMAL|MASTER|SLAVE|REPLICA|PUBSUB)]|[USER username]\
-                            |[ADDR ip:port:string]|[LADDR ip:port:string]|[SKIPME yes/no])...)
+                            filter(old-format|new-format([ID client-id:integer]\
+                            |[TYPE client-type(NORMAL|MASTER|SLAVE|REPLICA|PUBSUB)]|[USER username]\
+                            |[ADDR addr]|[LADDR laddr]|[SKIPME skipme(YES|NO)]|[MAXAGE maxage:integer])...)
                             """,
                         "Closes connections of this node."),
                     .init(

@@ -4,6 +4,9 @@ extension CommandPage {
         "EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time"
         + "|PXAT unix-time-milliseconds:unix-time"
 
+    private static let comparisons: String =
+        "IFEQ ifeq-value|IFNE ifne-value|IFDEQ ifdeq-digest:integer|IFDNE ifdne-digest:integer"
+
     /// GET and SET come first: `CommandTable.place` counts on it.
     static let strings: [CommandPage] = pages(
         of: .string,
@@ -11,7 +14,7 @@ extension CommandPage {
             .init("get", 2, "1.0.0", flags: "readonly fast", keys: [.one("RO access")], takes: "key", "Gets a value."),
             .init(
                 "set", -3, "1.0.0", flags: "write denyoom", keys: [.one("RW access update variable_flags")],
-                takes: "key value [condition(NX|XX)] [GET] [expiration(\(expiry)|KEEPTTL)]",
+                takes: "key value [condition(NX|XX|\(comparisons))] [GET] [expiration(\(expiry)|KEEPTTL)]",
                 "Sets a value, its expiry and on which condition."),
             .init(
                 "incr", 2, "1.0.0", flags: "write denyoom fast", keys: [.one("RW access update")], takes: "key",
@@ -70,6 +73,26 @@ extension CommandPage {
             .init(
                 "incrbyfloat", 3, "2.6.0", flags: "write denyoom fast", keys: [.one("RW access update")],
                 takes: "key increment:double", "Adds to a decimal number."),
+            .init(
+                "increx", -2, "8.8.0", flags: "write denyoom fast", keys: [.one("RW access update")],
+                takes: """
+                    key [increment(BYFLOAT float:double|BYINT integer:integer)] [SATURATE] [LBOUND lowerbound] [UBOUND upperbound] \
+                    [expiration(\(expiry)|PERSIST)] [ENX]
+                    """, level: .five, "Adds to a number within bounds, and changes its expiry."),
+            .init(
+                "msetex", -4, "8.4.0", flags: "write denyoom movablekeys", keys: [.counted("OW update", at: 1, step: 2)],
+                tips: "request_policy:multi_shard response_policy:all_succeeded", cost: "O(N)",
+                takes: "numkeys:integer data(key value)... [condition(NX|XX)] [expiration(\(expiry)|KEEPTTL)]", level: .five,
+                "Sets several values with one expiry, all or none."),
+            .init(
+                "delex", -2, "8.4.0", flags: "write fast", keys: [.one("RW delete variable_flags")],
+                takes: "key [condition(\(comparisons))]", level: .five, "Deletes a key if its value passes a comparison."),
+            .init(
+                "delifeq", 3, "9.0.0", flags: "write fast", keys: [.one("RM delete")], takes: "key value", level: .five,
+                "Deletes a key if it has this value."),
+            .init(
+                "digest", 2, "8.4.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(N)", takes: "key", level: .five,
+                "Returns the hash of a value that IFDEQ and IFDNE compare."),
         ])
 
     static let bitmaps: [CommandPage] = pages(

@@ -36,7 +36,7 @@ extension CommandPage {
                 cost: "O(M log N)", takes: "key [options(count:integer [WITHVALUES])]", "Fields drawn by chance."),
             Self(
                 "hscan", -3, "2.8.0", flags: "readonly", keys: [.one("RO access")], tips: "nondeterministic_output",
-                cost: "O(log N + M)", takes: "key cursor:integer [MATCH pattern] [COUNT count:integer]",
+                cost: "O(log N + M)", takes: "key cursor:integer [MATCH pattern] [COUNT count:integer] [NOVALUES]",
                 "The next fields of a walk through a hash."),
             Self(
                 "hset", -4, "2.0.0", flags: "write denyoom fast", keys: [.one("RW update")], cost: "O(M log N)",

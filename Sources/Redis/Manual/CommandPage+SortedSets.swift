@@ -89,7 +89,8 @@ extension CommandPage {
                     dst:key src:key min max [sortby(BYSCORE|BYLEX)] [REV] [LIMIT offset_count(offset:integer count:integer)]
                     """, "Keeps the result of ZRANGE under a key."),
             Self(
-                "zrank", 3, "2.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(log N)", takes: "key member",
+                "zrank", -3, "2.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(log N)",
+                takes: "key member [WITHSCORE]",
                 "How many members come before one."),
             Self(
                 "zrem", -3, "1.2.0", flags: "write fast", keys: [.one("RW delete")], cost: "O(M log N)", takes: "key member...",
@@ -117,7 +118,8 @@ extension CommandPage {
                 takes: "key max:double min:double [WITHSCORES] [LIMIT offset_count(offset:integer count:integer)]",
                 "The members between two scores, highest first."),
             Self(
-                "zrevrank", 3, "2.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(log N)", takes: "key member",
+                "zrevrank", -3, "2.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(log N)",
+                takes: "key member [WITHSCORE]",
                 "How many members come after one."),
             Self(
                 "zscan", -3, "2.8.0", flags: "readonly", keys: [.one("RO access")], tips: "nondeterministic_output",

@@ -1,11 +1,16 @@
 /// Facts of Redis 7.0, so that client libraries find what they look for; the sentences and costs are Torc's.
 extension CommandPage {
+    private static let removalOptions: String = "[condition(KEEPREF|DELREF|ACKED)] IDS ids(numids:integer id...)"
+
     static let streams: [CommandPage] = pages(
         of: .stream,
         [
             Self(
                 "xack", -4, "5.0.0", flags: "write fast", keys: [.one("RW update")], cost: "O(M log N)", takes: "key group id...",
                 "Says that a group is done with messages."),
+            Self(
+                "xackdel", -6, "8.2.0", flags: "write fast", keys: [.one("RW update delete")], cost: "O(M log N)",
+                takes: "key group \(removalOptions)", level: .five, "Acknowledges messages for a group, and deletes them."),
             Self(
                 "xadd", -5, "5.0.0", flags: "write denyoom fast", keys: [.one("RW update")], tips: "nondeterministic_output",
                 cost: "O(log N)",
@@ -27,6 +32,9 @@ extension CommandPage {
             Self(
                 "xdel", -3, "5.0.0", flags: "write fast", keys: [.one("RW delete")], cost: "O(M log N)", takes: "key id...",
                 "Removes messages."),
+            Self(
+                "xdelex", -5, "8.2.0", flags: "write fast", keys: [.one("RW delete")], cost: "O(M log N)",
+                takes: "key \(removalOptions)", level: .five, "Deletes messages, with regard to the groups that still need them."),
             Self(
                 "xgroup", -2, "5.0.0", categories: "", "Changes the groups of a stream.",
                 beneath: [

@@ -28,7 +28,9 @@ package struct KeyPositions: Sendable {
     /// A key, then what is for it, and so on.
     static func pairs(_ flags: String) -> KeyPositions { KeyPositions(flags, 1, -1, 2) }
 
-    static func counted(_ flags: String, at first: Int) -> KeyPositions { KeyPositions(flags, first, 0, 1, .counted) }
+    static func counted(_ flags: String, at first: Int, step: Int = 1) -> KeyPositions {
+        KeyPositions(flags, first, 0, step, .counted)
+    }
     static func streams(_ flags: String, from first: Int) -> KeyPositions { KeyPositions(flags, first, -1, 1, .streams) }
     static func patterns(_ flags: String) -> KeyPositions { KeyPositions(flags, 2, 0, 1, .patterns) }
     static func storedBySort(_ flags: String) -> KeyPositions { KeyPositions(flags, 2, 0, 1, .storedBySort) }
@@ -60,10 +62,10 @@ package struct KeyPositions: Sendable {
         case .fixed:
             return first..<max(first, min((last < 0 ? command.count : first) + last + 1, command.count))
         case .counted:
-            guard let count = command.slice(first).integer, (0..<Int64(command.count - first)).contains(count) else {
+            guard let count = command.slice(first).integer, (0...Int64((command.count - first - 1) / step)).contains(count) else {
                 return 0..<0
             }
-            return first + 1..<first + 1 + Int(count)
+            return first + 1..<first + 1 + Int(count) * step
         case .streams:
             var index = 1
             while index < command.count, !command.slice(index).means("streams") {
@@ -88,13 +90,14 @@ package struct KeyPositions: Sendable {
         return found
     }
 
-    /// Of a SET it depends on its options whether the value is read, of a BITFIELD whether it is written.
+    /// Of a SET or DELEX it depends on the options whether the value is read, of a BITFIELD whether it is written.
     func flags(in command: RESPCommand) -> [String] {
         guard flags.last == "variable_flags" else { return flags }
         if command.slice(0).means("bitfield") {
             let writes = (2..<command.count).contains { command.slice($0).means("set") || command.slice($0).means("incrby") }
             return writes ? ["RW", "access", "update"] : ["RO", "access"]
         }
+        if command.slice(0).means("delex") { return [command.count > 2 ? "RW" : "RM", "delete"] }
         let reads = command.count > 3 && (3..<command.count).contains { command.slice($0).means("get") }
         return reads ? ["RW", "access", "update"] : ["OW", "update"]
     }

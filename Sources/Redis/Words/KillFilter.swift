@@ -8,6 +8,8 @@ package struct KillFilter: Equatable, Sendable {
     private var type: String?
     private var user: [UInt8]?
     private var skipsSelf = true
+    /// MAXAGE, in seconds: younger connections stay.
+    package private(set) var ageLimit: Int64?
 
     /// The old form.
     package init(address: String) {
@@ -38,6 +40,10 @@ package struct KillFilter: Equatable, Sendable {
             } else if name.means("user") {
                 guard isUser(Array(value)) else { throw RedisFault("ERR No such user '\(value.text)'") }
                 user = Array(value)
+            } else if name.means("maxage") {
+                guard let seconds = value.integer else { throw RedisFault("ERR maxage is not an integer or out of range") }
+                guard seconds > 0 else { throw RedisFault("ERR maxage should be greater than 0") }
+                ageLimit = seconds
             } else if name.means("skipme") {
                 guard value.means("yes") || value.means("no") else { throw .syntax }
                 skipsSelf = value.means("yes")
@@ -48,9 +54,11 @@ package struct KillFilter: Equatable, Sendable {
     }
 
     package func matches(
-        id: Int64, address: String, localAddress: String, isSelf: Bool, type: String = "normal", user: [UInt8] = User.defaultName
+        id: Int64, address: String, localAddress: String, isSelf: Bool, type: String = "normal", user: [UInt8] = User.defaultName,
+        age: UInt64 = 0
     ) -> Bool {
-        (self.user ?? user) == user && (self.type ?? type) == type && !(skipsSelf && isSelf) && (self.id.map { $0 == id } ?? true)
+        age >= ageLimit ?? 0 && (self.user ?? user) == user && (self.type ?? type) == type && !(skipsSelf && isSelf)
+            && (self.id.map { $0 == id } ?? true)
             && (self.address.map { $0 == address } ?? true) && (self.localAddress.map { $0 == localAddress } ?? true)
     }
 }

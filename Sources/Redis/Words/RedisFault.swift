@@ -35,6 +35,11 @@ package struct RedisFault: Error, Equatable, Sendable {
         RedisFault("ERR wrong number of arguments for '\(command)' command")
     }
 
+    /// - Parameter obstacle: names the nodes to upgrade.
+    package static func needsNewerRelease(_ feature: String, _ obstacle: String) -> RedisFault {
+        RedisFault("ERR \(feature) needs a newer release on all nodes: \(obstacle)")
+    }
+
     package static func invalidExpire(_ command: String) -> RedisFault {
         RedisFault("ERR invalid expire time in '\(command)' command")
     }

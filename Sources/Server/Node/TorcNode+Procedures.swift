@@ -14,7 +14,7 @@ extension TorcNode {
         }
         redis.isTurnLong = replicator.procedures.isTurnLong
         redis.obstacle = { [unowned replicator] in replicator.obstacleToProcedures }
-        redis.hasFlushMarkers = { [unowned replicator] in replicator.obstacle(.five) == nil }
+        redis.obstacleToLevel = { [unowned replicator] in replicator.obstacle($0) }
         redis.slotOfEachLeader = { [unowned replicator, unowned redis] in replicator.slotOfEachLeader.filter(redis.walksOver) }
         redis.databases = { [unowned replicator] in replicator.databasesLed() }
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }

@@ -8,6 +8,7 @@ import XCTest
 /// What COMMAND says fits what the commands do.
 final class CommandTableTests: XCTestCase {
     private let samples = [
+        "delex a", "delifeq a 1", "digest a", "increx a", "msetex 2 a 1 b 2 ex 9",
         "get k", "set k v", "set k v EX 5 GET", "setnx k v", "setex k 5 v", "psetex k 5 v", "getset k v", "getdel k", "getex k",
         "getex k EX 5", "mget a b c", "mset a 1 b 2", "msetnx {k}a 1 {k}b 2", "strlen k", "append k v", "setrange k 1 v",
         "getrange k 0 1", "substr k 0 1", "incr k", "decr k", "incrby k 1", "decrby k 1", "incrbyfloat k 1", "setbit k 1 1",

@@ -47,7 +47,7 @@ final class FlushJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        usesMarkers = conversation.clients.redis.hasFlushMarkers()
+        usesMarkers = conversation.clients.redis.obstacleToLevel(.five) == nil
         if scopes.contains(where: { $0.slots.count > 1 }) { unaskedLeaders = conversation.clients.redis.slotOfEachLeader() }
         goOn()
     }

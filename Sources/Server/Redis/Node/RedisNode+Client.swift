@@ -95,8 +95,10 @@ extension RedisNode {
 
     /// Both forms: an address, and filters.
     func killFilter(_ command: RESPCommand) throws(RedisFault) -> KillFilter {
-        command.count == 3
-            ? KillFilter(address: command.slice(2).text) : try KillFilter(command) { clients?.access.book[$0] != nil }
+        guard command.count != 3 else { return KillFilter(address: command.slice(2).text) }
+        let filter: KillFilter = try KillFilter(command) { clients?.access.book[$0] != nil }
+        if filter.ageLimit != nil, let reason = obstacleToLevel(.five) { throw .needsNewerRelease("MAXAGE", reason) }
+        return filter
     }
 
     /// - Returns: the number of connections that match, then 1 if the asker's is among them. That one is left for the caller to close.
@@ -107,7 +109,7 @@ extension RedisNode {
             return filter.matches(
                 id: victim.session.id, address: connection?.remoteAddress?.description ?? "",
                 localAddress: connection?.localAddress?.description ?? "", isSelf: victim === asker, type: victim.type,
-                user: victim.user)
+                user: victim.user, age: victim.ageSeconds)
         }
         // Those of JSON and HTTP have no id and are in no list, but they are a user's too.
         let others = (clients.map { Array($0.connections) } ?? []).filter {
@@ -125,4 +127,6 @@ extension RedisNode {
 extension RedisConversation {
     /// As CLIENT LIST and KILL name it.
     var type: String { session.listening.contains(.subscriber) ? "pubsub" : "normal" }
+
+    var ageSeconds: UInt64 { (max(now.milliseconds, begin.milliseconds) - begin.milliseconds) / 1_000 }
 }

@@ -32,14 +32,13 @@ extension RedisNode {
 
     private func identity(of conversation: RedisConversation, _ session: borrowing RedisSession) -> [(String, String)] {
         let connection = clients?.connection(at: conversation.place)
-        let now = conversation.now.milliseconds
         let turn = conversation.clients.loop.turnTime
         func count(_ kind: Topic.Kind) -> String { "\(conversation.subscriber?.count(of: kind) ?? 0)" }
         return [
             ("id", "\(session.id)"), ("addr", connection?.remoteAddress?.description ?? ""),
             ("laddr", connection?.localAddress?.description ?? ""), ("fd", "\(conversation.place)"),
             ("name", String(decoding: session.name, as: UTF8.self)),
-            ("age", "\((now - min(now, conversation.begin.milliseconds)) / 1_000)"),
+            ("age", "\(conversation.ageSeconds)"),
             ("idle", "\((turn - min(turn, connection?.lastRead ?? turn)) / 1_000)"), ("flags", flags(of: conversation)),
             ("db", "\(session.database.number)"), ("sub", count(.channel)), ("psub", count(.pattern)), ("ssub", count(.shard)),
             ("multi", "\(session.queuedCommands)"),

@@ -62,8 +62,8 @@ final class RedisNode {
     var killLongScripts: () -> Int = { 0 }
     /// Why the ring has no databases but 0 yet; nil: it has.
     var obstacle: () -> String? = { nil }
-    /// Whether all members understand a `FlushMarker`.
-    var hasFlushMarkers: () -> Bool = { false }
+    /// Why the ring cannot use what needs a feature level; nil if it can.
+    var obstacleToLevel: (FeatureLevel) -> String? = { _ in nil }
     /// One slot for each node that leads any.
     var slotOfEachLeader: () -> [Slot] = { [] }
     /// The databases in one slot that this node leads.

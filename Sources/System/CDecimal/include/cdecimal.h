@@ -11,6 +11,21 @@
    Returns its length, or one of the codes above. */
 int torc_decimal_add(const char *first, const char *second, char output[TORC_DECIMAL_BYTES_MAX]);
 
+/* Whether the number changes, and the lengths of the two texts, or TORC_DECIMAL_NOT_FINITE. */
+typedef struct {
+    int applies, valueLength, addedLength;
+} TorcDecimalStep;
+
+/* Adds two finite numbers, and writes the new value and its difference from the old one. A sum outside the bounds becomes the nearest
+   bound if `saturates`, and otherwise leaves the old value. A bound may be NULL. */
+TorcDecimalStep torc_decimal_add_within(const char *old, const char *amount, const char *lower, const char *upper, int saturates,
+                                        char value[TORC_DECIMAL_BYTES_MAX], char added[TORC_DECIMAL_BYTES_MAX]);
+
+/* Whether lower <= upper. NULL stands for the least or greatest finite number. */
+int torc_decimal_are_ordered(const char *lower, const char *upper);
+
+int torc_decimal_is_finite(const char *text);
+
 /* Whether the whole text is a number in long double arithmetic, or an infinity that is called so: what INCRBYFLOAT takes for
    one, though nothing can be added to an infinity. One that is too large or too small for any
    number is none. */

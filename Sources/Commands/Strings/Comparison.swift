@@ -1,0 +1,50 @@
+import CTorcXXHash
+import TorcEngine
+import TorcRedis
+
+/// A condition on a string's present value: the options IFEQ, IFNE, IFDEQ and IFDNE of SET and DELEX.
+struct Comparison: Equatable {
+    private static let digestLength: Int = 16
+
+    let wantsEqual: Bool
+    let usesDigest: Bool
+    /// The argument that has the value or digest.
+    let index: Int
+
+    init(equalTo index: Int) { (wantsEqual, usesDigest, self.index) = (true, false, index) }
+
+    init?(option word: Bytes, operand index: Int) {
+        wantsEqual = word.means("ifeq") || word.means("ifdeq")
+        guard wantsEqual || word.means("ifne") || word.means("ifdne") else { return nil }
+        (usesDigest, self.index) = (word.count == 5, index)
+    }
+
+    /// A missing key differs from every value.
+    func holds(for entry: DraftEntry, in context: Context) throws(RedisFault) -> Bool {
+        guard entry.isThere else { return !wantsEqual }
+        guard entry.kind != .collection else { throw .wrongType }
+        let operand: Bytes = context[index]
+        guard usesDigest else {
+            try context.expect(copyOf: min(entry.bytes.count, operand.count))
+            try context.spend(bytes: operand.count)
+            return (entry.bytes.count == operand.count && entry.bytes.order(to: operand) == 0) == wantsEqual
+        }
+        guard operand.count == Self.digestLength else { throw RedisFault("ERR must be exactly 16 hexadecimal characters") }
+        let digest: Bytes = try Self.digest(of: entry.bytes, in: context)
+        return digest.elementsEqual(operand) { $0 == $1 || $0 >= UInt8(ascii: "a") && $0 == $1 | 0x20 } == wantsEqual
+    }
+
+    /// XXH3 with 64 bits, in lowercase hexadecimal.
+    static func digest(of value: Bytes, in context: Context) throws(RedisFault) -> Bytes {
+        try context.expect(copyOf: value.count)
+        try context.spend(bytes: value.count)
+        let hash: UInt64 = XXH3_64bits(value.baseAddress, value.count)
+        let text: UnsafeMutableRawBufferPointer = UnsafeMutableRawBufferPointer(
+            start: context.room(digestLength), count: digestLength)
+        for index in text.indices {
+            let digit: UInt8 = UInt8(hash >> (60 - 4 * index) & 0xF)
+            text[index] = digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
+        }
+        return Bytes(text)
+    }
+}
