@@ -3,7 +3,7 @@
 FROM debian:bookworm-slim AS base
 RUN apt-get update && \
     apt-get install -y --no-install-recommends \
-        libuv1 libssl3 librocksdb7.8 libxxhash0 libsimdjson14 libedit2 libzstd1 && \
+        libuv1 libssl3 librocksdb7.8 libxxhash0 libsimdjson14 libedit2 libzstd1 liblzf1 && \
     rm -rf /var/lib/apt/lists/* && \
     useradd --uid 8081 --home-dir /data --no-create-home --shell /usr/sbin/nologin torc && \
     install -d -o torc -g torc /data

@@ -72,6 +72,7 @@ let package = Package(
         system("CTorcXXHash", "libxxhash-dev"),
         system("CTorcEdit", "libedit-dev"),
         system("CTorcZstd", "libzstd-dev"),
+        system("CTorcLZF", "liblzf-dev"),
         face("CTorcSimdJSON", linker: [.linkedLibrary("simdjson")]),
         .systemLibrary(name: "CTorcProcessor", path: "Sources/System/CProcessor"),
         system("CTorcRocksDB", "librocksdb-dev"),
@@ -91,6 +92,7 @@ let package = Package(
         layer("TorcBase", on: ["CTorcProcessor"]),
         layer("TorcModel", on: ["TorcBase", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcEngine", on: ["TorcModel", "TorcBase", "CTorcXXHash"]),
+        layer("TorcRDB", on: ["TorcBase", "CTorcLZF"]),
         layer("TorcWire", on: ["TorcModel", "TorcBase"]),
         layer("TorcProtocol", on: ["TorcModel", "TorcBase", "CTorcSimdJSON", "CTorcProcessor"]),
         layer("TorcCluster", on: ["TorcWire", "TorcEngine", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
@@ -106,7 +108,7 @@ let package = Package(
         layer("TorcRedis", on: ["TorcProtocol", "TorcModel", "TorcBase", "CTorcDecimal"]),
         layer(
             "TorcCommands",
-            on: ["TorcRedis", "TorcProtocol", "TorcEngine", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcDecimal"]),
+            on: ["TorcRedis", "TorcProtocol", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcDecimal"]),
         layer("TorcProcedures", on: ["TorcCommands", "TorcRedis", "TorcEngine", "TorcModel", "TorcBase", "CTorcLua"]),
         layer(
             "TorcServer",
@@ -147,6 +149,7 @@ let package = Package(
         tests("BaseTests", of: ["TorcTestRandom", "TorcBase"]),
         tests("ModelTests", of: ["TorcTestRandom", "TorcModel", "TorcBase"]),
         tests("EngineTests", of: ["TorcTestSupport", "TorcTestRandom", "TorcCluster", "TorcEngine", "TorcModel", "TorcBase"]),
+        tests("RDBTests", of: ["TorcTestRandom", "TorcRDB", "TorcBase"]),
         tests("WireTests", of: ["TorcTestRandom", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ProtocolTests", of: ["TorcTestRandom", "TorcProtocol", "TorcModel", "TorcBase"]),
         tests(
