@@ -11,7 +11,7 @@ import TorcRedis
 struct SortedSet: Poppable {
     typealias Element = (member: Bytes, score: Double)
 
-    private static var smallCountMax: Int { 128 }
+    static var smallCountMax: Int { 128 }
 
     let head: Head
 

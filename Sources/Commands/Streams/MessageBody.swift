@@ -6,8 +6,10 @@ enum MessageBody {
     private static var numberBytesMax: Int { 5 }
 
     /// Of the words of the command from that one on.
-    static func packed(from first: Int, in context: Context) -> Bytes {
-        let words = context.words[first...]
+    static func packed(from first: Int, in context: Context) -> Bytes { packed(context.words[first...], in: context) }
+
+    @inline(__always)
+    static func packed(_ words: some Collection<Bytes>, in context: Context) -> Bytes {
         let start = context.room(words.reduce(numberBytesMax) { $0 + numberBytesMax + $1.count })
         var end = start
         write(words.count, to: &end)
@@ -27,6 +29,17 @@ enum MessageBody {
         for _ in 0..<count {
             let length = try length(&rest)
             context.reply.bulk(rest.cut(to: length))
+            rest = rest.behind(length)
+        }
+    }
+
+    static func forEachWord(of body: Bytes, _ visit: (Bytes) -> Void) throws(RedisFault) {
+        var rest: Bytes = body
+        let count: Int = try length(&rest)
+        guard count.isMultiple(of: 2) else { throw .damaged }
+        for _ in 0..<count {
+            let length: Int = try length(&rest)
+            visit(rest.cut(to: length))
             rest = rest.behind(length)
         }
     }

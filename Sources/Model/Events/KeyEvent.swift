@@ -2,7 +2,7 @@
 package struct KeyEvent: Equatable, Sendable {
     package enum Kind: String, Sendable {
         case set, setrange, setbit, incrby, incrbyfloat, append, pfadd
-        case del, expire, persist, expired, evicted, new
+        case del, expire, persist, expired, evicted, new, restore
         case copyTo = "copy_to"
         case renameFrom = "rename_from"
         case renameTo = "rename_to"

@@ -52,7 +52,7 @@ package struct KeyEventClasses: OptionSet, Sendable {
     package func includes(_ kind: KeyEvent.Kind) -> Bool {
         switch kind {
         case .set, .setrange, .setbit, .incrby, .incrbyfloat, .append, .pfadd: contains(.string)
-        case .del, .expire, .persist, .copyTo, .renameFrom, .renameTo, .moveFrom, .moveTo: contains(.generic)
+        case .del, .expire, .persist, .copyTo, .renameFrom, .renameTo, .moveFrom, .moveTo, .restore: contains(.generic)
         case .expired: contains(.expired)
         case .evicted: contains(.evicted)
         case .new: contains(.new)

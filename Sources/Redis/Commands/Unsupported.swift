@@ -7,7 +7,7 @@ enum Unsupported {
         ("function fcall fcall_ro", "Torc has no functions; EVAL and SCRIPT LOAD are there"),
         ("module", "Torc loads no modules"),
 
-        ("dump restore restore-asking migrate", "Torc hands out no serialized values; its nodes move data by themselves"),
+        ("migrate", "Torc sends no keys to other servers; use DUMP here and RESTORE there"),
         (
             "save bgsave bgrewriteaof lastsave",
             "there is nothing to save: what Torc has acknowledged is durable already"

@@ -12,14 +12,16 @@ struct CommandSet: Sendable {
 
     // MARK: Names
 
-    /// Torc serves neither DUMP nor RESTORE; the right to them is that to make a backup, and to put one back.
-    static let placeOfDump = CommandTable.pages.count
-    static let placeOfRestore = placeOfDump + 1
+    /// The permission for DUMP also covers making a backup, and the one for RESTORE covers restoring it.
+    static let placeOfDump: Int = place(of: "dump")
+    static let placeOfRestore: Int = place(of: "restore")
 
-    private static let commands: [(name: String, categories: [String])] =
-        CommandTable.pages.map { ($0.name, $0.categories) } + [
-            ("dump", ["@keyspace", "@read", "@slow"]), ("restore", ["@keyspace", "@write", "@slow", "@dangerous"]),
-        ]
+    private static let commands: [(name: String, categories: [String])] = CommandTable.pages.map { ($0.name, $0.categories) }
+
+    private static func place(of name: String) -> Int {
+        guard let place = commands.firstIndex(where: { $0.name == name }) else { preconditionFailure("\(name) is not a command") }
+        return place
+    }
 
     /// Under `get`, `config`, `config|get`, `@read` and `@all`.
     static let named: [String: CommandSet] = {

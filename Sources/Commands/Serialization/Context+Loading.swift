@@ -1,0 +1,53 @@
+import TorcEngine
+import TorcRDB
+import TorcRedis
+
+/// Copies what a key holds into an `RDBValue`.
+extension Context {
+    /// - Precondition: the key exists.
+    func load(_ entry: DraftEntry) throws(RedisFault) -> RDBValue {
+        guard entry.kind == .collection else { return .string(Array(entry.bytes)) }
+        let value: RDBValue? =
+            switch entry.head?.kind {
+            case .list: try List(at: entry, in: self).map(load(list:))
+            case .set: try MemberSet(at: entry, in: self).map(load(set:))
+            case .hash: try Hash(at: entry, in: self).map(load(hash:))
+            case .zset: try SortedSet(at: entry, in: self).map(load(sortedSet:))
+            case .stream: try Stream(at: entry, in: self).map { stream throws(RedisFault) in .stream(try stream.load()) }
+            case nil: nil
+            }
+        guard let value else { throw .damaged }
+        return value
+    }
+
+    private func load(list: List) throws(RedisFault) -> RDBValue {
+        var elements: RDBStrings = RDBStrings()
+        try list.forEach { elements.append($0) }
+        return .list(elements)
+    }
+
+    private func load(set: MemberSet) throws(RedisFault) -> RDBValue {
+        var members: RDBStrings = RDBStrings()
+        try set.forEach { members.append($0) }
+        return .set(members)
+    }
+
+    private func load(hash: Hash) throws(RedisFault) -> RDBValue {
+        var pairs: RDBStrings = RDBStrings()
+        var cursor: Cursor = try hash.tree.cursor()
+        while let item = try cursor.next() {
+            pairs.append(try hash.fields.name(of: item))
+            pairs.append(try hash.tree.value(of: item))
+        }
+        return .hash(pairs)
+    }
+
+    private func load(sortedSet: SortedSet) throws(RedisFault) -> RDBValue {
+        var (members, scores): (RDBStrings, [Double]) = (RDBStrings(), [])
+        try sortedSet.forEach(in: 0..<sortedSet.count) { member, score in
+            members.append(member)
+            scores.append(score)
+        }
+        return .sortedSet(members: members, scores: scores)
+    }
+}
