@@ -14,11 +14,21 @@ final class Checks {
         var holding = Replica.Holding.nothing
     }
 
+    /// Changes whenever a replica's remembered requests do.
+    private struct RequestState: Equatable {
+        let life: Int
+        let generation: UInt32
+        let log: [Version]
+        let count: Int
+    }
+
     unowned let world: World
     private(set) var models: [SlotModel]
     /// By node, then by slot.
     private var seen: [[Seen]] = []
     private var durable: [[DurableSlot]] = []
+    /// What `checkRequests` last checked, by node and slot. A settling world asks again every few milliseconds.
+    private var checkedRequests: [Int: [Slot: RequestState]] = [:]
     /// What was on disks that are no more.
     private var lost: [Member: [DurableSlot]] = [:]
     /// The last version up to which a member ever had everything durably, by slot.
@@ -392,6 +402,11 @@ final class Checks {
     /// epoch ended before it committed them, which cannot be seen from outside.
     func checkRequests(of replica: Replica, _ node: SimulatedNode) {
         guard replica.holding == .whole, let index = index(of: replica.slot) else { return }
+        let state: RequestState = RequestState(
+            life: node.life, generation: replica.generation,
+            log: [replica.requestsForgotten, replica.log.commit, replica.log.position, models[index].committedEnd],
+            count: replica.requests?.count ?? 0)
+        guard checkedRequests[node.number, default: [:]].updateValue(state, forKey: replica.slot) != state else { return }
         let committed = models[index].committed
         let known = (replica.requests?.remembered ?? []).filter { $0.version <= replica.log.commit }
         for request in known where committed[request.version]?.entry.remembered != request {

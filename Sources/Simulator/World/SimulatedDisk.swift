@@ -79,6 +79,13 @@ package final class SimulatedDisk: Store {
         return StoreChunk(entries: taken, isLast: taken.count == rest.count)
     }
 
+    /// Picks the key that `Store`'s default picks, without encoding the entries before it.
+    package func randomKey(in slot: Slot, count: Int, _ draw: (Int) -> Int) -> [UInt8]? {
+        let index: Int = draw(max(count, 1))
+        guard let table = live.tables[slot], !table.isEmpty else { return nil }
+        return table.keys.sorted { $0.lexicographicallyPrecedes($1) }[index % table.count]
+    }
+
     // Reads ahead take as long as the syncs under way, or a stall.
     package var isBehind: Bool { !waiting.isEmpty }
     package func isPreparing(_ slot: Slot) -> Bool { !waiting.isEmpty }

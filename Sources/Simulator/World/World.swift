@@ -1,3 +1,4 @@
+import TorcBase
 import TorcCluster
 import TorcModel
 import TorcWire
@@ -211,8 +212,9 @@ package final class World {
     }
 
     func answered(_ token: UInt64, with outcome: Outcome, by server: NodeID, at node: SimulatedNode) {
-        let words = Trace.fingerprint(Array(outcome.words.utf8))
-        trace.add(4, now.microseconds, UInt64(node.number), token, words)
+        var writer: ByteWriter = ByteWriter()
+        writer.write(outcome)
+        trace.add(4, now.microseconds, UInt64(node.number), token, Trace.fingerprint(writer.bytes))
         workload.answered(token, with: outcome, by: server, at: node)
         for clients in sideClients { clients.answered(token, with: outcome) }
     }

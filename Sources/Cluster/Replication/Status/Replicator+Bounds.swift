@@ -14,7 +14,7 @@ extension Replicator {
                 what: "held requests", count: fullest { $0.leadership?.held.count ?? 0 },
                 max: Limits.pendingWritesPerSlotMax),
             Bound(what: "parked requests", count: parkedCount, max: Limits.requestsInFlightMax),
-            Bound(what: "early requests", count: fullest(\.early.count), max: Limits.pendingWritesPerSlotMax),
+            Bound(what: "early requests", count: fullest { $0.early.count }, max: Limits.pendingWritesPerSlotMax),
             Bound(
                 what: "request ids", count: fullest { $0.requests?.count ?? 0 },
                 max: Limits.requestIDsPerSlotMax),
