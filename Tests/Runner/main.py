@@ -46,6 +46,8 @@ def start_all(runner: Runner, folder: str) -> None:
     classes = swift_classes(folder)
     # These allow a failover only 0.75 s beyond its timeout, which busy neighbours can use up.
     alone = [job for job in classes if job.name == 'Integration.PauseTests']
+    # The build has left gigabytes unwritten, and a node's fsync could wait behind them.
+    os.sync()
     runner.run_alone(alone)
     classes = [job for job in classes if job not in alone]
     virtual = [job for job in classes if VIRTUAL_TIME.match(job.name)]
@@ -59,8 +61,8 @@ def start_all(runner: Runner, folder: str) -> None:
     runner.start(servers + mixed, workers=1)
     suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3'])
     runner.start([suite, instructions, *(job for job in real if job not in processes)], workers=1)
-    runner.start([Job('building the last release', ['scripts/build-release']), *longest_first(virtual)],
-                 workers=min(CORES, 4), when_idle=True)
+    release, arm = Job('building the last release', ['scripts/build-release']), Job('compiling for ARM', ['scripts/check-arm'])
+    runner.start([release, *longest_first(virtual), arm], workers=min(CORES, 4), when_idle=True)
 
 
 def main() -> int:

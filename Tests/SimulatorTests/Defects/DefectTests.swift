@@ -110,7 +110,7 @@ final class DefectTests: XCTestCase {
         }
     #endif
 
-    /// `SweepTests` has the worlds whose faults the seed chooses.
+    /// `SweepTests` has the worlds whose faults the seed chooses, and scripts/test-long has more seeds of these.
     func test_withoutDefect_nothingIsFound() {
         let kinds: [Set<FaultKind>] = [
             [.partition], [.power, .crash], [.slow, .pause, .crash], [.rot, .relocation, .collection, .script],
@@ -119,7 +119,7 @@ final class DefectTests: XCTestCase {
         for faults in kinds {
             var request = PlanRequest(seed: 0)
             request.faults = faults
-            let result = firstFailure(of: request, seeds: 1..<41)
+            let result = firstFailure(of: request, seeds: 1..<13)
             XCTAssertNil(result?.failure, "seed \(result?.seed ?? 0), faults \(faults.map(\.rawValue))")
         }
     }

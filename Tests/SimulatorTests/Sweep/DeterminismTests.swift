@@ -5,7 +5,10 @@ import XCTest
 
 /// The same seed, the same run: in one process, in another, and without optimization.
 final class DeterminismTests: XCTestCase {
-    private func result(_ seed: UInt64, span: Duration? = nil) -> RunResult {
+    /// Seeds 1 to 12, run once for all tests.
+    private static let firstRuns = (UInt64(1)...12).map { result($0) }
+
+    private static func result(_ seed: UInt64, span: Duration? = nil) -> RunResult {
         var request = PlanRequest(seed: seed)
         request.span = span
         let world = World(.made(by: request))
@@ -16,9 +19,9 @@ final class DeterminismTests: XCTestCase {
     private func hash(_ result: RunResult) -> String { String(result.traceHash, radix: 16) }
 
     func test_run_ofOneSeedTwice_isTheSameRun() {
-        for seed in UInt64(1)...12 {
-            let (one, other) = (result(seed), result(seed))
-            XCTAssertEqual(one.traceHash, other.traceHash, "seed \(seed)")
+        for one in Self.firstRuns {
+            let other = Self.result(one.seed)
+            XCTAssertEqual(one.traceHash, other.traceHash, "seed \(one.seed)")
             XCTAssertEqual(one.counters, other.counters)
             XCTAssertEqual(one.elapsed, other.elapsed)
             XCTAssertEqual(one.failure, other.failure)
@@ -26,7 +29,7 @@ final class DeterminismTests: XCTestCase {
     }
 
     func test_run_ofOtherSeeds_isAnotherRun() {
-        let hashes = (UInt64(1)...12).map { result($0).traceHash }
+        let hashes = Self.firstRuns.map(\.traceHash)
         XCTAssertEqual(Set(hashes).count, hashes.count)
     }
 
@@ -36,15 +39,15 @@ final class DeterminismTests: XCTestCase {
         var lines = 0
         let traced = World(plan) { _ in lines += 1 }
         traced.run()
-        XCTAssertEqual(traced.traceHash, result(3).traceHash)
+        XCTAssertEqual(traced.traceHash, Self.firstRuns[2].traceHash)
         XCTAssertGreaterThan(lines, 100)
     }
 
     /// Dictionary and Set have another order in each process: what depends on it differs there.
     func test_run_inAnotherProcess_isTheSameRun() throws {
         guard let program = SimulatorProgram.built else { throw XCTSkip("torc-sim is not built") }
-        for seed in UInt64(1)...8 {
-            XCTAssertEqual(try program.hash(ofSeed: seed), hash(result(seed)), "seed \(seed)")
+        for run in Self.firstRuns.prefix(8) {
+            XCTAssertEqual(try program.hash(ofSeed: run.seed), hash(run), "seed \(run.seed)")
         }
     }
 
@@ -67,7 +70,7 @@ final class DeterminismTests: XCTestCase {
         for seed in UInt64(1)...3 {
             XCTAssertEqual(
                 try program.hash(ofSeed: seed, ["-time", "5s"]),
-                hash(result(seed, span: .seconds(5))), "seed \(seed)")
+                hash(Self.result(seed, span: .seconds(5))), "seed \(seed)")
         }
     }
 }

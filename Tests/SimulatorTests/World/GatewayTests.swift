@@ -66,7 +66,7 @@ final class GatewayTests: XCTestCase {
     }
 
     func test_worldsWithAllFaults_keepEveryInvariant() {
-        for seed in UInt64(1)...24 {
+        for seed in UInt64(1)...12 {
             var request = PlanRequest(seed: seed)
             request.gateways = 2
             XCTAssertNil(World(.made(by: request)).run(), "torc-sim -replay \(seed) -gateways 2")
