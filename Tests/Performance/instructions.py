@@ -111,15 +111,18 @@ def measure(ring, kinds, few, many, **flags):
 
 
 def measure_reference(ring: CountedRing) -> dict[str, int]:
-    """Instructions of all nodes for a request of each load, in a second run on the same keys."""
+    """Instructions of all nodes for a request of each load: the lesser of a second and a third run on the same keys.
+
+    A busy machine splits a pipeline over more turns, which only ever adds instructions.
+    """
     generator, entry, counts = loads.Generator(), ring.nodes[0], {}
     for database in (0, 1):
         def send(load: loads.Load, database: int = database) -> int: return generator.run(load, REFERENCE, [entry], database)[1]
         for load in reference_loads.ALL: send(load)
         ring.count()
-        for load in reference_loads.ALL:
-            requests = send(load)
-            counts[f'db {database}: {load.name}'] = round(ring.count() / requests)
+        for load in reference_loads.ALL * 2:
+            requests, name = send(load), f'db {database}: {load.name}'
+            counts[name] = min(round(ring.count() / requests), counts.get(name, sys.maxsize))
     return counts
 
 
