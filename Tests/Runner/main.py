@@ -46,8 +46,6 @@ def start_all(runner: Runner, folder: str) -> None:
     classes = swift_classes(folder)
     # These allow a failover only 0.75 s beyond its timeout, which busy neighbours can use up.
     alone = [job for job in classes if job.name == 'Integration.PauseTests']
-    # The build has left gigabytes unwritten, and a node's fsync could wait behind them.
-    os.sync()
     runner.run_alone(alone)
     classes = [job for job in classes if job not in alone]
     virtual = [job for job in classes if VIRTUAL_TIME.match(job.name)]
