@@ -127,11 +127,9 @@ class MemoryTests(unittest.TestCase):
         self.fill(connect(self.node, 3), b'plain', count=1_000)
         for node in self.ring.nodes: node.end(signal.SIGKILL)
         for node in self.ring.nodes: node.start()
-        # A ready node already takes writes from the others, and these stay in its table until RocksDB has them.
         for node in self.ring.nodes:
-            self.assertLessEqual(metric(node.await_ready(), 'torc_table_bytes'), MEMORY * 5 // 4)
+            self.assertLessEqual(metric(node.await_ready(), 'torc_table_bytes'), MEMORY)
         self.ring.await_settled()
-        self.await_bound()
         until(lambda: stored() == [before + 2_000] * 3, 60, lambda: f'{before + 2_000} keys are left, not {stored()}')
         self.assertIn(b'db3:keys=2000,expires=1000', self.ring.leader('db3').ask('INFO', 'keyspace')[1])
         for row in self.node.status()['nodes']:
