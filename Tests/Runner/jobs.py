@@ -13,6 +13,8 @@ import time
 PASSED = re.compile(r"^Test Case '.*' passed |^passed |✔\S* Test (?!run )", re.MULTILINE)
 FAILED = re.compile(r"^Test Case '.*' failed |^FAILED ", re.MULTILINE)
 REASON = re.compile(r'^.*(?:error: |recorded an issue|FAILED|Error: |Fatal error|DIFFERS).*$', re.MULTILINE)
+# A job that lacks a tool may succeed with such a line, which must not be hidden.
+UNCHECKED = re.compile(r'^.*nothing was checked.*$', re.MULTILINE)
 # Each worker's servers get ports that no other worker uses, so nobody takes the port of a node while it restarts.
 FIRST_PORT, PORTS, WORKERS_MAX = 10_000, 1_250, 8
 
@@ -103,6 +105,8 @@ class Runner:
             if code:
                 print(output.rstrip())
                 self.reasons += [f'{job.name} (exit code {code})', *(f'    {line[:400]}' for line in REASON.findall(output)[:10])]
+            else:
+                for line in UNCHECKED.findall(output): print(line)
             self.passed += passed if code else max(passed, 1)
             self.failed += max(failed, 1) if code else 0
             print(f'{"FAILED" if code else "ok":6} {seconds:6.1f} s {processor_seconds:6.1f} s CPU  {job.name}', flush=True)
