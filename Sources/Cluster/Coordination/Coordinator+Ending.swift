@@ -10,6 +10,17 @@ extension Coordinator {
         return replicator.configuration(of: request.slot).map(replicator.hasLostMajority) ?? false
     }
 
+    /// A paused primary keeps its links, so requests are sent to it as usual. Their slots are to fail over first all the same.
+    func awaitSilentPrimaries(dueBy time: Instant) {
+        let numbers: [UInt64] = inFlight.numbers(dueBy: time) { request in
+            guard let primary = replicator.replica(request.slot).primary else { return false }
+            return request.target == primary.node && !replicator.isAlive(primary)
+        }
+        for number in numbers {
+            if let slot = inFlight[number]?.slot { replicator.awaitPrimary(of: slot) }
+        }
+    }
+
     func giveUp(_ number: UInt64) {
         guard let request = remove(number) else { return }
         let seconds = Double(replicator.settings.requestTimeout.wholeMicroseconds) / 1e6

@@ -418,6 +418,7 @@ package final class Coordinator {
         let due = now + replicator.settings.requestTimeout * 3 / 4
         let clock: Instant = replicator.timeoutClock
         for number in inFlight.numbers(dueBy: due, where: { clock >= $0.deadline || isHopeless($0) }) { giveUp(number) }
+        awaitSilentPrimaries(dueBy: due)
         for (number, time) in retryAt where now >= time { retryAt[number] = nil }
         sendAgain(inFlight.waiting().filter { retryAt[$0] == nil })
     }

@@ -48,6 +48,21 @@ final class TakeoverTests: XCTestCase {
         XCTAssertEqual(backup.node?.replicator.configuration(of: slot)?.primary, backup.settings.member)
     }
 
+    func test_requestSentToAPrimaryThatFallsSilent_isMadeKnownToItsFirstBackup() throws {
+        let hosts = nodes.makeRing(3)
+        let key = TestNodes.keys[0]
+        let (_, backup, other) = try primaryAndBackups(of: Slot(key: key), hosts)
+        let isTold = { other.messages.contains { $0.message == .awaited([Slot(key: key)]) && $0.to == backup.id } }
+        _ = nodes.submit(other, .get, key)
+        XCTAssertFalse(isTold())
+        for _ in 0..<5 {
+            nodes.stall(for: .milliseconds(220), thenTick: other)
+            nodes.turn(other) { $0.onMessage(.keepAlive, from: backup.id) }
+        }
+        nodes.stall(for: .milliseconds(10), thenTick: other)
+        XCTAssertTrue(isTold(), "\(other.messages)")
+    }
+
     /// A planned change needs no promises: nobody is asked for any.
     func test_handOver_ofAStoppingPrimary_goesWithoutPrepares() throws {
         let hosts = nodes.makeRing(3)
