@@ -1,7 +1,7 @@
 """Decides which tests run, and which run side by side: scripts/test runs this once it has built them.
 
     main.py units DEBUG_FOLDER     the unit tests
-    main.py all RELEASE_FOLDER     everything, on the programs as they are shipped
+    main.py all RELEASE_FOLDER     the others, on the programs as they are shipped
 """
 import glob
 import os
@@ -12,12 +12,17 @@ import sys
 
 from jobs import Job, Runner
 
-# Too slow without optimization.
-OPTIMIZED_ONLY = re.compile(r'(SimulatorTests|Integration)\.|.*\.KeyHistoryScaleTests')
+# Each class runs once: these on optimized programs, without which they are too slow, and all others in the debug build.
+OPTIMIZED = re.compile(r'(SimulatorTests|Integration)\.|.*\.(KeyHistory(Scale|Property)|DiskStoreCrash|StoreModel|RESPReader)Tests'
+                       r'|ClusterTests\.(Spreading|RingNode|SlotLog|LargeSlot|Order)Tests')
 # These do not look at the clock, so they can live on the processor time that tests of real processes leave.
-VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|CommandsTests)\.(?!SweepTests)')
+VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|ProtocolTests)\.(?!SweepTests)')
 # Started first, so that no worker is left alone with one of them at the end.
 LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
+# These keep more than one core busy, so they run one after the other, beside Redis's suite.
+BUSY = re.compile(r'clients\.test_(routing|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
+# PauseTests allow a failover only 0.75 s beyond its timeout, and the earlier release in a mixed ring is not optimized.
+ALONE = ('Integration.PauseTests', 'Integration.MixedRingTests')
 CORES = len(os.sched_getaffinity(0))
 
 
@@ -39,28 +44,19 @@ def client_modules(folder: str) -> list[Job]:
 
 
 def start_units(runner: Runner, folder: str) -> None:
-    runner.start(longest_first([job for job in swift_classes(folder) if not OPTIMIZED_ONLY.match(job.name)]), workers=CORES)
+    runner.start(longest_first([job for job in swift_classes(folder) if not OPTIMIZED.match(job.name)]), workers=CORES)
 
 
 def start_all(runner: Runner, folder: str) -> None:
-    classes = swift_classes(folder)
-    # These allow a failover only 0.75 s beyond its timeout, which busy neighbours can use up.
-    alone = [job for job in classes if job.name == 'Integration.PauseTests']
-    runner.run_alone(alone)
-    classes = [job for job in classes if job not in alone]
+    classes = [job for job in swift_classes(folder) if OPTIMIZED.match(job.name)]
+    runner.run_alone([job for job in classes if job.name in ALONE])
     virtual = [job for job in classes if VIRTUAL_TIME.match(job.name)]
-    real = [job for job in classes if job not in virtual]
-    processes = [job for job in real if job.name.startswith('Integration.')]
-    instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder])
-    # The mixed ring comes last, when the earlier release that it needs has been built.
-    mixed = [job for job in processes if 'MixedRing' in job.name]
-    servers = [job for job in [*client_modules(folder), *processes] if job not in mixed]
-    # Tests in real time have timeouts, so only two run at once: one worker takes these, and another takes all the rest.
-    runner.start(servers + mixed, workers=1)
+    real = [*client_modules(folder), *(job for job in classes if job not in virtual and job.name not in ALONE)]
     suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3'])
-    runner.start([suite, instructions, *(job for job in real if job not in processes)], workers=1)
-    release, arm = Job('building the last release', ['scripts/build-release']), Job('compiling for ARM', ['scripts/check-arm'])
-    runner.start([release, *longest_first(virtual), arm], workers=min(CORES, 4), when_idle=True)
+    instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder])
+    # Tests in real time have timeouts, so only two run at once.
+    runner.start([suite, *sorted([instructions, *real], key=lambda job: not BUSY.match(job.name))], workers=2)
+    runner.start(longest_first(virtual), workers=min(CORES, 4), when_idle=True)
 
 
 def main() -> int:
