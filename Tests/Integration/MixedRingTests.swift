@@ -4,7 +4,7 @@ import XCTest
 final class MixedRingTests: IntegrationTestCase {
     /// As during a rolling upgrade: server1 and server3 begin with the last release, and one of them keeps it.
     func test_mixedRingWithTheLastRelease_keepsEveryLaw() throws {
-        let build = try start(Programs.package.appendingPathComponent("scripts/build-release").path, ["-debug"])
+        let build = try start(Programs.package.appendingPathComponent("scripts/build-release").path, [])
         XCTAssertEqual(try build.waitForExit(within: .seconds(1500)), 0, build.errors)
         let previous = try XCTUnwrap(build.outputLines.last)
         let process = try torture(

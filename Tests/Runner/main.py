@@ -21,8 +21,8 @@ VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|ProtocolTe
 LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.
 BUSY = re.compile(r'clients\.test_(routing|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
-# PauseTests allow a failover only 0.75 s beyond its timeout, and the earlier release in a mixed ring is not optimized.
-ALONE = ('Integration.PauseTests', 'Integration.MixedRingTests')
+# These allow a failover only 0.75 s beyond its timeout, which busy neighbours can use up.
+ALONE = ('Integration.PauseTests',)
 CORES = len(os.sched_getaffinity(0))
 
 
