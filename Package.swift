@@ -109,7 +109,9 @@ let package = Package(
         layer(
             "TorcCommands",
             on: ["TorcRedis", "TorcProtocol", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcDecimal"]),
-        layer("TorcProcedures", on: ["TorcCommands", "TorcRedis", "TorcEngine", "TorcModel", "TorcBase", "CTorcLua"]),
+        layer(
+            "TorcProcedures",
+            on: ["TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcLua"]),
         layer(
             "TorcServer",
             on: [

@@ -44,19 +44,41 @@ final class Lua {
         return Script(sha: sha, text: text, isReadOnly: flags & Int(TORC_LUA_NO_WRITES) != 0)
     }
 
+    func load(library text: [UInt8]) throws(RedisFault) -> FunctionLibrary {
+        let state: OpaquePointer = try opened()
+        let sha: [UInt8] = Self.sha(of: text[...])
+        var library: FunctionLibrary = FunctionLibrary(text: text, sha: sha)
+        var error: torc_lua_bytes = torc_lua_bytes()
+        let add: torc_lua_found = { host, found in
+            guard let found = found?.pointee else { return }
+            host?.assumingMemoryBound(to: FunctionLibrary.self).pointee.add(
+                Array(found.name.buffer), description: found.description.start == nil ? nil : Array(found.description.buffer),
+                flags: Int(found.flags), of: Array(found.library.buffer))
+        }
+        let isLoaded: Bool = withUnsafeMutablePointer(to: &library) { host in
+            text.withUnsafeBytes { torc_lua_list(state, torc_lua_bytes($0), sha, host, add, &error) }
+        }
+        guard isLoaded else { throw RedisFault(bytes: Array(error.buffer)) }
+        return library
+    }
+
     /// - Parameter words: of its command.
     /// - Returns: how it ended, and its reply, which is valid until the next use.
-    func run(_ script: Script, _ words: Words, keyCount: Int, _ version: RESPVersion, seed: UInt64, for host: ProcedureRun)
+    func run(
+        _ script: Script, isFunction: Bool, _ words: Words, keyCount: Int, _ version: RESPVersion, seed: UInt64,
+        for host: ProcedureRun
+    )
         throws(RedisFault) -> (hasReturned: Bool, hasExceeded: Bool, reply: UnsafeRawBufferPointer)
     {
         let state = try opened()
-
+        let name: torc_lua_bytes = torc_lua_bytes(words[1])
         var reply = torc_lua_bytes()
         let end = withArguments(of: words) { words in
             script.text.withUnsafeBytes { text in
                 script.sha.withUnsafeBufferPointer { sha in
                     var run = torc_lua_script(
-                        text: torc_lua_bytes(text), sha: sha.baseAddress, words: words.baseAddress, key_count: keyCount,
+                        text: torc_lua_bytes(text), sha: sha.baseAddress,
+                        function: isFunction ? name : torc_lua_bytes(), words: words.baseAddress, key_count: keyCount,
                         word_count: words.count, resp: Int32(version.rawValue), seed: seed,
                         host: Unmanaged.passUnretained(host).toOpaque(),
                         call: {

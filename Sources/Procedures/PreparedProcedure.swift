@@ -12,8 +12,11 @@ package final class PreparedProcedure {
     /// True if one of its scripts was sent before, and has not finished a run for this node yet.
     package private(set) var repeatsUntriedScript: Bool = false
 
-    /// - Throws: where it is too large, or is one script that does not compile.
-    package init(_ call: ProcedureCall, _ version: RESPVersion, scripts cache: ScriptCache, rights: Rights? = nil)
+    /// - Throws: where it is too large, or is one script that does not compile, or one function that is not there.
+    package init(
+        _ call: ProcedureCall, _ version: RESPVersion, scripts cache: ScriptCache, functions: FunctionSet? = nil,
+        rights: Rights? = nil
+    )
         throws(RedisFault)
     {
         self.call = call
@@ -24,13 +27,22 @@ package final class PreparedProcedure {
         for case (let index, let kind?) in call.scripts.enumerated() {
             let command: RESPCommand = call.commands[index]
             let word = command.slice(1)
-            let item = kind.isBySHA ? cache.find(sha: word) : call.transaction == nil ? try cache.add(word) : try? cache.add(word)
+            let item: ScriptCache.Item?
+            switch kind.source {
+            case .text: item = call.transaction == nil ? try cache.add(word) : try? cache.add(word)
+            case .sha: item = cache.find(sha: word)
+            case .function:
+                item = functions?.find(word)
+                if item == nil, call.transaction == nil { throw .noFunction }
+            }
             procedure.scripts.append(item?.script)
             guard let item else {
                 if kind.isBySHA { missing.append(ScriptCache.normal(word)) }
                 continue
             }
-            if !kind.isBySHA, call.transaction != nil { procedure.commands[index] = Self.bySHA(command, kind, item.script) }
+            if kind.source == .text, call.transaction != nil {
+                procedure.commands[index] = Self.bySHA(command, kind, item.script)
+            }
             if !kind.isReadOnly, !item.script.isReadOnly { procedure.isWrite = true }
             if !item.hasRun {
                 untried.append(item)

@@ -7,7 +7,7 @@ import TorcRedis
 extension ProcedureRun {
     func run(_ known: Script?, _ words: Words, _ kind: ScriptCommand, from start: Draft.Mark) throws(RedisFault) {
         let keyCount = try kind.keyCount(words[2].integer, scriptBytes: words[1].count, wordCount: words.count)
-        guard known != nil || !kind.isBySHA else { throw .noScript }
+        guard known != nil || kind.source == .text else { throw kind.isFunction ? .noFunction : .noScript }
         // A text that came without its script does not compile, and this says why.
         let text = if let known { known } else { try runner.lua.compile(Array(words[1]), sha: Lua.sha(of: ArraySlice(words[1]))) }
         if kind.isReadOnly, !text.isReadOnly, text.text.starts(with: "#!".utf8) {
@@ -15,12 +15,14 @@ extension ProcedureRun {
         }
         // Lua copies its arguments.
         if words.reduce(0, { $0 + $1.count }) > Context.bytesAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
-        if !context.hasRoom { try checkMaxmemory(for: text) }
+        if !context.hasRoom { try checkMaxmemory(for: text, isFunction: kind.isFunction) }
         script = (start, !kind.isReadOnly && !text.isReadOnly)
         defer { script = nil }
         (context.attempt, context.pieces.bytesMax) = (.only, .max)
         let (version, published) = (context.reply.version, reply.bytes.count)
-        let end = try runner.lua.run(text, words, keyCount: keyCount, version, seed: UInt64(context.draw(below: .max)), for: self)
+        let end = try runner.lua.run(
+            text, isFunction: kind.isFunction, words, keyCount: keyCount, version, seed: UInt64(context.draw(below: .max)),
+            for: self)
         if end.hasExceeded { leaveLoop() }
         if !end.hasReturned {
             reply.truncate(to: published)

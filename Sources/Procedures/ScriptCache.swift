@@ -14,7 +14,7 @@ package final class ScriptCache {
         var wasSent: Bool = false
         fileprivate var usedAt: UInt64 = 0
 
-        fileprivate init(_ script: Script) { self.script = script }
+        init(_ script: Script) { self.script = script }
 
         fileprivate var bytes: Int { script.text.count + 256 }
     }

@@ -8,10 +8,23 @@ import TorcBase
 ///     8   the CRC-64 of everything before it, little endian
 package enum DumpPayload {
     private static let footerBytes: Int = 10
+    /// Stands before the text of each library in a payload of FUNCTION DUMP.
+    private static let libraryOpcode: UInt8 = 245
 
-    package static func encode(_ value: RDBValue) -> [UInt8] {
+    package static func encode(_ value: RDBValue) -> [UInt8] { encode { $0.write(value) } }
+
+    package static func encode(libraries: [[UInt8]]) -> [UInt8] {
+        encode { writer in
+            for text in libraries {
+                writer.bytes.append(libraryOpcode)
+                writer.write(string: text)
+            }
+        }
+    }
+
+    private static func encode(with write: (inout RDBWriter) -> Void) -> [UInt8] {
         var writer: RDBWriter = RDBWriter()
-        writer.write(value)
+        write(&writer)
         writer.bytes.append(littleEndian: RDBVersion.written)
         writer.bytes.append(littleEndian: writer.bytes.withUnsafeBytes(CRC64.checksum))
         return writer.bytes
@@ -19,14 +32,33 @@ package enum DumpPayload {
 
     /// - Parameter bytesMax: bounds the size of the result plus all that is decompressed for it, and thereby the work.
     package static func decode(_ payload: UnsafeRawBufferPointer, bytesMax: Int) throws(RDBError) -> RDBValue {
+        var reader: RDBReader = try reader(of: payload, bytesMax: bytesMax)
+        let value: RDBValue = try reader.value(ofType: reader.input.byte())
+        guard reader.input.remaining == 0 else { throw .damaged("bytes follow the value") }
+        return value
+    }
+
+    package static func decode(libraries payload: [UInt8], bytesMax: Int) throws(RDBError) -> [[UInt8]] {
+        try payload.withUnsafeBytes { bytes in Result { () throws(RDBError) in try libraries(in: bytes, bytesMax: bytesMax) } }
+            .get()
+    }
+
+    private static func libraries(in payload: UnsafeRawBufferPointer, bytesMax: Int) throws(RDBError) -> [[UInt8]] {
+        var reader: RDBReader = try reader(of: payload, bytesMax: bytesMax)
+        var texts: [[UInt8]] = []
+        while reader.input.remaining > 0 {
+            guard try reader.input.byte() == libraryOpcode else { throw .damaged("given type is not a function") }
+            texts.append(try reader.copyOfString())
+        }
+        return texts
+    }
+
+    private static func reader(of payload: UnsafeRawBufferPointer, bytesMax: Int) throws(RDBError) -> RDBReader {
         guard payload.count >= footerBytes,
             CRC64.checksum(of: UnsafeRawBufferPointer(rebasing: payload.dropLast(8)))
                 == payload.littleEndian(at: payload.count - 8)
         else { throw .wrongChecksum }
         let body: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: payload.dropLast(footerBytes))
-        var reader: RDBReader = RDBReader(body, version: try RDBVersion(payload.littleEndian(at: body.count)), bytesMax: bytesMax)
-        let value: RDBValue = try reader.value(ofType: reader.input.byte())
-        guard reader.input.remaining == 0 else { throw .damaged("bytes follow the value") }
-        return value
+        return RDBReader(body, version: try RDBVersion(payload.littleEndian(at: body.count)), bytesMax: bytesMax)
     }
 }

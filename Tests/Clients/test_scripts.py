@@ -60,9 +60,6 @@ class Scripts(unittest.TestCase):
             self.assertEqual(watcher.client_kill_filter(_id=number), 1)
         self.assertEqual(listener.get_message(timeout=10)['data'], b'free')
 
-    def test_functions_are_refused(self):
-        self.assertRaisesRegex(redis.ResponseError, 'unknown command', self.client(1).function_list)
-
     def test_what_one_node_loaded_all_know_after_restarts_and_joins_until_it_is_flushed(self):
         ring = targets.ring_on_disk()
         def at(node, database=1): return self.client(database, node.address)

@@ -4,7 +4,7 @@ import TorcRedis
 
 extension RedisFault {
     /// The text starts as Redis's does, because migration tools match on that, and then gives the reason.
-    init(rdb error: RDBError) {
+    package init(rdb error: RDBError) {
         let (footer, format): (String, String) = ("ERR DUMP payload version or checksum are wrong", "ERR Bad data format")
         switch error {
         case .wrongChecksum: self.init(footer)

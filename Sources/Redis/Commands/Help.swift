@@ -33,6 +33,10 @@ package enum Help {
         "SLOWLOG": ["GET [<count>]", "LEN", "RESET"],
         "LATENCY": ["HISTORY <event>", "LATEST", "RESET [<event> ...]"],
         "SCRIPT": ["EXISTS <sha1> ...", "FLUSH [ASYNC|SYNC]", "KILL", "LOAD <script>"],
+        "FUNCTION": [
+            "DELETE <library>", "DUMP", "FLUSH [ASYNC|SYNC]", "KILL", "LIST [LIBRARYNAME <pattern>] [WITHCODE]",
+            "LOAD [REPLACE] <code>", "RESTORE <payload> [FLUSH|APPEND|REPLACE]", "STATS",
+        ],
         "XGROUP": [
             "CREATE <key> <group> <id>|$ [MKSTREAM] [ENTRIESREAD <count>]", "CREATECONSUMER <key> <group> <consumer>",
             "DELCONSUMER <key> <group> <consumer>", "DESTROY <key> <group>", "SETID <key> <group> <id>|$ [ENTRIESREAD <count>]",

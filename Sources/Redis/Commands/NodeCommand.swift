@@ -5,11 +5,11 @@ package enum NodeCommand: Equatable, Sendable {
     case subscribe(Topic.Kind), unsubscribe(Topic.Kind), publish(Topic.Kind), pubSub, slowLog, monitor
     case client, cluster, config, info, role, latency, debug, acl
     case databaseSize, scan, keys, randomKey, flush, flushAll
-    case script
+    case script, function
 
     package var hasOthersBeneath: Bool {
         switch self {
-        case .acl, .client, .cluster, .config, .latency, .debug, .script, .pubSub, .slowLog: true
+        case .acl, .client, .cluster, .config, .latency, .debug, .script, .function, .pubSub, .slowLog: true
         default: false
         }
     }
@@ -34,7 +34,7 @@ package enum NodeCommand: Equatable, Sendable {
     /// Whether it asks no slot, so that it can stand in a transaction.
     func isKnownAtOnce(_ command: RESPCommand) -> Bool {
         switch self {
-        case .databaseSize, .scan, .keys, .randomKey, .flush, .flushAll, .script: false
+        case .databaseSize, .scan, .keys, .randomKey, .flush, .flushAll, .script, .function: false
         case .cluster: !command.slice(1).means("countkeysinslot") && !command.slice(1).means("getkeysinslot")
         // The reply to EXEC could not leave out a part of itself.
         case .client: !command.slice(1).means("reply")
@@ -53,7 +53,7 @@ package enum NodeCommand: Equatable, Sendable {
         "client": .node(.client), "cluster": .node(.cluster), "config": .node(.config), "info": .node(.info),
         "role": .node(.role), "latency": .node(.latency), "debug": .node(.debug), "dbsize": .node(.databaseSize),
         "scan": .node(.scan), "keys": .node(.keys), "randomkey": .node(.randomKey), "flushall": .node(.flushAll),
-        "script": .node(.script),
+        "script": .node(.script), "function": .node(.function),
         "flushdb": .node(.flush),
     ]
 }

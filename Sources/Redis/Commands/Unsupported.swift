@@ -4,7 +4,6 @@ enum Unsupported {
 
     private static let families: [(names: String, reason: String)] = [
         ("pfdebug pfselftest", "of HyperLogLog Torc has PFADD, PFCOUNT and PFMERGE"),
-        ("function fcall fcall_ro", "Torc has no functions; EVAL and SCRIPT LOAD are there"),
         ("module", "Torc loads no modules"),
 
         ("migrate", "Torc sends no keys to other servers; use DUMP here and RESTORE there"),

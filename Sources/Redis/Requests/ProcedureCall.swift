@@ -22,6 +22,8 @@ package struct ProcedureCall: Equatable, Sendable {
     /// Set for a transaction whose only command on keys is split among slots. It then does what that command does by itself.
     package private(set) var split: SplitCommand?
 
+    package var callsFunctions: Bool { scripts.contains { $0?.isFunction == true } }
+
     /// - Throws: if the command's keys are in several slots.
     package init(_ command: RESPCommand, _ info: CommandInfo, in database: Database) throws(RedisFault) {
         try add(command, info, in: database)

@@ -51,7 +51,7 @@ extension RedisConversation {
         var script: Script?
         if case .script(let kind) = info.kind {
             // A script's commands are checked where it runs, by rules that travel only with a procedure.
-            guard session.rights == nil, let proven = clients.redis.scripts.proven(arguments[1], kind),
+            guard session.rights == nil, let proven = provenScript(named: arguments[1], kind),
                 proven.text.count <= Self.scriptBytesMax, scriptBytesUnderWay <= Self.scriptBytesUnderWayMax
             else { return nil }
             scriptBytesUnderWay += proven.text.count

@@ -40,6 +40,9 @@ final class RedisConversation: Conversation {
     private var pieceBytes = 0
     /// Bytes of script texts sent since the connection last had nothing under way.
     var scriptBytesUnderWay: Int = 0
+    /// How often input has arrived, and the libraries that were read when it had arrived that often.
+    private(set) var inputCount: UInt64 = 0
+    var readFunctions: (set: FunctionSet, inputCount: UInt64)?
     var transactionRows: TransactionRows = TransactionRows()
     var job: (any RedisJob)?
     /// It waits until all before it is answered.
@@ -107,6 +110,7 @@ final class RedisConversation: Conversation {
     var freeInputBytes: Int { reader.freeBytes }
 
     func append(_ bytes: UnsafeRawBufferPointer) {
+        inputCount &+= 1
         reader.append(bytes)
         ahead.removeAll()
     }

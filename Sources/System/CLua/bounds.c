@@ -125,7 +125,11 @@ static int describe_end(torc_lua *lua) {
     case CLUA_GOES_ON:
     case CLUA_END_HOST: return snprintf(lua->end_message, sizeof lua->end_message, "-ERR The script was ended\r\n");
     case CLUA_END_MEMORY: break;
-    case CLUA_END_TIME: bound = lua->milliseconds_max, unit = "ms to compile"; break;
+    case CLUA_END_TIME:
+        bound = lua->milliseconds_max, unit = "ms to compile";
+        if (!lua->found) break;
+        return snprintf(lua->end_message, sizeof lua->end_message,
+                        "-ERR FUNCTION LOAD timeout: a library has %zu ms to compile and register its functions\r\n", bound);
     case CLUA_END_REPLY_SIZE: what = "made a reply of more than", bound = lua->reply_bytes_max, unit = "bytes"; break;
     case CLUA_END_REPLY_DEPTH: what = "made a reply of more than", bound = CLUA_DEPTH_MAX, unit = "levels"; break;
     }

@@ -7,7 +7,7 @@
 enum { ON_ERROR = 1, RUN, CHECK, COLLECT };
 // Their upvalues.
 enum { GLOBALS = 1, CACHE, KEYS_NAME, ARGV_NAME };
-enum { GARBAGE_BYTES_MAX = 2 << 20 };
+enum { GARBAGE_BYTES_MAX = 2 << 20, HELD_BYTES_MAX = 64 << 20 };
 
 static const char *push_message(lua_State *L) {
     if (lua_istable(L, 1)) {
@@ -34,7 +34,8 @@ static int on_error(lua_State *L) {
     const char *message = push_message(L);
     lua_Debug where;
     if (find_line(L, &where)) {
-        lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
+        if (lua->function_name) lua_pushstring(L, lua->function_name);
+        else lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
         message = lua_pushfstring(L, "%s script: %s, on %s:%d.", message, lua_tostring(L, -1), where.source, where.currentline);
     }
     lua->reply.count = 0;
@@ -43,15 +44,19 @@ static int on_error(lua_State *L) {
     return 1;
 }
 
-static void set_words(lua_State *L, int name, const torc_lua_bytes *words, size_t from, size_t to) {
+static void push_words(lua_State *L, const torc_lua_bytes *words, size_t from, size_t to) {
     torc_lua *lua = clua_of(L);
-    lua_pushvalue(L, lua_upvalueindex(name));
     lua_createtable(L, (int)(to - from), 0);
     for (size_t i = from; i < to; i++) {
         clua_spend(lua, CLUA_STEPS_OF_VALUE);
         lua_pushlstring(L, words[i].count ? (const char *)words[i].start : "", words[i].count);
         lua_rawseti(L, -2, (int)(i - from + 1));
     }
+}
+
+static void set_words(lua_State *L, int name, const torc_lua_bytes *words, size_t from, size_t to) {
+    lua_pushvalue(L, lua_upvalueindex(name));
+    push_words(L, words, from, to);
     lua_rawset(L, lua_upvalueindex(GLOBALS));
 }
 
@@ -63,8 +68,28 @@ static int refuse(lua_State *L) {
     return 0;
 }
 
+static bool push_library(lua_State *L) { return clua_push_library(L, lua_upvalueindex(CACHE), lua_upvalueindex(GLOBALS)); }
+
+// A function gets its keys and arguments as parameters, and must not see those of the script before it.
+static int run_function(lua_State *L) {
+    const torc_lua_script *script = clua_of(L)->script;
+    if (!push_library(L) || !clua_push_function(L)) return refuse(L);
+    clua_of(L)->is_compiled = true;
+    for (int name = KEYS_NAME; name <= ARGV_NAME; name++) {
+        lua_pushvalue(L, lua_upvalueindex(name));
+        lua_pushnil(L);
+        lua_rawset(L, lua_upvalueindex(GLOBALS));
+    }
+    push_words(L, script->words, 0, script->key_count);
+    push_words(L, script->words, script->key_count, script->word_count);
+    lua_call(L, 2, 1);
+    clua_reply_value(L);
+    return 0;
+}
+
 static int run(lua_State *L) {
     const torc_lua_script *script = clua_of(L)->script;
+    if (script->function.count) return run_function(L);
     if (!clua_push_script(L, lua_upvalueindex(CACHE))) return refuse(L);
     clua_of(L)->is_compiled = true;
     set_words(L, KEYS_NAME, script->words, 0, script->key_count);
@@ -74,7 +99,12 @@ static int run(lua_State *L) {
     return 0;
 }
 
-static int check(lua_State *L) { return clua_push_script(L, lua_upvalueindex(CACHE)) ? 0 : refuse(L); }
+static int check(lua_State *L) {
+    if (!clua_of(L)->found) return clua_push_script(L, lua_upvalueindex(CACHE)) ? 0 : refuse(L);
+    if (!push_library(L)) return refuse(L);
+    clua_list_functions(L);
+    return 0;
+}
 
 static int collect(lua_State *L) {
     set_words(L, KEYS_NAME, NULL, 0, 0);
@@ -105,6 +135,7 @@ static int furnish(lua_State *L) {
     lua_settop(L, 0);
     keep_messages(L);
     clua_open_sandbox(L);
+    clua_open_loading(L, GLOBALS);
     lua_newtable(L);
     lua_pushliteral(L, "KEYS");
     lua_pushliteral(L, "ARGV");
@@ -140,7 +171,8 @@ static void tidy(torc_lua *lua) {
     if (!lua->is_collector_changed && lua->used_bytes <= lua->bytes_after_tidying + GARBAGE_BYTES_MAX) return;
     lua->is_collector_changed = false;
     lua_pushvalue(lua->state, COLLECT);
-    if (lua_pcall(lua->state, 0, 0, 0)) close_state(lua);
+    // What libraries hold on to between calls is bounded too.
+    if (lua_pcall(lua->state, 0, 0, 0) || lua->used_bytes > HELD_BYTES_MAX) close_state(lua);
 }
 
 // The state goes with the script: that frees all at once, and nothing relies on how Lua got over a refused allocation.
@@ -156,6 +188,8 @@ static int perform(torc_lua *lua, int function, const torc_lua_script *script, t
     if (lua->reply.capacity > CLUA_BUFFER_BYTES_KEPT) clua_release(lua, &lua->reply);
     if (!lua->state && !open_state(lua)) return give_up(lua, reply);
     lua->script = script;
+    lua->function_name = NULL;
+    lua->flags = 0;
     clua_begin_bounds(lua);
     lua_pushvalue(lua->state, function);
     int status = lua_pcall(lua->state, 0, 0, ON_ERROR);
@@ -177,11 +211,22 @@ int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *r
     return perform(lua, RUN, script, reply);
 }
 
-int torc_lua_check(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, torc_lua_bytes *error) {
+static bool perform_check(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *error) {
     torc_lua_bytes reply;
-    if (perform(lua, CHECK, &(torc_lua_script){.text = text, .sha = sha}, &reply) == TORC_LUA_RETURNED) return lua->flags;
+    if (perform(lua, CHECK, script, &reply) == TORC_LUA_RETURNED) return true;
     *error = (torc_lua_bytes){reply.start + strlen("-"), reply.count - strlen("-\r\n")};
-    return -1;
+    return false;
+}
+
+int torc_lua_check(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, torc_lua_bytes *error) {
+    return perform_check(lua, &(torc_lua_script){.text = text, .sha = sha}, error) ? lua->flags : -1;
+}
+
+bool torc_lua_list(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, void *host, torc_lua_found found, torc_lua_bytes *error) {
+    lua->found = found;
+    bool is_loaded = perform_check(lua, &(torc_lua_script){.text = text, .sha = sha, .host = host}, error);
+    lua->found = NULL;
+    return is_loaded;
 }
 
 torc_lua *torc_lua_new(uint32_t milliseconds_max, size_t memory_bytes_max, size_t reply_bytes_max) {

@@ -63,6 +63,18 @@ static bool push_kept(torc_lua *lua, lua_State *L, int cache) {
     return true;
 }
 
+// Puts the value on top into the cache, under that many digits of the present SHA-1.
+void clua_keep(lua_State *L, int cache, size_t sha_digits, size_t bytes) {
+    torc_lua *lua = clua_of(L);
+    if (bytes > COMPILED_BYTES_MAX) return;
+    if (lua->compiled_count == COMPILED_COUNT_MAX || lua->compiled_bytes + bytes > COMPILED_BYTES_MAX) forget(L, cache);
+    lua_pushlstring(L, (const char *)lua->script->sha, sha_digits);
+    lua_pushvalue(L, -2);
+    lua_rawset(L, cache);
+    lua->compiled_count++;
+    lua->compiled_bytes += bytes;
+}
+
 // Sets `flags` and pushes the function of the present script; or pushes why there is none, and returns false.
 bool clua_push_script(lua_State *L, int cache) {
     torc_lua *lua = clua_of(L);
@@ -76,13 +88,6 @@ bool clua_push_script(lua_State *L, int cache) {
         return false;
     }
     // The text stands for constants that Lua had already.
-    size_t bytes = lua->bytes_ever - before + text.count;
-    if (bytes > COMPILED_BYTES_MAX) return true;
-    if (lua->compiled_count == COMPILED_COUNT_MAX || lua->compiled_bytes + bytes > COMPILED_BYTES_MAX) forget(L, cache);
-    lua_pushlstring(L, (const char *)lua->script->sha, CLUA_SHA_DIGITS);
-    lua_pushvalue(L, -2);
-    lua_rawset(L, cache);
-    lua->compiled_count++;
-    lua->compiled_bytes += bytes;
+    clua_keep(L, cache, CLUA_SHA_DIGITS, lua->bytes_ever - before + text.count);
     return true;
 }

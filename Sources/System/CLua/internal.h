@@ -4,7 +4,7 @@
 // - Whatever can raise an error of Lua runs below a protected call of clua.c, and owns no memory that a long jump would lose.
 // - Every loop whose length a script chooses calls `clua_spend` or `clua_check`; every recursion has a depth.
 // - Once `end` is set it stays for this run, the host is not called, and all that catches errors raises again.
-// - No script gets hold of a table that outlives it, only of its seal.
+// - No script gets hold of a table that outlives it, only of its seal. A library keeps its own upvalues while it is cached.
 #pragma once
 
 #include <lua5.1/lauxlib.h>
@@ -48,6 +48,8 @@ struct torc_lua {
 
     // Of one run.
     const torc_lua_script *script;
+    torc_lua_found found; // set while a library is listed
+    const char *function_name; // of the function that runs, as it was registered
     clua_end end;
     bool is_compiled; // from then on the host keeps the time
     ptrdiff_t steps_left;
@@ -106,9 +108,21 @@ static inline void clua_put_byte(torc_lua *lua, int byte) { *clua_extend(lua, &l
 // compile.c
 int clua_load(lua_State *L, const char *text, size_t count, const char *name);
 bool clua_push_script(lua_State *L, int cache);
+void clua_keep(lua_State *L, int cache, size_t sha_digits, size_t bytes);
+
+// library.c
+void clua_open_loading(lua_State *L, int globals);
+bool clua_push_library(lua_State *L, int cache, int globals);
+bool clua_push_function(lua_State *L);
+void clua_list_functions(lua_State *L);
 
 // shebang.c
 int clua_read_shebang(lua_State *L, torc_lua_bytes *text);
+bool clua_read_library_line(lua_State *L, torc_lua_bytes *text);
+int clua_flag_named(const char *name);
+bool clua_is_name(const char *name, size_t count);
+static const char clua_bad_name[] =
+    "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long";
 
 // to_resp.c
 void clua_reply_value(lua_State *L);

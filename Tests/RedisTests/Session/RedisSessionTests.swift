@@ -206,7 +206,7 @@ final class SessionTests: XCTestCase {
     func test_unknownCommand_isShown_andWhyTorcDoesNotHaveIt() throws {
         XCTAssertEqual(
             try client("nosuch a b"), "-ERR unknown command 'nosuch', with args beginning with: 'a' 'b' ")
-        XCTAssertTrue(try client("FCALL a 0").contains("no functions"))
+        XCTAssertTrue(try client("PFDEBUG a b").contains("PFADD, PFCOUNT and PFMERGE"))
         let long = String(repeating: "x", count: 500)
         XCTAssertLessThan(try client("\(long) \(long) \(long)").utf8.count, 400)
     }

@@ -52,6 +52,8 @@ final class RedisNode {
 
     let runner = CommandRunner()
     let scripts: ScriptCache
+    /// The libraries as this node saw them last. They are used only after the ring has confirmed them.
+    var latestFunctions: FunctionSet = FunctionSet()
     /// By their tokens: what was under way when its connection closed, and may publish.
     var orphans: [UInt64: RedisConversation.Open] = [:]
     /// As `Procedures.isTurnLong`.
@@ -117,6 +119,7 @@ final class RedisNode {
                         ? [WalkScope(conversation.session.layout.zero), .otherDatabases]
                         : [WalkScope(conversation.session.database)]))
         case .script: return .job(try takeScript(command))
+        case .function: return .job(try takeFunction(command))
         case .client: return try takeClient(command, of: conversation, &writer)
         case .acl: return try takeACL(command, of: conversation, &writer)
         case .cluster: return try takeCluster(command, &writer)

@@ -41,8 +41,10 @@ extension RedisConversation {
         }
     }
 
-    /// - Parameter hasAskedRing: for the scripts that this node does not know.
-    func carryOut(_ call: ProcedureCall, hasAskedRing: Bool = false) {
+    /// - Parameters:
+    ///   - hasAskedRing: for the scripts that this node does not know.
+    ///   - functions: the libraries, if they were read for this call.
+    func carryOut(_ call: ProcedureCall, hasAskedRing: Bool = false, functions: FunctionSet? = nil) {
         if call.transaction?.needsHolders == true {
             var call = call
             return schedule(
@@ -57,11 +59,15 @@ extension RedisConversation {
             transaction.write(at: now, to: &writer, serve: serve) { _ in }
             return say(writer.output)
         }
+        let functions: FunctionSet? = functions ?? currentFunctions
+        if functions == nil, call.callsFunctions { return schedule(FunctionReadJob { $0.carryOut(call, functions: $1) }) }
         do throws(RedisFault) {
-            let prepared = try PreparedProcedure(call, session.version, scripts: clients.redis.scripts, rights: session.rights)
+            let prepared = try PreparedProcedure(
+                call, session.version, scripts: clients.redis.scripts, functions: functions, rights: session.rights)
             if !prepared.missing.isEmpty {
                 guard hasAskedRing else {
-                    return schedule(ScriptFetchJob(prepared.missing) { $0.carryOut(call, hasAskedRing: true) })
+                    return schedule(
+                        ScriptFetchJob(prepared.missing) { $0.carryOut(call, hasAskedRing: true, functions: functions) })
                 }
                 guard call.transaction != nil else { throw .noScript }
             }

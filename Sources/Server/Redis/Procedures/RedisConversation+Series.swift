@@ -86,8 +86,12 @@ extension RedisConversation {
 
     private func provenScript(of command: RESPCommand, _ kind: ScriptCommand) -> Script? {
         var script: Script?
-        command.withWord(1) { script = clients.redis.scripts.proven($0, kind) }
+        command.withWord(1) { script = provenScript(named: $0, kind) }
         return script
+    }
+
+    func provenScript(named word: UnsafeRawBufferPointer, _ kind: ScriptCommand) -> Script? {
+        kind.isFunction ? currentFunctions?.proven(word) : clients.redis.scripts.proven(word, kind)
     }
 
     /// Takes up what follows it for the same slot.

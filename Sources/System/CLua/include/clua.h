@@ -7,8 +7,15 @@
 typedef struct torc_lua torc_lua;
 typedef struct { const uint8_t *start; size_t count; } torc_lua_bytes;
 
-// Of the first line, `#!lua flags=…`.
-enum { TORC_LUA_SHEBANG = 1, TORC_LUA_NO_WRITES = 2, TORC_LUA_ALLOW_OOM = 4 };
+// Of a script's first line, `#!lua flags=…`, or of a registered function.
+enum {
+    TORC_LUA_SHEBANG = 1,
+    TORC_LUA_NO_WRITES = 2,
+    TORC_LUA_ALLOW_OOM = 4,
+    TORC_LUA_ALLOW_STALE = 8,
+    TORC_LUA_NO_CLUSTER = 16,
+    TORC_LUA_CROSS_SLOT = 32,
+};
 
 enum {
     TORC_LUA_RETURNED, // also where it returned an error as its value
@@ -19,6 +26,7 @@ enum {
 typedef struct {
     torc_lua_bytes text;
     const uint8_t *sha; // 40 digits in lower case
+    torc_lua_bytes function; // if not empty, the text is a library, and this names the function to call
     const torc_lua_bytes *words; // KEYS, then ARGV
     size_t key_count, word_count; // the keys are among the words
     int resp; // of the client: 2 or 3
@@ -42,6 +50,16 @@ size_t torc_lua_memory(const torc_lua *lua);
 int torc_lua_check(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, torc_lua_bytes *error);
 // Runs it; compiled scripts are kept by `sha`, a bounded number. `reply` is RESP for the client, valid until the next use of `lua`.
 int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *reply);
+
+typedef struct {
+    torc_lua_bytes library, name, description; // `description.start` is NULL if it has none
+    int flags;
+} torc_lua_function;
+typedef void (*torc_lua_found)(void *host, const torc_lua_function *function);
+
+// Loads a library, and calls `found` for each function in the order of registration. False: `error` is set as by `torc_lua_check`.
+// Libraries are kept by the first 39 digits of `sha`.
+bool torc_lua_list(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, void *host, torc_lua_found found, torc_lua_bytes *error);
 
 // Writes 40 digits.
 void torc_lua_sha1(torc_lua_bytes text, uint8_t *digits);
