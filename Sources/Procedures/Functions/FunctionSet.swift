@@ -28,13 +28,14 @@ package final class FunctionSet {
 
     package var functionCount: Int { items.count }
 
-    package func adding(_ added: [FunctionLibrary], replaces: Bool) throws(RedisFault) -> FunctionSet {
+    /// - Parameter quote: stands around a library's name in the error. Redis has one for LOAD, and none for RESTORE.
+    package func adding(_ added: [FunctionLibrary], replaces: Bool, quote: String = "") throws(RedisFault) -> FunctionSet {
         let names: Set<[UInt8]> = Set(added.map(\.name))
         let all: [FunctionLibrary] = libraries.filter { !replaces || !names.contains($0.name) } + added
         guard all.reduce(0, { $0 + $1.text.count }) <= Self.bytesMax else { throw Self.tooLarge }
         var seen: Set<[UInt8]> = []
         if let twice = all.first(where: { !seen.insert($0.name).inserted }) {
-            throw RedisFault("ERR Library '\(twice.name[...].text)' already exists")
+            throw RedisFault("ERR Library \(quote)\(twice.name[...].text)\(quote) already exists")
         }
         var items: [[UInt8]: ScriptCache.Item] = [:]
         for function in all.lazy.flatMap(\.functions)

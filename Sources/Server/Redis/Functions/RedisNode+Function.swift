@@ -10,7 +10,7 @@ extension RedisNode {
         case .load(let text, let replaces):
             let library: FunctionLibrary = try latestFunctions.library(of: text, runner)
             return FunctionChangeJob(reply: library.name) { set throws(RedisFault) in
-                try set.adding([library], replaces: replaces)
+                try set.adding([library], replaces: replaces, quote: "'")
             }
         case .restore(let payload, let policy):
             let libraries: [FunctionLibrary] = try latestFunctions.libraries(in: payload, runner)
