@@ -14,12 +14,15 @@ from wire import tree
 
 # Of the clock, or of Redis's own structures.
 OWN_FIELDS = (b'idle', b'seen-time', b'radix-tree-keys', b'radix-tree-nodes')
+# Redis 7.0 lacks them; test_node_commands compares them with Valkey's.
+LATER_FIELDS = (b'inactive', b'active-time')
 
 
 def timeless(node):
     """A reply of XINFO or XPENDING without those, and without the time of each pending message."""
     kind, items = node
     if not isinstance(items, list): return node
+    items = [item for at, item in enumerate(items) if item[1] not in LATER_FIELDS and not (at and items[at - 1][1] in LATER_FIELDS)]
     if [item[0] for item in items[-2:]] == [':', ':']: return kind, items[:-2] + items[-1:]
     return kind, [item[0] if at and items[at - 1][1] in OWN_FIELDS else timeless(item) for at, item in enumerate(items)]
 

@@ -32,7 +32,7 @@ final class StreamTests: XCTestCase {
         slot.now = Timestamp(milliseconds: 1_000)
         slot.run("XREADGROUP GROUP g a STREAMS s >")
         slot.now = Timestamp(milliseconds: 1_050)
-        XCTAssertEqual(slot.run("XINFO CONSUMERS s g"), "*1 *6 $4 name $1 a $7 pending :1 $4 idle :50")
+        XCTAssertEqual(slot.run("XINFO CONSUMERS s g"), "*1 *8 $4 name $1 a $7 pending :1 $4 idle :50 $8 inactive :50")
         XCTAssertEqual(slot.run("XCLAIM s g b 51 1 JUSTID"), "*0")
         XCTAssertEqual(slot.run("XCLAIM s g b 50 1 JUSTID IDLE 7"), "*1 $3 1-0")
         XCTAssertEqual(slot.run("XPENDING s g - + 1"), "*1 *4 $3 1-0 $1 b :7 :1")

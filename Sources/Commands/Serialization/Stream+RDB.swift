@@ -50,7 +50,7 @@ extension ConsumerGroup {
         var indices: [UInt64: Int] = [:]
         try forEachConsumer { name, consumer, _ in
             indices[consumer.number] = copy.consumers.count
-            copy.consumers.append(RDBStream.Consumer(name: Array(name), seenTime: consumer.seen, activeTime: consumer.seen))
+            copy.consumers.append(RDBStream.Consumer(name: Array(name), seenTime: consumer.seen, activeTime: consumer.active))
         }
         try stream.pending.forEachItem(in: pendingRanks) { item throws(RedisFault) in
             let delivery: Delivery = Delivery(item)
@@ -81,9 +81,8 @@ extension ConsumerGroup {
         let name: Bytes = source.name.withUnsafeBytes { context.joined($0) }
         let consumer: UInt64 = stream.drawNumber()
         try names.set(names.key(consumer), name)
-        guard try names.set(names.key(number, name), context.packed([consumer, source.seenTime])) else {
-            throw .duplicate("consumer")
-        }
+        let value: Bytes = Consumer.packed(consumer, seen: source.seenTime, active: source.activeTime, in: context)
+        guard try names.set(names.key(number, name), value) else { throw .duplicate("consumer") }
         return consumer
     }
 }

@@ -106,7 +106,7 @@ struct Claim {
         }
         let last = try group.delivery(of: id)
         guard last.map({ c.milliseconds(since: $0.time) >= idleMin }) ?? isForced else { return }
-        let taker = if let consumer { consumer } else { try group.see(c[3]) }
+        let taker = if let consumer { consumer } else { try group.see(c[3], isActive: true) }
         let count = deliveries >= 0 ? deliveries : (last?.count ?? 1) &+ (wantsOnlyIDs ? 0 : 1)
         try group.set(Delivery(consumer: taker, time: time, count: count), of: id)
         consumer = taker

@@ -5,8 +5,23 @@ struct Consumer {
     let number: UInt64
     /// When it last read or claimed.
     let seen: UInt64
+    /// When a message last became pending for it, or nil if none has.
+    let active: UInt64?
 
-    fileprivate init(_ value: Bytes) { (number, seen) = (value[number: 0], value[number: 1]) }
+    /// The stored value is `number`, `seen` and, only if it differs from `seen`, `active` (0 for nil). Do not change it.
+    fileprivate init(_ value: Bytes) {
+        (number, seen) = (value[number: 0], value[number: 1])
+        let time: UInt64 = value[number: value.count > 16 ? 2 : 1]
+        active = time == 0 ? nil : time
+    }
+
+    /// Leaves `active` out during a rolling upgrade.
+    static func packed(_ number: UInt64, seen: UInt64, active: UInt64?, in context: Context) -> Bytes {
+        guard active != seen, (try? context.require(.five, for: "the active time")) != nil else {
+            return context.packed([number, seen])
+        }
+        return context.packed([number, seen, active ?? 0])
+    }
 }
 
 extension ConsumerGroup {
@@ -32,16 +47,20 @@ extension ConsumerGroup {
     }
 
     /// Notes that it was seen now, and makes it if need be.
+    /// - Parameter isActive: true if a message becomes pending for it.
     /// - Returns: its number.
     @discardableResult
-    func see(_ name: Bytes) throws(RedisFault) -> UInt64 {
+    func see(_ name: Bytes, isActive: Bool = false) throws(RedisFault) -> UInt64 {
         let (names, now, known) = (stream.names, stream.context.now.milliseconds, try consumer(name))
         let consumer = known?.number ?? stream.drawNumber()
         if known == nil {
             try names.set(names.key(consumer), name)
             stream.head.note(.xgroupCreateConsumer)
         }
-        if known?.seen != now { try names.set(names.key(number, name), stream.context.packed([consumer, now])) }
+        let active: UInt64? = isActive ? now : known?.active
+        if known?.seen != now || known?.active != active {
+            try names.set(names.key(number, name), Consumer.packed(consumer, seen: now, active: active, in: stream.context))
+        }
         return consumer
     }
 

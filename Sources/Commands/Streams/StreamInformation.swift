@@ -33,9 +33,10 @@ struct StreamInformation {
     private func consumers(of group: ConsumerGroup) throws(RedisFault) {
         c.reply.array(try group.consumerRanks.count)
         try group.forEachConsumer { name, consumer, owned in
-            begin(name, fields: 3)
+            begin(name, fields: 4)
             say("pending", owned.count)
             say("idle", c.milliseconds(since: consumer.seen))
+            say("inactive", consumer.active.map(c.milliseconds(since:)) ?? -1)
         }
     }
 
@@ -60,8 +61,9 @@ struct StreamInformation {
             c.reply.bulk("consumers")
             c.reply.array(try group.consumerRanks.count)
             try group.forEachConsumer { name, consumer, owned throws(RedisFault) in
-                begin(name, fields: 4)
+                begin(name, fields: 5)
                 say("seen-time", Int(clamping: consumer.seen))
+                say("active-time", consumer.active.map { Int(clamping: $0) } ?? -1)
                 try sayPending(owned, of: group, isOfOne: true, countMax: countMax)
             }
         }

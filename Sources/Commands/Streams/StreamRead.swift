@@ -149,7 +149,7 @@ struct StreamRead {
         let free = news.count - (mayQueue ? c.waitersAhead(at: stream.head.entry, purpose: Self.purpose(ofGroup: group.name)) : 0)
         guard free > 0 else { return false }
         beginReply(key)
-        try deliver(news.prefix(min(countMax, free)), to: group.see(name), of: group)
+        try deliver(news.prefix(min(countMax, free)), to: group.see(name, isActive: needsAcknowledging), of: group)
         return true
     }
 
