@@ -13,6 +13,10 @@ package struct DenialLog {
         /// In milliseconds.
         let time: UInt64
         var count = 1
+        var id: Int64
+        /// Unix milliseconds of the first and the latest denial.
+        var created: UInt64
+        let updated: UInt64
     }
 
     private static let repeatMilliseconds: UInt64 = 60_000
@@ -21,16 +25,29 @@ package struct DenialLog {
 
     package var length = 128
     private var items: [Item] = []
+    private var nextID: Int64 = 0
 
     package init() {}
 
-    /// - Parameter client: its line of CLIENT LIST.
-    package mutating func add(_ denial: Denial, in context: Context, user: [UInt8], client: String, at time: UInt64) {
-        var item = Item(denial: denial, context: context, user: Array(user.prefix(User.nameBytesMax)), client: client, time: time)
+    /// - Parameters:
+    ///   - client: its line of CLIENT LIST.
+    ///   - time: monotonic milliseconds.
+    ///   - wallTime: Unix milliseconds.
+    package mutating func add(
+        _ denial: Denial, in context: Context, user: [UInt8], client: String, at time: UInt64, wallTime: UInt64
+    ) {
+        var item: Item = Item(
+            denial: denial, context: context, user: Array(user.prefix(User.nameBytesMax)), client: client, time: time,
+            id: nextID, created: wallTime, updated: wallTime)
         let same = items.prefix(Self.repeatDepth).firstIndex {
             $0.denial == denial && $0.context == context && $0.user == item.user && time <= $0.time + Self.repeatMilliseconds
         }
-        if let same { item.count += items.remove(at: same).count }
+        if let same {
+            let earlier: Item = items.remove(at: same)
+            (item.count, item.id, item.created) = (earlier.count + 1, earlier.id, earlier.created)
+        } else {
+            nextID += 1
+        }
         items.insert(item, at: 0)
         items.removeLast(max(0, items.count - length))
     }
@@ -49,7 +66,7 @@ package struct DenialLog {
         items.prefix(count).map { item in
             let milliseconds: UInt64 = time - min(time, item.time)
             var writer: RESPWriter = RESPWriter(version)
-            writer.map(7)
+            writer.map(10)
             writer.bulk("count")
             writer.integer(item.count)
             for word in ["reason", item.denial.kind ?? "", "context", item.context.rawValue, "object"] { writer.bulk(word) }
@@ -61,6 +78,12 @@ package struct DenialLog {
             if version == .three { writer.output.bytes += ",\(age)\r\n".utf8 } else { writer.bulk(age) }
             writer.bulk("client-info")
             writer.bulk(item.client)
+            writer.bulk("entry-id")
+            writer.integer(item.id)
+            writer.bulk("timestamp-created")
+            writer.integer(Int64(clamping: item.created))
+            writer.bulk("timestamp-last-updated")
+            writer.integer(Int64(clamping: item.updated))
             return ReplyRow([Int64(clamping: milliseconds)], bytes: writer.output.whole)
         }
     }

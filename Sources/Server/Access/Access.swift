@@ -98,7 +98,9 @@ final class Access {
     func note(_ denial: Denial, in context: DenialLog.Context = .toplevel, at place: Int, user: [UInt8]? = nil) {
         guard denial.isLogged, let connection = clients.connection(at: place) else { return }
         let client = clients.redis.description(of: connection)
-        log.add(denial, in: context, user: user ?? connection.user, client: client, at: clients.loop.turnTime)
+        log.add(
+            denial, in: context, user: user ?? connection.user, client: client, at: clients.loop.turnTime,
+            wallTime: clients.loop.walltime)
     }
 
     // MARK: Changes
