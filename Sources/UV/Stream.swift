@@ -93,7 +93,16 @@ package final class Stream: Handle {
     /// libuv keeps both until there is a socket.
     private func setOptions() {
         uv_tcp_nodelay(tcp, 1)
-        uv_tcp_keepalive(tcp, 1, 60)
+        uv_tcp_keepalive(tcp, 1, UInt32(Self.keepAliveSeconds))
+    }
+
+    /// How long a new stream may be silent before the kernel probes its peer.
+    package static let keepAliveSeconds: Int = 60
+
+    /// 0 turns the probes off. Linux takes 32,767 seconds at most, so a longer time is cut to that.
+    package func setKeepAlive(seconds: Int) {
+        guard isOpen else { return }
+        uv_tcp_keepalive(tcp, seconds > 0 ? 1 : 0, UInt32(clamping: min(seconds, 32_767)))
     }
 
     /// libuv's view of it as a stream.

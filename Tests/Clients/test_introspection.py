@@ -22,7 +22,8 @@ SUPPORTED = sorted({name.decode() for table in (
     | {'EVAL', 'EVALSHA', 'EVAL_RO', 'EVALSHA_RO', 'SCRIPT', 'MOVE', 'SWAPDB'})
 
 # What Redis 7.0 does not have, with the server that describes it.
-LATER = {'delifeq': 'valkey'} | dict.fromkeys(('delex', 'digest', 'increx', 'msetex', 'xackdel', 'xdelex'), 'redis')
+LATER = dict.fromkeys(('delifeq', 'waitaof', 'cluster|myshardid'), 'valkey')
+LATER |= dict.fromkeys(('delex', 'digest', 'increx', 'msetex', 'xackdel', 'xdelex'), 'redis')
 # Commands of Redis 7.0 with later options, which today's Redis describes.
 EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill')
 

@@ -39,6 +39,7 @@ enum ObjectCommands {
 
     private static func memory(_ context: Context) throws(RedisFault) {
         guard !context[1].means("help") else { return context.reply.simples(Help.text(of: "MEMORY")) }
+        guard context[1].means("usage") else { throw RedisFault("ERR This Redis command is not allowed from script") }
         for index in stride(from: 3, to: context.count, by: 2) {
             guard context[index].means("samples"), index + 1 < context.count, try context.integer(index + 1) >= 0 else {
                 throw .syntax

@@ -40,7 +40,17 @@ package enum CommandTable {
     package static func find(_ command: RESPCommand) -> CommandInfo? {
         var info: CommandInfo?
         command.withWord(0) { info = find($0) }
-        return info
+        return info?.isContainer == true ? memoryReport(for: command) ?? info : info
+    }
+
+    /// MEMORY USAGE runs in the slot of its key, but the client's node answers MEMORY STATS and DOCTOR.
+    private static let memoryReport: CommandInfo? = all.first { $0.name == "memory" }.map {
+        CommandInfo($0.page, .node(.memory), place: $0.place)
+    }
+
+    private static func memoryReport(for command: RESPCommand) -> CommandInfo? {
+        guard command.count == 2, command.slice(0).means("memory") else { return nil }
+        return command.slice(1).means("stats") || command.slice(1).means("doctor") ? memoryReport : nil
     }
 
     package static func find(_ word: UnsafeRawBufferPointer) -> CommandInfo? {

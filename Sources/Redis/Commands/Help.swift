@@ -9,7 +9,8 @@ package enum Help {
             "WHOAMI",
         ],
         "OBJECT": ["ENCODING <key>", "FREQ <key>", "IDLETIME <key>", "REFCOUNT <key>"],
-        "MEMORY": ["USAGE <key> [SAMPLES <count>]"],
+        "MEMORY": ["DOCTOR", "STATS", "USAGE <key> [SAMPLES <count>]"],
+        "MODULE": ["LIST"],
         "CLIENT": [
             "CONSISTENCY [one|quorum|all]", "GETNAME", "ID", "INFO", "KILL <address>",
             "KILL [ID <id>] [ADDR <address>] [LADDR <address>] [TYPE <type>] [USER <name>] [SKIPME yes|no] [MAXAGE <seconds>]",
@@ -17,8 +18,8 @@ package enum Help {
             "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>", "UNBLOCK <id> [TIMEOUT|ERROR]", "UNPAUSE",
         ],
         "CLUSTER": [
-            "COUNTKEYSINSLOT <slot>", "GETKEYSINSLOT <slot> <count>", "INFO", "KEYSLOT <key>", "LINKS", "MYID", "NODES",
-            "SHARDS", "SLOTS",
+            "COUNTKEYSINSLOT <slot>", "GETKEYSINSLOT <slot> <count>", "INFO", "KEYSLOT <key>", "LINKS", "MYID", "MYSHARDID",
+            "NODES", "SHARDS", "SLOTS",
         ],
         "COMMAND": [
             "(no subcommand)", "COUNT", "DOCS [<name> ...]", "GETKEYS <command>", "GETKEYSANDFLAGS <command>",
@@ -31,7 +32,7 @@ package enum Help {
             "SHARDNUMSUB [<channel> ...]",
         ],
         "SLOWLOG": ["GET [<count>]", "LEN", "RESET"],
-        "LATENCY": ["HISTORY <event>", "LATEST", "RESET [<event> ...]"],
+        "LATENCY": ["HISTOGRAM [<command> ...]", "HISTORY <event>", "LATEST", "RESET [<event> ...]"],
         "SCRIPT": ["EXISTS <sha1> ...", "FLUSH [ASYNC|SYNC]", "KILL", "LOAD <script>"],
         "FUNCTION": [
             "DELETE <library>", "DUMP", "FLUSH [ASYNC|SYNC]", "KILL", "LIST [LIBRARYNAME <pattern>] [WITHCODE]",

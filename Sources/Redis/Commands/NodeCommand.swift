@@ -6,10 +6,11 @@ package enum NodeCommand: Equatable, Sendable {
     case client, cluster, config, info, role, latency, debug, acl
     case databaseSize, scan, keys, randomKey, flush, flushAll
     case script, function
+    case save, backgroundSave, lastSave, waitForSync, module, memory, lolwut
 
     package var hasOthersBeneath: Bool {
         switch self {
-        case .acl, .client, .cluster, .config, .latency, .debug, .script, .function, .pubSub, .slowLog: true
+        case .acl, .client, .cluster, .config, .latency, .debug, .script, .function, .pubSub, .slowLog, .module: true
         default: false
         }
     }
@@ -39,7 +40,8 @@ package enum NodeCommand: Equatable, Sendable {
         // The reply to EXEC could not leave out a part of itself.
         case .client: !command.slice(1).means("reply")
         case .acl: !command.slice(1).means("setuser") && !command.slice(1).means("deluser")
-        case .subscribe, .unsubscribe, .monitor: false
+        case .subscribe, .unsubscribe, .monitor, .save: false
+        case .backgroundSave, .lastSave, .waitForSync, .module, .memory, .lolwut: true
         case .config, .info, .role, .latency, .debug, .publish, .pubSub, .slowLog: true
         }
     }
@@ -55,5 +57,7 @@ package enum NodeCommand: Equatable, Sendable {
         "scan": .node(.scan), "keys": .node(.keys), "randomkey": .node(.randomKey), "flushall": .node(.flushAll),
         "script": .node(.script), "function": .node(.function),
         "flushdb": .node(.flush),
+        "save": .node(.save), "bgsave": .node(.backgroundSave), "lastsave": .node(.lastSave), "waitaof": .node(.waitForSync),
+        "module": .node(.module), "lolwut": .node(.lolwut),
     ]
 }

@@ -1,27 +1,24 @@
 /// Commands of Redis that Torc does not have: what is not there, and where the manual says what is.
 enum Unsupported {
     private static let manual = "docs/redis.md#what-is-not-there"
+    private static let noModules: String = "Torc loads no modules"
 
     private static let families: [(names: String, reason: String)] = [
         ("pfdebug pfselftest", "of HyperLogLog Torc has PFADD, PFCOUNT and PFMERGE"),
-        ("module", "Torc loads no modules"),
 
         ("migrate", "Torc sends no keys to other servers; use DUMP here and RESTORE there"),
-        (
-            "save bgsave bgrewriteaof lastsave",
-            "there is nothing to save: what Torc has acknowledged is durable already"
-        ),
+        ("bgrewriteaof", "a node shortens its log by itself"),
         ("shutdown", "a node of Torc is ended by a signal"),
         ("failover replicaof slaveof psync sync replconf", "the nodes of a ring copy and take over by themselves"),
         ("sentinel", "a node answers as a Sentinel on the port of -sentinel-addr"),
-        ("lolwut", "Torc draws nothing"),
     ]
 
     private static let beneath: [(container: String, names: String, reason: String)] = [
         ("client", "tracking trackinginfo caching getredir", "Torc tells no client which keys have changed"),
         ("script", "debug", "Torc has no debugger for scripts"),
-        ("memory", "doctor malloc-stats purge stats", "INFO memory says what there is"),
-        ("latency", "doctor graph histogram", "LATENCY LATEST and HISTORY are there, and histograms at /metrics"),
+        ("memory", "malloc-stats purge", "MEMORY STATS and INFO memory say what there is"),
+        ("module", "load loadex unload", noModules),
+        ("latency", "doctor graph", "LATENCY LATEST and HISTORY are there, and histograms at /metrics"),
         (
             "cluster",
             """
@@ -47,7 +44,7 @@ enum Unsupported {
     static func reason(_ name: String) -> String? {
         // Commands of modules have a name such as JSON.SET.
         let isOfModule = !name.contains("|") && name.split(separator: ".", omittingEmptySubsequences: false).count == 2
-        guard let reason = reasons[name] ?? (isOfModule ? reasons["module"] : nil) else { return nil }
+        guard let reason = reasons[name] ?? (isOfModule ? noModules : nil) else { return nil }
         return "(\(reason): \(manual))"
     }
 

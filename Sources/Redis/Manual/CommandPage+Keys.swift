@@ -81,6 +81,11 @@ extension CommandPage {
                 tips: "request_policy:all_shards response_policy:agg_min", takes: "numreplicas:integer timeout:integer",
                 "How many replicas have the last write durably."),
             .init(
+                "waitaof", 4, "7.2.0", flags: "blocking", categories: "connection",
+                tips: "request_policy:all_shards response_policy:agg_min",
+                takes: "numlocal:integer numreplicas:integer timeout:integer",
+                "Whether the last write is synced to disk, and on how many replicas."),
+            .init(
                 "scan", -2, "2.8.0", flags: "readonly", tips: "nondeterministic_output request_policy:special",
                 takes: "cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type]", "Walks over the keys of the ring."),
             .init(

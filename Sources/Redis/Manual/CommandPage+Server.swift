@@ -4,13 +4,35 @@ extension CommandPage {
         of: .server,
         [
             .init(
-                "memory", -2, "4.0.0", "How much memory an entry takes.",
+                "memory", -2, "4.0.0", "How much memory an entry or the node takes.",
                 beneath: [
+                    .init(
+                        "doctor", 2, "4.0.0", tips: "nondeterministic_output request_policy:all_shards response_policy:special",
+                        "The node's memory use in a few sentences."),
+                    .init(
+                        "stats", 2, "4.0.0", tips: "nondeterministic_output request_policy:all_shards response_policy:special",
+                        "The node's memory use in figures."),
                     .init("help", 2, "4.0.0", flags: "loading stale", "Lists what is beneath it."),
                     .init(
                         "usage", -3, "4.0.0", flags: "readonly", keys: [.one("RO", at: 2)], cost: "O(N)",
                         takes: "key [SAMPLES count:integer]", "About how many bytes an entry takes."),
                 ]),
+            .init(
+                "save", 1, "1.0.0", flags: "admin noscript no_async_loading no_multi",
+                "Confirms that the node keeps its data on disk."),
+            .init(
+                "bgsave", -1, "1.0.0", flags: "admin noscript no_async_loading", takes: "[SCHEDULE]",
+                "Confirms that the node keeps its data on disk."),
+            .init(
+                "lastsave", 1, "1.0.0", flags: "loading stale fast", categories: "admin dangerous",
+                tips: "nondeterministic_output", "The time up to which the node's data is on disk."),
+            .init(
+                "module", -2, "4.0.0", "Torc loads no modules.",
+                beneath: [
+                    .init("help", 2, "5.0.0", flags: "loading stale", "Lists what is beneath it."),
+                    .init("list", 2, "4.0.0", flags: "admin noscript", tips: "nondeterministic_output_order", "An empty list."),
+                ]),
+            .init("lolwut", -1, "5.0.0", flags: "readonly fast", takes: "[VERSION version:integer]", "The node's version."),
             .init(
                 "time", 1, "2.6.0", flags: "loading stale fast", tips: "nondeterministic_output", "The time of day of the node."),
             .init(
@@ -65,6 +87,10 @@ extension CommandPage {
                 "latency", -2, "2.8.13", "When something took long at this node.",
                 beneath: [
                     .init("help", 2, "2.8.13", flags: "loading stale", "Lists what is beneath it."),
+                    .init(
+                        "histogram", -2, "7.0.0", flags: "admin noscript loading stale",
+                        tips: "nondeterministic_output request_policy:all_nodes response_policy:special", takes: "[command...]",
+                        "An empty map: Torc keeps no histogram for each command."),
                     .init(
                         "history", 3, "2.8.13", flags: "admin noscript loading stale",
                         tips: "nondeterministic_output request_policy:all_nodes response_policy:special", takes: "event",
@@ -133,6 +159,9 @@ extension CommandPage {
                         "links", 2, "7.0.0", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",
                         "To which nodes this one is connected."),
                     .init("myid", 2, "3.0.0", flags: "stale", "What this node is called in the cluster."),
+                    .init(
+                        "myshardid", 2, "7.2.0", flags: "loading stale", tips: "nondeterministic_output",
+                        "The id of this node's shard, which is the node's id."),
                     .init(
                         "nodes", 2, "3.0.0", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",
                         "The nodes, and what each leads."),

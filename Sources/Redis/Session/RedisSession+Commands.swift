@@ -118,11 +118,15 @@ extension RedisSession {
     }
 
     static func wait(_ command: RESPCommand) throws(RedisFault) -> Step {
-        let replicas = try command.integer(1)
-        guard let timeout = command.slice(2).integer else {
+        .wait(replicas: try command.integer(1), patience: try patience(command.slice(2)))
+    }
+
+    /// Parses the timeout of WAIT or WAITAOF. Nil if there is none.
+    static func patience(_ argument: ArraySlice<UInt8>) throws(RedisFault) -> Duration? {
+        guard let timeout = argument.integer else {
             throw RedisFault("ERR timeout is not an integer or out of range")
         }
         guard timeout >= 0 else { throw RedisFault("ERR timeout is negative") }
-        return .wait(replicas: replicas, patience: timeout == 0 ? nil : .milliseconds(timeout))
+        return timeout == 0 ? nil : .milliseconds(timeout)
     }
 }

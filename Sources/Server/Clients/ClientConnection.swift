@@ -104,6 +104,8 @@ final class ClientConnection {
 
     func close() { stream.close() }
 
+    func setKeepAlive(seconds: Int) { stream.setKeepAlive(seconds: seconds) }
+
     var isOpen: Bool { stream.isOpen }
     /// True while the socket is not read.
     var isPaused: Bool { phase == .paused }
@@ -121,6 +123,7 @@ final class ClientConnection {
     private func onRead(_ bytes: UnsafeRawBufferPointer) {
         guard phase == .serving || phase == .late || phase == .waiting else { return }
         lastRead = clients.loop.turnTime
+        clients.traffic.noteRead(bytes.count)
         bytesAhead += bytes.count
         conversation.append(bytes)
         switch phase {
@@ -265,6 +268,7 @@ final class ClientConnection {
     }
 
     private func write(_ output: Output) {
+        clients.traffic.noteWrite(output.count)
         output.forEachPiece(bytes: { stream.write($0) }, shared: { stream.write(shared: $0) })
         countUnread()
     }
@@ -278,6 +282,7 @@ final class ClientConnection {
     /// - Precondition: no answer waits that is to come before.
     func write(unasked bytes: [UInt8]) {
         guard isListening else { return }
+        clients.traffic.noteWrite(bytes.count)
         stream.write(bytes)
         countUnread()
     }

@@ -54,6 +54,7 @@ final class Clients {
     var onWarning: ((String) -> Void)?
     /// Clients that were turned away because there were as many as there may be.
     private(set) var refusedCount: UInt64 = 0
+    var traffic: ClientTraffic = ClientTraffic()
 
     private let parser = JSONRequestParser()
     /// Connections with something to do at the end of the turn.
@@ -87,6 +88,7 @@ final class Clients {
 
     deinit {
         access.close()
+        redis.idleClients.close()
         nextTurn?.close()
         watch?.close()
     }
@@ -104,6 +106,7 @@ final class Clients {
         let (place, firstSequence) = places.take()
         let connection = ClientConnection(stream, clients: self, place: place, conversation(kind, place, firstSequence))
         places.fill(place, with: connection)
+        if kind == .resp { redis.idleClients.onAdmitted(connection) }
         connection.start(firstBytes: firstBytes)
     }
 
@@ -169,6 +172,7 @@ final class Clients {
         willHandOver = {}
         redis.ring = nil
         redis.channels.router = nil
+        redis.idleClients.close()
         nextTurn?.close()
         nextTurn = nil
         watch?.close()

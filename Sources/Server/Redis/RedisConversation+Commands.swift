@@ -83,8 +83,9 @@ extension RedisConversation {
 
     /// A command of the node in a transaction; those that take questions to slots are not queued.
     func serve(_ command: RESPCommand, _ writer: inout RESPWriter) {
-        guard case .node(let kind)? = CommandTable.find(command.slice(0))?.kind else { return }
+        guard case .node(let kind)? = CommandTable.find(command)?.kind else { return }
         do throws(RedisFault) {
+            if kind == .waitForSync { return try clients.redis.writeSyncState(command, of: self, &writer) }
             switch try clients.redis.take(kind, command, of: self, &writer) {
             case .answered, .closing: break
             case .job: throw RedisFault("ERR Command not allowed inside a transaction")

@@ -77,6 +77,8 @@ final class RedisConversation: Conversation {
     var shedUntil: UInt64 = 0
     /// True once a command that `isWork` has been taken up. Plain commands set `hasRead` instead.
     var hasSentWork: Bool = false
+    /// The loop time before which `IdleClients` does not count it as idle; 0 until the first check.
+    var busyUntil: UInt64 = 0
 
     init(clients: Clients, place: Int, firstSequence: UInt64) {
         self.clients = clients

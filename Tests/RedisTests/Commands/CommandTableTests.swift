@@ -147,8 +147,8 @@ final class CommandTableTests: XCTestCase {
         try client.check([
             ("NOSUCH a", "-ERR unknown command 'NOSUCH', with args beginning with: 'a' "),
             (
-                "LOLWUT a",
-                "-ERR unknown command 'LOLWUT', with args beginning with: 'a' (Torc draws nothing\(manual)"
+                "SHUTDOWN a",
+                "-ERR unknown command 'SHUTDOWN', with args beginning with: 'a' (a node of Torc is ended by a signal\(manual)"
             ),
             ("JSON.SET a", "-ERR unknown command 'JSON.SET', with args beginning with: 'a' (Torc loads no modules\(manual)"),
 

@@ -25,7 +25,7 @@ extension RedisConversation {
         guard !session.hasRejected else { return }
         if diagnosis.isMonitored { show(command) }
         // What is only queued is not done yet, and what waits is meant to take long.
-        guard let since, session.queuedCommands <= 0, !(hasJob && command.slice(0).means("wait")), job?.series?.mayWait != true
+        guard let since, session.queuedCommands <= 0, !(hasJob && command.waitsForCopies), job?.series?.mayWait != true
         else { return }
         // So is a login, and anybody could fill the log with those.
         guard !hasJob || clients.access.tries[place] == nil else { return }
@@ -95,4 +95,8 @@ extension RedisConversation {
         clients.redis.publish(
             monitorLine: "\(time / 1_000).\(fraction)000 [\(session.database.number) \(address)]\(command.quoted)")
     }
+}
+
+extension RESPCommand {
+    fileprivate var waitsForCopies: Bool { slice(0).means("wait") || slice(0).means("waitaof") }
 }

@@ -33,10 +33,10 @@ final class WaitJob: RedisJob {
     private var isAsking: Bool = false
     private weak var conversation: RedisConversation?
 
-    init(_ wanted: Int64, _ patience: Duration?) {
+    init(_ wanted: Int64, _ patience: Duration?, goOn: ((Int64) -> Void)? = nil) {
         self.wanted = wanted
         self.patience = min(patience ?? Self.patienceMax, Self.patienceMax)
-        goOn = nil
+        self.goOn = goOn
     }
 
     init(before goOn: @escaping (Int64) -> Void) {

@@ -1,4 +1,4 @@
-/// Commands in a second, over the time since somebody last asked: nothing is measured while nobody does.
+/// Commands or bytes in a second, over the time since somebody last asked: nothing is measured while nobody does.
 struct CommandRate {
     private static let spanMin = Duration.milliseconds(100)
 
@@ -6,7 +6,7 @@ struct CommandRate {
     private var before: UInt64 = 0
     private var latest: UInt64 = 0
 
-    /// - Parameter total: commands up to now.
+    /// - Parameter total: the count up to now.
     mutating func update(_ total: UInt64) -> UInt64 {
         let now = ContinuousClock.now
         let span = now - since

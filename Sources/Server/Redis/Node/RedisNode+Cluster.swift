@@ -13,7 +13,7 @@ extension RedisNode {
         case ("shards", 2): writeShards(ring, &writer)
         case ("nodes", 2): writer.text(lines(ring))
         case ("info", 2): writer.text(summary(ring))
-        case ("myid", 2): writer.bulk(ring.member.clusterID)
+        case ("myid", 2), ("myshardid", 2): writer.bulk(ring.member.clusterID)
         case ("links", 2): writeLinks(ring, &writer)
         case ("keyslot", 3): writer.integer(Slot(key: command[2]).index)
         case ("countkeysinslot", 3): return .job(SlotKeysJob(try slot(command), countMax: nil))

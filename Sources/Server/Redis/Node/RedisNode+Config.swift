@@ -7,9 +7,15 @@ import TorcWire
 
 /// CONFIG: settings under Redis's names where it has them, and Torc's own.
 extension RedisNode {
-    /// Settings of the logs that are answered for the whole ring: a change goes to the other nodes too.
-    private static let logSettings: Set<String> = [
-        "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "acllog-max-len",
+    /// Settings that each node keeps in memory. A change goes to the other nodes too.
+    private static let forwardedSettings: Set<String> = [
+        "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "acllog-max-len", "timeout", "tcp-keepalive",
+    ]
+
+    /// Settings of Redis that libraries and tools read, with the values that describe Torc.
+    private static let fixedSettings: [(name: String, value: String)] = [
+        ("latency-tracking", "no"), ("enable-module-command", "no"), ("cluster-require-full-coverage", "no"),
+        ("activedefrag", "no"), ("daemonize", "no"), ("io-threads", "1"), ("replicaof", ""), ("slaveof", ""), ("aclfile", ""),
     ]
 
     private var parameters: [(name: String, value: String)] {
@@ -25,8 +31,10 @@ extension RedisNode {
             ("databases", "\(Database.count)"), ("save", ""),
             ("requirepass", ""), ("acllog-max-len", "\(clients?.access.log.length ?? 0)"),
             ("acl-pubsub-default", "resetchannels"),
-            ("timeout", "0"), ("tcp-keepalive", "60"), ("enable-debug-command", allowsDebug ? "yes" : "no"),
+            ("timeout", "\(idleClients.timeoutSeconds)"), ("tcp-keepalive", "\(idleClients.keepAliveSeconds)"),
+            ("enable-debug-command", allowsDebug ? "yes" : "no"),
         ]
+        parameters += Self.fixedSettings
         return parameters.sorted { $0.name < $1.name }
     }
 
@@ -86,7 +94,7 @@ extension RedisNode {
                 passwordRule = value.isEmpty ? Array("nopass".utf8) : [UInt8(ascii: ">")] + value
                 continue
             }
-            if Self.logSettings.contains(name), answersForRing { forPeers += [command[index], command[index + 1]] }
+            if Self.forwardedSettings.contains(name), answersForRing { forPeers += [command[index], command[index + 1]] }
             // Many clients set what they rely on.
             if present.utf8.elementsEqual(value) { continue }
             guard let wish = try sharedChange(of: name, to: value) else {
@@ -140,7 +148,7 @@ extension RedisNode {
         if command.count == 2, command.slice(1).means("resetstat") { evictedKeysBefore = ownEvictedKeys }
         for index in stride(from: 2, to: command.count - 1, by: 2) {
             let name: String = command.slice(index).text.lowercased()
-            if Self.logSettings.contains(name) { try change(of: name, to: command.slice(index + 1))() }
+            if Self.forwardedSettings.contains(name) { try change(of: name, to: command.slice(index + 1))() }
         }
         updateTakesPlain()
     }
@@ -174,6 +182,13 @@ extension RedisNode {
             return { set(self.diagnosis, number) }
         }
         switch name {
+        case "timeout", "tcp-keepalive":
+            guard let number = value.integer else { throw .setting(name, "argument couldn't be parsed into an integer") }
+            guard (0...Int64(Int32.max)).contains(number) else {
+                throw .setting(name, "argument must be between 0 and \(Int32.max) inclusive")
+            }
+            if name == "timeout" { return { self.idleClients.setTimeout(seconds: Int(number), for: self.clients) } }
+            return { self.idleClients.setKeepAlive(seconds: Int(number), for: self.clients) }
         case "cluster-redirect":
             guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
             guard value.means("no") || clients?.layout != .single else { throw .setting(name, "database 0 is in one slot") }

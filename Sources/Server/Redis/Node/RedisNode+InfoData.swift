@@ -16,7 +16,8 @@ extension RedisNode {
 
         return amount("used_memory", used) + amount("used_memory_rss", resident) + amount("used_memory_peak", peak) + [
             ("used_memory_peak_perc", share(used, peak)), ("used_memory_overhead", "\(used - data)"),
-            ("used_memory_startup", "0"), ("used_memory_dataset", "\(data)"), ("used_memory_dataset_perc", share(data, used)),
+            ("used_memory_startup", "\(startupBytes)"), ("used_memory_dataset", "\(data)"),
+            ("used_memory_dataset_perc", share(data, used)),
             ("allocator_allocated", "\(used)"), ("allocator_active", "\(used)"), ("allocator_resident", "\(used)"),
         ] + amount("total_system_memory", Process.machineBytes) + scriptFields
             + none([
@@ -54,15 +55,12 @@ extension RedisNode {
 
     /// Whatever is acknowledged is in the log; nothing is ever saved besides.
     func persistenceFields() -> [(String, String)] {
-        let hasLog = parameter("appendonly") == "yes" ? "1" : "0"
-        let (time, uptime) = ((clients?.loop.walltime ?? 0) / 1_000, UInt64((ContinuousClock.now - begin).components.seconds))
-        // The clock may stand near its beginning.
-        let start = time - min(time, uptime)
+        let hasLog: String = isOnDisk ? "1" : "0"
         return [
             ("loading", "0"), ("async_loading", "0"), ("current_cow_peak", "0"), ("current_cow_size", "0"),
             ("current_cow_size_age", "0"), ("current_fork_perc", "0.00"), ("current_save_keys_processed", "0"),
             ("current_save_keys_total", "0"), ("rdb_changes_since_last_save", "0"), ("rdb_bgsave_in_progress", "0"),
-            ("rdb_last_save_time", "\(start)"), ("rdb_last_bgsave_status", "ok"), ("rdb_last_bgsave_time_sec", "-1"),
+            ("rdb_last_save_time", "\(lastSaveSeconds)"), ("rdb_last_bgsave_status", "ok"), ("rdb_last_bgsave_time_sec", "-1"),
             ("rdb_current_bgsave_time_sec", "-1"), ("rdb_saves", "0"), ("rdb_last_cow_size", "0"),
             ("rdb_last_load_keys_expired", "0"), ("rdb_last_load_keys_loaded", "0"), ("aof_enabled", hasLog),
             ("aof_rewrite_in_progress", "0"), ("aof_rewrite_scheduled", "0"), ("aof_last_rewrite_time_sec", "-1"),
@@ -75,7 +73,7 @@ extension RedisNode {
     func statisticFields() -> [(String, String)] {
         let missing = [
             "total_net_repl_input_bytes", "total_net_repl_output_bytes", "instantaneous_input_repl_kbps",
-            "instantaneous_output_repl_kbps", "dump_payload_sanitizations", "total_reads_processed", "total_writes_processed",
+            "instantaneous_output_repl_kbps", "dump_payload_sanitizations",
             "io_threaded_reads_processed", "io_threaded_writes_processed", "reply_buffer_shrinks", "reply_buffer_expands",
             "sync_full", "sync_partial_ok", "sync_partial_err", "expired_stale_perc", "expired_time_cap_reached_count",
             "expire_cycle_cpu_milliseconds", "evicted_clients", "total_eviction_exceeded_time",
@@ -87,14 +85,25 @@ extension RedisNode {
         ]
         return [
             ("total_connections_received", "\(connections)"), ("total_commands_processed", "\(counters.total)"),
-            ("instantaneous_ops_per_sec", "\(rate.update(counters.total))"), ("total_net_input_bytes", "0"),
-            ("total_net_output_bytes", "0"), ("instantaneous_input_kbps", "0.00"), ("instantaneous_output_kbps", "0.00"),
+            ("instantaneous_ops_per_sec", "\(rate.update(counters.total))"),
             ("rejected_connections", "\(clients?.refusedCount ?? 0)"),
             ("expired_keys", "\((ring?.expiredKeys ?? 0) &- expiredKeysBefore)"),
             ("evicted_keys", "\(evictedKeys)"),
             ("keyspace_hits", "\(counters.hits)"), ("keyspace_misses", "\(counters.misses)"),
             ("total_error_replies", "\(counters.errors.total)"),
-        ] + none(missing)
+        ] + trafficFields + none(missing)
+    }
+
+    private var trafficFields: [(String, String)] {
+        let traffic: ClientTraffic = clients?.traffic ?? ClientTraffic()
+        let input: UInt64 = inputRate.update(UInt64(clamping: traffic.inputBytes))
+        let output: UInt64 = outputRate.update(UInt64(clamping: traffic.outputBytes))
+        return [
+            ("total_net_input_bytes", "\(traffic.inputBytes)"), ("total_net_output_bytes", "\(traffic.outputBytes)"),
+            ("instantaneous_input_kbps", decimal(Double(input) / 1_024)),
+            ("instantaneous_output_kbps", decimal(Double(output) / 1_024)),
+            ("total_reads_processed", "\(traffic.reads)"), ("total_writes_processed", "\(traffic.writes)"),
+        ]
     }
 
     func commandFields() -> [(String, String)] {

@@ -38,6 +38,11 @@ final class RedisNode {
     var places = PlaceMemory()
     var counters = CommandCounters()
     var rate = CommandRate()
+    var inputRate: CommandRate = CommandRate()
+    var outputRate: CommandRate = CommandRate()
+    let idleClients: IdleClients = IdleClients()
+    /// The resident memory of the process before it served a client.
+    let startupBytes: UInt64 = UInt64(TorcUV.Process.residentBytes)
     let earlyWrites: EarlyWrites = EarlyWrites()
     let channels = Channels()
     let diagnosis = Diagnosis()
@@ -49,6 +54,11 @@ final class RedisNode {
     private(set) var expiredKeysBefore: UInt64 = 0
     var evictedKeysBefore: UInt64 = 0
     let begin = ContinuousClock.now
+    /// The Unix time of `begin`. It is computed once, since a LASTSAVE that changed would announce a save.
+    private(set) lazy var startSeconds: UInt64 = {
+        let now: UInt64 = (clients?.loop.walltime ?? 0) / 1_000
+        return now - min(now, UInt64((ContinuousClock.now - begin).components.seconds))
+    }()
 
     let runner = CommandRunner()
     let scripts: ScriptCache
@@ -89,6 +99,7 @@ final class RedisNode {
 
     func resetCounters() {
         counters = CommandCounters()
+        clients?.traffic = ClientTraffic()
         idsBefore = ids.count
         expiredKeysBefore = ring?.expiredKeys ?? 0
         evictedKeysBefore = ownEvictedKeys
@@ -131,6 +142,16 @@ final class RedisNode {
         case .publish(let kind): try publish(kind, command, &writer)
         case .pubSub: try takePubSub(command, &writer)
         case .monitor: takeMonitor(of: conversation, &writer)
+        case .save, .backgroundSave: try takeSave(kind, command, &writer)
+        case .lastSave: writer.integer(Int64(clamping: lastSaveSeconds))
+        case .waitForSync: return try takeSyncWait(command, of: conversation, &writer)
+        case .module: writer.array(0)
+        case .memory: if command.slice(1).means("stats") { writeMemoryFigures(&writer) } else { writer.text(memoryReport) }
+        case .lolwut:
+            if command.count > 2, command.slice(1).means("version") { _ = try command.integer(2) }
+            writer.text("Torc \(NodeOptions.version), Redis ver. \(RedisVersion.text)\n")
+        // As Redis with `latency-tracking no`.
+        case .latency where command.slice(1).means("histogram"): writer.map(0)
         case .slowLog, .latency: throw .unknownForm(command.slice(1), of: command.nameText.uppercased())
         case .debug: try takeDebug(command, &writer)
         }

@@ -1,0 +1,17 @@
+/// What the node has read from its clients and sent to them, in all protocols and without the overhead of TLS.
+struct ClientTraffic {
+    private(set) var inputBytes: Int = 0
+    private(set) var outputBytes: Int = 0
+    private(set) var reads: Int = 0
+    private(set) var writes: Int = 0
+
+    mutating func noteRead(_ bytes: Int) {
+        inputBytes &+= bytes
+        reads &+= 1
+    }
+
+    mutating func noteWrite(_ bytes: Int) {
+        outputBytes &+= bytes
+        if bytes > 0 { writes &+= 1 }
+    }
+}
