@@ -5,6 +5,6 @@ package enum Handlers {
         ExpiryCommands.table, ObjectCommands.table, HashCommands.table, ListCommands.table, SetCommands.table,
         SortedSetCommands.table, StreamCommands.table,
         GeoCommands.table, HyperLogLogCommands.table, BitFieldCommands.table, BitOperation.table, CommonSubsequence.table,
-        Sort.table, ComparingCommands.table, SerializationCommands.table,
+        Sort.table, ComparingCommands.table, SerializationCommands.table, FieldCommands.table,
     ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
 }

@@ -17,6 +17,10 @@ package protocol ProcedureRunner: AnyObject {
     /// Changes a string as the command of the same meaning does, and keeps its expiry. Changes nothing if it throws.
     func edit(_ entry: DraftEntry, in draft: Draft, by action: Write.Action) throws(OperationFault) -> WriteResult
 
+    /// Removes up to `countMax` expired fields of a hash, and the key with its last field.
+    /// - Returns: how many it has removed; nil if the hash is damaged, and then nothing has changed.
+    func removeExpiredFields(of entry: DraftEntry, in draft: Draft, countMax: Int) -> Int?
+
     /// The names of the keys that the procedure's commands and scripts declare.
     func declaredNames(of procedure: Procedure) -> [[UInt8]]
 }

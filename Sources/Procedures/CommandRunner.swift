@@ -55,9 +55,17 @@ package final class CommandRunner: ProcedureRunner {
     }
 
     package func edit(_ entry: DraftEntry, in draft: Draft, by action: Write.Action) throws(OperationFault) -> WriteResult {
+        try context(on: draft).edit(entry, by: action)
+    }
+
+    package func removeExpiredFields(of entry: DraftEntry, in draft: Draft, countMax: Int) -> Int? {
+        context(on: draft).removeExpiredFields(of: entry, countMax: countMax)
+    }
+
+    private func context(on draft: Draft) -> Context {
         let context: Context = editing.flatMap { $0.draft === draft ? $0 : nil } ?? Context(on: draft)
         editing = context
-        return try context.edit(entry, by: action)
+        return context
     }
 
     private func run(on view: any SlotView) -> ProcedureRun {

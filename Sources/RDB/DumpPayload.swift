@@ -11,10 +11,13 @@ package enum DumpPayload {
     /// Stands before the text of each library in a payload of FUNCTION DUMP.
     private static let libraryOpcode: UInt8 = 245
 
-    package static func encode(_ value: RDBValue) -> [UInt8] { encode { $0.write(value) } }
+    package static func encode(_ value: RDBValue) -> [UInt8] {
+        let version: UInt16 = if case .expiringHash = value { RDBVersion.withFieldExpiry } else { RDBVersion.written }
+        return encode(version: version) { $0.write(value) }
+    }
 
     package static func encode(libraries: [[UInt8]]) -> [UInt8] {
-        encode { writer in
+        encode(version: RDBVersion.written) { writer in
             for text in libraries {
                 writer.bytes.append(libraryOpcode)
                 writer.write(string: text)
@@ -22,10 +25,10 @@ package enum DumpPayload {
         }
     }
 
-    private static func encode(with write: (inout RDBWriter) -> Void) -> [UInt8] {
+    private static func encode(version: UInt16, with write: (inout RDBWriter) -> Void) -> [UInt8] {
         var writer: RDBWriter = RDBWriter()
         write(&writer)
-        writer.bytes.append(littleEndian: RDBVersion.written)
+        writer.bytes.append(littleEndian: version)
         writer.bytes.append(littleEndian: writer.bytes.withUnsafeBytes(CRC64.checksum))
         return writer.bytes
     }

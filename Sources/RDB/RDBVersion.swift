@@ -2,6 +2,8 @@
 struct RDBVersion {
     /// Redis 7.0. It is the oldest version that holds a stream's counters.
     static let written: UInt16 = 10
+    /// Redis 7.4. It is the oldest version that holds the expiries of hash fields.
+    static let withFieldExpiry: UInt16 = 12
     /// Valkey 9. Earlier releases of Valkey write 11.
     private static let valkey: UInt16 = 80
 

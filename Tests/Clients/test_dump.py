@@ -193,13 +193,12 @@ class Dumps(unittest.TestCase):
         events = [tree(message)[1][2][1] for message in exchange([Errand(listener.link, [], 5)], 10)[0]]
         self.assertEqual(events, [b'new', b'restore', b'new', b'restore', b'del'])
 
-    def test_expiry_of_hash_fields_is_refused_by_name(self):
+    def test_a_hash_whose_fields_no_longer_expire_is_restored(self):
         torc = self.torc()
         for name, value in ('redis', 'short'), ('redis', 'long' * 20), ('valkey', 'short'):
             source, key = self.client(server(name).address), name + value
             source.must('HSET', key, 'stays', value, 'goes', value)
             source.must('HEXPIRE', key, 1000, 'FIELDS', 1, 'goes')
-            self.assertIn(b'hash fields with an expiry', torc('RESTORE', key, 0, source.must('DUMP', key))[1])
             source.must('HPERSIST', key, 'FIELDS', 1, 'goes')
             self.copy(key, source, torc)
 

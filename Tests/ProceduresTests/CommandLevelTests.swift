@@ -33,6 +33,10 @@ final class CommandLevelTests: XCTestCase {
         let lines = [
             "set n a ifeq b", "set n a ifdne b", "delex n", "delifeq n a", "digest n", "increx n", "msetex 1 n a",
             "xdelex n ids 1 1", "xackdel n g ids 1 1", "xread streams n +", "zrank n a withscore", "hscan h{n} 0 novalues",
+            "hexpire h{n} 9 fields 1 f", "hpexpire h{n} 9 fields 1 f", "hexpireat h{n} 9 fields 1 f",
+            "hpexpireat h{n} 9 fields 1 f", "httl h{n} fields 1 f", "hpttl h{n} fields 1 f", "hexpiretime h{n} fields 1 f",
+            "hpexpiretime h{n} fields 1 f", "hpersist h{n} fields 1 f", "hgetex h{n} fields 1 f", "hsetex h{n} fields 1 f v",
+            "hgetdel h{n} fields 1 f",
         ]
         for (line, level) in lines.flatMap({ [($0, FeatureLevel.four), ($0, .five)] }) {
             let (runner, view) = (CommandRunner(), DictionaryView())

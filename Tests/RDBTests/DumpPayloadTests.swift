@@ -45,17 +45,25 @@ final class DumpPayloadTests: XCTestCase {
     }
 
     func test_decode_whatTorcCannotHold_isRefusedByName() {
-        let expiry = "hash fields with an expiry"
         let cases: [(body: String, version: UInt16, name: String)] = [
-            ("16 01 05 01 'a' 01 'b'", 12, expiry), ("18 \(Samples.time) 01 01 01 'a' 01 'b'", 12, expiry),
-            ("19 \(Samples.time) \(Samples.triple.replacing("00 01 ff", with: "05 01 ff"))", 12, expiry),
-            ("16 01 01 'a' 01 'b' \(Samples.time)", 80, expiry), ("1c 00", 14, "arrays"), ("63", 14, "values of RDB type 99"),
+            ("1c 00", 14, "arrays"), ("63", 14, "values of RDB type 99"),
             ("07 81 45e25238df912c03", 12, "values of the module type ReJSON-RL"),
             ("17 \(Samples.triple)", 80, "values of RDB type 23"),
         ]
         for (body, version, name) in cases {
             XCTAssertEqual(decode(sealed(bytes(body), version: version)), .failure(.unsupported(name)), body)
         }
+    }
+
+    func test_decode_hashWithExpiries_hasTheirTimes() {
+        let expected = RDBValue.expiringHash(strings("a", "b"), expiries: [5])
+        let cases: [(body: String, version: UInt16)] = [
+            ("16 01 05 01 'a' 01 'b'", 12), ("18 0400000000000000 01 02 01 'a' 01 'b'", 12),
+            ("19 \(Samples.time) \(Samples.triple.replacing("00 01 ff", with: "05 01 ff"))", 12),
+            ("16 01 01 'a' 01 'b' 0500000000000000", 80),
+        ]
+        for (body, version) in cases { XCTAssertEqual(decode(sealed(bytes(body), version: version)), .success(expected), body) }
+        XCTAssertEqual(decode(DumpPayload.encode(expected)), .success(expected))
         let withoutExpiry = sealed(bytes("16 01 01 'a' 01 'b' ffffffffffffffff"), version: 80)
         XCTAssertEqual(decode(withoutExpiry), .success(.hash(strings("a", "b"))))
     }

@@ -10,9 +10,9 @@ enum HashCommands {
         "hsetnx": setIfMissing, "hdel": delete, "hincrby": addInteger, "hincrbyfloat": addDecimal,
         "hget": { context throws(RedisFault) in context.reply(element: try hash(context)?.value(of: context[2])) },
         "hexists": { context throws(RedisFault) in
-            context.reply(flag: try hash(context)?.fields.find(context[2]).isFound ?? false)
+            context.reply(flag: try hash(context)?.find(context[2]).isFound ?? false)
         },
-        "hlen": { context throws(RedisFault) in context.reply.integer(try hash(context)?.count ?? 0) },
+        "hlen": { context throws(RedisFault) in context.reply.integer(try hash(context)?.liveCount ?? 0) },
         "hgetall": { context throws(RedisFault) in try all(context, fields: true, values: true) },
         "hkeys": { context throws(RedisFault) in try all(context, fields: true, values: false) },
         "hvals": { context throws(RedisFault) in try all(context, fields: false, values: true) },
@@ -29,22 +29,22 @@ enum HashCommands {
         let hash = try Hash(orNewAt: context.key(1), in: context)
         for index in 2..<context.count { try hash.prepare(forLength: context[index].count) }
         var added = 0
-        for index in stride(from: 2, to: context.count, by: 2) where try hash.set(context[index], to: context[index + 1]) {
-            added += 1
+        for index in stride(from: 2, to: context.count, by: 2) {
+            if try hash.set(context[index], to: context[index + 1]) { added += 1 } else { try hash.persist(context[index]) }
         }
         hash.head.note(.hset)
         return added
     }
 
     private static func setIfMissing(_ context: Context) throws(RedisFault) {
-        let isThere = try hash(context)?.fields.find(context[2]).isFound ?? false
+        let isThere = try hash(context)?.find(context[2]).isFound ?? false
         context.reply.integer(isThere ? 0 : try set(context, named: "hsetnx"))
     }
 
     private static func delete(_ context: Context) throws(RedisFault) {
-        guard let hash = try hash(context) else { return context.reply.integer(0) }
+        guard let hash = try Hash(toChangeAt: context.key(1), in: context) else { return context.reply.integer(0) }
         var removed = 0
-        for index in 2..<context.count where try hash.fields.remove(context[index]) { removed += 1 }
+        for index in 2..<context.count where try hash.remove(context[index]) { removed += 1 }
         if removed > 0 { hash.head.didRemove(.hdel, leaving: try hash.count) }
         context.reply.integer(removed)
     }
@@ -84,15 +84,24 @@ enum HashCommands {
     }
 
     private static func valueLength(_ context: Context) throws(RedisFault) {
-        guard let place = try hash(context)?.fields.find(context[2]), place.isFound else { return context.reply.integer(0) }
+        guard let place = try hash(context)?.find(context[2]), place.isFound else { return context.reply.integer(0) }
         context.reply.integer(try place.item.valueCount)
     }
 
     private static func all(_ context: Context, fields: Bool, values: Bool) throws(RedisFault) {
-        let hash = try hash(context)
-        let count = try hash?.count ?? 0
+        let hash = try Hash(storedAt: context.key(1), in: context)
+        // Later pieces show the hash as the first did, when no field had expired. With expired fields the reply is one piece.
+        let skipsExpired: Bool = context.pieces.done == 0 && hash?.hasExpiredFields == true
+        let count = try (skipsExpired ? hash?.liveCount : hash?.count) ?? 0
         if fields && values { context.reply.map(count) } else { context.reply.array(count) }
-        guard let members = hash?.fields else { return }
+        guard let hash else { return }
+        guard !skipsExpired else {
+            return try hash.forEachLiveField { name, item throws(RedisFault) in
+                if fields { context.reply.bulk(name) }
+                if values { context.reply.bulk(try hash.tree.value(of: item)) }
+            }
+        }
+        let members: Members = hash.fields
         try context.replyInPieces(0..<count, of: members.tree) { item throws(RedisFault) in
             if fields { context.reply.bulk(try members.name(of: item)) }
             if values { context.reply.bulk(try members.tree.value(of: item)) }
@@ -102,7 +111,7 @@ enum HashCommands {
     private static func sample(_ context: Context) throws(RedisFault) {
         let sample = try Sample(context, option: "withvalues")
         guard let hash = try hash(context) else { return sample.replyNothing() }
-        try sample.reply(from: hash.tree) { item throws(RedisFault) in
+        try sample.reply(from: hash.tree, skipping: hash.expiredRanks()) { item throws(RedisFault) in
             context.reply.bulk(try hash.fields.name(of: item))
             if sample.hasValues { context.reply.bulk(try hash.tree.value(of: item)) }
         }
@@ -111,6 +120,7 @@ enum HashCommands {
     private static func scan(_ context: Context) throws(RedisFault) {
         var scan = try Scan(context)
         guard let hash = try hash(context) else { return scan.reply() }
+        if hash.hasExpiredFields { scan.skips = hash.isExpired }
         try scan.reply(from: hash.fields) { item throws(RedisFault) in try hash.tree.value(of: item) }
     }
 }

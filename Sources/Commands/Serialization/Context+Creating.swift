@@ -14,6 +14,8 @@ extension Context {
         case .list(let elements): try elements.withView { view throws(RedisFault) in try create(list: view, at: entry) }
         case .set(let members): try members.withView { view throws(RedisFault) in try create(set: view, at: entry) }
         case .hash(let pairs): try pairs.withView { view throws(RedisFault) in try create(hash: view, at: entry) }
+        case .expiringHash(let pairs, let expiries):
+            try pairs.withView { view throws(RedisFault) in try create(hash: view, expiries: expiries, at: entry) }
         case .sortedSet(let members, let scores):
             try members.withView { view throws(RedisFault) in try create(sortedSet: view, scores: scores, at: entry) }
         case .stream(let stream): try Stream(newAt: entry, in: self).fill(from: stream)
@@ -47,11 +49,15 @@ extension Context {
         }
     }
 
-    private func create(hash pairs: RDBStrings.View, at entry: DraftEntry) throws(RedisFault) {
+    /// A field whose time has passed is stored too. No command sees it, and the leader removes it.
+    private func create(hash pairs: RDBStrings.View, expiries: [UInt64] = [], at entry: DraftEntry) throws(RedisFault) {
         let hash: Hash = Hash(newAt: entry, in: self)
         for index in stride(from: 0, to: pairs.count, by: 2) {
             try spend(4)
             guard try hash.set(pairs[index], to: pairs[index + 1]) else { throw .duplicate("hash field") }
+        }
+        for (index, expiry) in expiries.enumerated() where expiry != 0 {
+            try hash.setExpiry(Timestamp(milliseconds: expiry), of: pairs[2 * index])
         }
     }
 

@@ -11,7 +11,7 @@ extension Context {
             switch entry.head?.kind {
             case .list: try List(at: entry, in: self).map(load(list:))
             case .set: try MemberSet(at: entry, in: self).map(load(set:))
-            case .hash: try Hash(at: entry, in: self).map(load(hash:))
+            case .hash: try Hash(storedAt: entry, in: self).map(load(hash:))
             case .zset: try SortedSet(at: entry, in: self).map(load(sortedSet:))
             case .stream: try Stream(at: entry, in: self).map { stream throws(RedisFault) in .stream(try stream.load()) }
             case nil: nil
@@ -33,13 +33,16 @@ extension Context {
     }
 
     private func load(hash: Hash) throws(RedisFault) -> RDBValue {
-        var pairs: RDBStrings = RDBStrings()
+        var (pairs, expiries): (RDBStrings, [UInt64]) = (RDBStrings(), [])
+        let hasExpiries: Bool = hash.head.entry.fieldExpiry != nil
         var cursor: Cursor = try hash.tree.cursor()
         while let item = try cursor.next() {
-            pairs.append(try hash.fields.name(of: item))
+            let field: Bytes = try hash.fields.name(of: item)
+            pairs.append(field)
             pairs.append(try hash.tree.value(of: item))
+            if hasExpiries { expiries.append(try hash.expiry(of: field)?.milliseconds ?? 0) }
         }
-        return .hash(pairs)
+        return hasExpiries ? .expiringHash(pairs, expiries: expiries) : .hash(pairs)
     }
 
     private func load(sortedSet: SortedSet) throws(RedisFault) -> RDBValue {

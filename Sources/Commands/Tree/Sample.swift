@@ -19,9 +19,14 @@ struct Sample {
 
     func replyNothing() { if count == nil { context.reply.null() } else { context.reply.array(0) } }
 
-    func reply(from tree: Tree, _ write: (Item) throws(RedisFault) -> Void) throws(RedisFault) {
-        let total = try tree.count
-        guard let count else { return try write(tree.item(at: context.draw(below: total))) }
+    /// - Parameter skipped: ranks that are never drawn, ascending.
+    func reply(from tree: Tree, skipping skipped: [Int] = [], _ write: (Item) throws(RedisFault) -> Void) throws(RedisFault) {
+        let total = try tree.count - skipped.count
+        guard total >= 0 else { throw .damaged }
+        func item(at rank: Int) throws(RedisFault) -> Item {
+            try tree.item(at: rank + skipped.indices.partition { index throws(RedisFault) in skipped[index] - index <= rank })
+        }
+        guard let count else { return try write(item(at: context.draw(below: total))) }
         let length = count < 0 ? -count : min(count, total)
         context.beginElements(length, paired: hasValues)
         // A shuffle of the ranks, of which only the displaced ones are kept.
@@ -36,7 +41,7 @@ struct Sample {
             }
             try context.spend(4)
             if hasValues { context.beginPair() }
-            try write(tree.item(at: rank))
+            try write(item(at: rank))
         }
     }
 }

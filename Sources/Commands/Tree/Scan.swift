@@ -13,6 +13,8 @@ struct Scan {
     private var pattern: [UInt8]?
     private var omitsValues: Bool = false
     private var found: [Bytes] = []
+    /// Whether a name is left out of the reply.
+    var skips: ((Bytes) throws(RedisFault) -> Bool)?
 
     init(_ context: Context) throws(RedisFault) {
         self.context = context
@@ -56,6 +58,7 @@ struct Scan {
             try context.spend(1 + steps + pattern.count / 32)
             guard name.isEmpty ? pattern.isEmpty : Glob.matches(pattern, Array(name)) else { return }
         }
+        if let skips, try skips(name) { return }
         found.append(name)
         if !omitsValues, let value = try value() { found.append(value) }
     }

@@ -27,9 +27,10 @@ extension Draft {
         }
     }
 
+    /// True if it writes a head that owns other entries: pages, or a `FieldTimer`.
     package var makesPages: Bool {
         var isAnyMade = !ids.isEmpty
-        forEachChanged { if $0.head?.id != nil { isAnyMade = true } }
+        forEachChanged { if let head = $0.head, head.id != nil || head.hasExpiringFields { isAnyMade = true } }
         return isAnyMade
     }
 
@@ -50,11 +51,17 @@ extension Draft {
     }
 
     private func pagesBefore(_ entry: DraftEntry) -> CollectionID? {
+        readReplaced(entry)
+        return entry.cell.pointee.pagesBefore
+    }
+
+    /// Finds out what a key owned that was replaced unread.
+    @inline(__always)
+    func readReplaced(_ entry: DraftEntry) {
         if !entry.cell.pointee.wasRead, Database(of: entry.name, in: slot) != nil {
             let state = entry.cell.pointee.state
             load(entry)
             entry.cell.pointee.state = state
         }
-        return entry.cell.pointee.pagesBefore
     }
 }

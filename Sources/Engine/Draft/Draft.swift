@@ -165,6 +165,7 @@ package final class Draft {
         entry.cell.pointee.version = version
         entry.cell.pointee.timestamp = timestamp
         entry.cell.pointee.pagesBefore = entry.head?.id
+        if let time = entry.fieldExpiry { entry.cell.pointee.timerBefore = time.milliseconds }
         if let expiry = entry.expiry, expiry <= now { entry.cell.pointee.state = DraftEntry.State(kind: .nothing) }
         if version < flushVersion { hideIfKey(entry) }
     }

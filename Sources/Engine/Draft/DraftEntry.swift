@@ -39,6 +39,8 @@ package struct DraftEntry: Equatable {
         /// Also of what has expired.
         var pagesBefore: CollectionID?
         var wasRead = false
+        /// Also of what has expired: the time of its `FieldTimer` in milliseconds, or 0 if it has none.
+        var timerBefore: UInt64 = 0
     }
 
     @usableFromInline let cell: UnsafeMutablePointer<Cell>
@@ -54,6 +56,9 @@ package struct DraftEntry: Equatable {
     }
 
     @inlinable package var head: CollectionHead? { kind == .collection ? CollectionHead(bytes) : nil }
+
+    /// When the first field of a hash expires; nil if none does.
+    @inlinable package var fieldExpiry: Timestamp? { kind == .collection ? CollectionHead.fieldExpiry(in: bytes) : nil }
 
     @inlinable package static func == (left: DraftEntry, right: DraftEntry) -> Bool { left.cell == right.cell }
 }

@@ -1,9 +1,11 @@
 /// How the entry under the key of a collection begins: all that replication and the commands on any key know of one. What follows is the
 /// matter of its type (docs/design/collections.md). It is on disk: do not change it.
 ///
-///     0    type in bits 0 to 2, encoding in bits 3 and 4, bit 7: it has pages; then, if it has:
+///     0    type in bits 0 to 2, encoding in bits 3 and 4, bit 5: fields expire, bit 7: it has pages; then, if it has:
 ///     1    their id, 12 bytes
 ///     13   what they take together, 8
+///
+/// With bit 5 the last 8 bytes of the entry are the time at which its first field expires.
 ///
 /// Invariants: the whole entry has less than `Limits.largeValueBytes`; the id stands nowhere else in it and in no page, so a copy of a
 /// collection is its entries under another id.
@@ -21,6 +23,16 @@ package struct CollectionHead: Equatable, Sendable {
     /// Nil: it is this one entry.
     package var id: CollectionID?
     package var pageBytes: UInt64
+    package var hasExpiringFields: Bool = false
+
+    @inlinable package static var expiringFieldsBit: UInt8 { 0x20 }
+
+    /// When the first field of a hash expires; nil if none does.
+    /// - Parameter value: the whole entry of a collection.
+    @inlinable package static func fieldExpiry(in value: UnsafeRawBufferPointer) -> Timestamp? {
+        guard value.count > 8, value[0] & expiringFieldsBit != 0 else { return nil }
+        return Timestamp(milliseconds: value.loadUnaligned(fromByteOffset: value.count - 8, as: UInt64.self).littleEndian)
+    }
 
     @inlinable package init(_ kind: Kind, _ encoding: Encoding = .small, id: CollectionID? = nil, pageBytes: UInt64 = 0) {
         self.kind = kind
@@ -34,6 +46,7 @@ package struct CollectionHead: Equatable, Sendable {
         guard let first = value.first, let kind = Kind(rawValue: first & 7), let encoding = Encoding(rawValue: first >> 3 & 3)
         else { return nil }
         self.init(kind, encoding)
+        hasExpiringFields = first & Self.expiringFieldsBit != 0
         guard first >= 0x80 else { return }
         guard value.count >= 21, let start = value.baseAddress else { return nil }
         id = CollectionID(at: start + 1)
@@ -44,7 +57,8 @@ package struct CollectionHead: Equatable, Sendable {
 
     /// Writes exactly `bytes` bytes.
     @inlinable package func write(to start: UnsafeMutableRawPointer) {
-        start.storeBytes(of: kind.rawValue | encoding.rawValue << 3 | (id == nil ? 0 : 0x80), as: UInt8.self)
+        let flags: UInt8 = (hasExpiringFields ? Self.expiringFieldsBit : 0) | (id == nil ? 0 : 0x80)
+        start.storeBytes(of: kind.rawValue | encoding.rawValue << 3 | flags, as: UInt8.self)
         guard let id else { return }
         id.write(to: start + 1)
         start.storeBytes(of: pageBytes.littleEndian, toByteOffset: 13, as: UInt64.self)

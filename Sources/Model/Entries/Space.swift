@@ -28,6 +28,8 @@ package enum Space: UInt8, Sendable {
     case decisions = 8
     /// The `FlushMarker` of the slot's database, if it has one.
     case flush = 10
+    /// The `FieldTimer` of each hash that has fields with an expiry.
+    case timers = 11
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -82,9 +84,8 @@ package enum Space: UInt8, Sendable {
 
     /// Only spaces with keys of clients need the long form. The ends of the others go to earlier releases, in pieces of backups.
     private static func beyondKeys(of space: Space?) -> [UInt8] {
-        [UInt8](
-            repeating: 0xFF, count: space == .database || space == .staged ? Limits.keyBytesMax + 2 : Limits.formerKeyBytesMax + 1
-        )
+        let hasKeys: Bool = space == .database || space == .staged || space == .timers
+        return [UInt8](repeating: 0xFF, count: hasKeys ? Limits.keyBytesMax + 2 : Limits.formerKeyBytesMax + 1)
     }
 }
 
@@ -96,7 +97,7 @@ extension Slot {
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
         case .replies, .pages, .garbage: true
-        case .flush, .lock, .staged, .decisions: false
+        case .flush, .lock, .staged, .decisions, .timers: false
         }
     }
 }

@@ -10,7 +10,7 @@ package struct KeyEvent: Equatable, Sendable {
         case moveTo = "move_to"
         case lpush, rpush, lpop, rpop, linsert, lset, lrem, ltrim, sortstore
         case sadd, srem, spop, sinterstore, sunionstore, sdiffstore
-        case hset, hdel, hincrby, hincrbyfloat
+        case hset, hdel, hincrby, hincrbyfloat, hexpire, hpersist, hexpired
         case zadd, zincr, zrem, zpopmin, zpopmax, zremrangebyscore, zremrangebyrank, zremrangebylex, zinterstore, zunionstore,
             zdiffstore, zrangestore, georadiusstore, geosearchstore
         case xadd, xtrim, xdel, xsetid

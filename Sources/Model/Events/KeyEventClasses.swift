@@ -58,7 +58,7 @@ package struct KeyEventClasses: OptionSet, Sendable {
         case .new: contains(.new)
         case .lpush, .rpush, .lpop, .rpop, .linsert, .lset, .lrem, .ltrim, .sortstore: contains(.list)
         case .sadd, .srem, .spop, .sinterstore, .sunionstore, .sdiffstore: contains(.set)
-        case .hset, .hdel, .hincrby, .hincrbyfloat: contains(.hash)
+        case .hset, .hdel, .hincrby, .hincrbyfloat, .hexpire, .hpersist, .hexpired: contains(.hash)
         case .zadd, .zincr, .zrem, .zpopmin, .zpopmax, .zremrangebyscore, .zremrangebyrank, .zremrangebylex, .zinterstore,
             .zunionstore, .zdiffstore, .zrangestore, .georadiusstore, .geosearchstore:
             contains(.sortedSet)

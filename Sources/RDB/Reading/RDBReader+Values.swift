@@ -7,7 +7,8 @@ extension RDBReader {
         let value: RDBValue = try value(of: type)
         switch value {
         case .string, .stream: break
-        case .list(let strings), .set(let strings), .hash(let strings), .sortedSet(let strings, _):
+        case .list(let strings), .set(let strings), .hash(let strings), .expiringHash(let strings, _),
+            .sortedSet(let strings, _):
             guard strings.count > 0 else { throw .damaged("a collection is empty") }
         }
         return value

@@ -8,6 +8,8 @@ package enum RDBValue: Equatable, Sendable {
     case set(RDBStrings)
     /// Fields and values alternate.
     case hash(RDBStrings)
+    /// For each field its expiry in Unix milliseconds, or 0 if it has none. At least one field has one.
+    case expiringHash(RDBStrings, expiries: [UInt64])
     case sortedSet(members: RDBStrings, scores: [Double])
     case stream(RDBStream)
 }

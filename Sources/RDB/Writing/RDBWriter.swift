@@ -16,6 +16,7 @@ struct RDBWriter {
         case .list(let elements): write(elements, as: .list, count: elements.count)
         case .set(let members): write(members, as: .set, count: members.count)
         case .hash(let pairs): write(pairs, as: .hash, count: pairs.count / 2)
+        case .expiringHash(let pairs, let expiries): write(pairs: pairs, expiries: expiries)
         case .sortedSet(let members, let scores): write(members: members, scores: scores)
         case .stream(let stream): write(stream: stream)
         }
@@ -50,6 +51,21 @@ struct RDBWriter {
         write(type: type)
         write(count: count)
         strings.withView { for string in $0 { write(buffer: string) } }
+    }
+
+    /// Needs `RDBVersion.withFieldExpiry`.
+    private mutating func write(pairs: RDBStrings, expiries: [UInt64]) {
+        let earliest: UInt64 = expiries.lazy.filter { $0 != 0 }.min() ?? 0
+        write(type: .expiringHash)
+        bytes.append(littleEndian: earliest)
+        write(count: expiries.count)
+        pairs.withView { pairs in
+            for (index, expiry) in expiries.enumerated() {
+                write(number: expiry == 0 ? 0 : expiry - earliest + 1)
+                write(buffer: pairs[2 * index])
+                write(buffer: pairs[2 * index + 1])
+            }
+        }
     }
 
     private mutating func write(members: RDBStrings, scores: [Double]) {

@@ -55,7 +55,10 @@ package struct CommandPage: Sendable {
     }
 
     static let collections = Array(
-        [hashes, lists, sets, sortedSets, streams, places, hyperLogLogs, bitFields, comparing, sorting, serialization].joined())
+        [
+            hashes, lists, sets, sortedSets, streams, places, hyperLogLogs, bitFields, comparing, sorting, serialization,
+            hashFields,
+        ].joined())
 
     static let all =
         strings + bitmaps + keys + server + cluster + connections + transactions + scripts + channels + users + collections

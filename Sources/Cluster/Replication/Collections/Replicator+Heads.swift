@@ -1,11 +1,12 @@
 import TorcModel
 
 /// Decides whether a write may replace a key without reading it. It may not where the key could be a collection's head, whose pages
-/// would be left without an owner.
+/// or timer would be left without an owner.
 extension Replicator {
     @inline(__always)
     func mustSeeHeads(_ replica: Replica) -> Bool {
-        replica.tally.spaces.pages > 0 || !procedures.watched.isEmpty && procedures.watched.contains(replica.slot)
+        replica.tally.spaces.pages | replica.tally.spaces.timers > 0
+            || !procedures.watched.isEmpty && procedures.watched.contains(replica.slot)
     }
 
     /// Whether no head with pages or waiters, and no flushed key, is under that key, as far as can be told without a disk.

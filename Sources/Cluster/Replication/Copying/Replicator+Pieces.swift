@@ -41,7 +41,8 @@ extension Replicator {
     /// Behind which name to go on. Replies, ids of garbage and the keys of a flushed database may be many, and none is wanted.
     private func end(of run: EntryRun, in slot: Slot) -> [UInt8]? {
         guard let name = run.lastKey, let space = Space(of: name, in: slot),
-            space == .replies || space == .garbage || space == .database && unflushedKeys(of: replica(slot)) == 0
+            space == .replies || space == .garbage || space == .timers
+                || space == .database && unflushedKeys(of: replica(slot)) == 0
         else { return run.lastKey }
         return space.end(in: slot)
     }

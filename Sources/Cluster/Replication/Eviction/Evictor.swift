@@ -275,6 +275,7 @@ final class Evictor {
         for id in victims.compactMap(\.pages) where !host.settings.has(.evictHeadsAlone) {
             changes.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil)))
         }
+        for victim in victims where victim.hasTimer { changes.append(FieldTimer.removal(for: victim.name, in: slot)) }
         host.announceEviction(of: victims, version, in: replica)
         host.enterOwn(changes.count == 1 ? .delete : .several(changes), key: victims[0].name, version, in: replica)
 

@@ -9,6 +9,7 @@ struct Victim {
     let bytes: UInt64
     let isCollection: Bool
     let pages: CollectionID?
+    let hasTimer: Bool
     let idleMilliseconds: UInt64
     /// The highest goes first. Only ranks of one policy can be compared.
     let rank: UInt64
@@ -20,6 +21,7 @@ struct Victim {
         bytes = view.storedBytes + UsageMeter.bytesPerKey
         isCollection = view.isCollection
         pages = view.isCollection ? CollectionHead(view.value)?.id : nil
+        hasTimer = view.isCollection && CollectionHead.fieldExpiry(in: view.value) != nil
         idleMilliseconds = use.idleMilliseconds
         rank =
             switch policy {

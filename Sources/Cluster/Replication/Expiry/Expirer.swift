@@ -12,6 +12,8 @@ import TorcModel
 /// entries removed, be they of one slot or of many.
 ///
 /// Cold entries take two ticks: the store fetches them in one, and they are removed in the next, before they can leave memory again.
+///
+/// A `FieldTimer` that expires is not just deleted: the host removes the expired fields of its hash, about `fieldsMax` in one tick.
 final class Expirer {
     private static let tick = Duration.milliseconds(50)
     /// Slots from which something is removed in one tick.
@@ -21,6 +23,7 @@ final class Expirer {
     private static let shareMin = 64
     /// Cold entries that are fetched at a time. Every member reads each from its disk, and clients' writes queue behind that.
     private static let fetchedMax: Int = 1_024
+    private static let fieldsMax: Int = 1_024
 
     private unowned let host: any HousekeepingHost
     private let settings: ReplicatorSettings
@@ -30,6 +33,8 @@ final class Expirer {
     private var expiries: ExpiryRound = ExpiryRound()
     /// Slots whose expired cold entries are being fetched, and how many at most. They count as `isExpiring`.
     private var fetching: [(slot: Slot, count: Int)] = []
+    /// What is left of `fieldsMax` in this tick.
+    private var fieldsLeft: Int = 0
 
     init(host: any HousekeepingHost, census: SlotCensus) {
         self.host = host
@@ -45,6 +50,7 @@ final class Expirer {
     ///   - led: the slots that this node leads.
     ///   - visit: is called about once a second with each of them whose tally `needsHousekeeping`.
     func onTick(led: SlotSet, visit: (Replica) -> Void) {
+        fieldsLeft = Self.fieldsMax
         var slots: SlotSet = led
         slots.formUnion(expiries.urgent)
         let time: Timestamp = host.wallTime
@@ -65,7 +71,7 @@ final class Expirer {
         var taken = 0
         var left = Self.entriesMax
         let turn = expiries.first(Self.slotsMax).map(host.replica)
-        for replica in turn where left > 0 {
+        for replica in turn where left > 0 && fieldsLeft > 0 {
             replica.isExpiring = false
             let share: Int = left / (turn.count - taken)
             left -= max(removeExpired(of: replica, share: share), fetchExpired(of: replica, share: share))
@@ -146,12 +152,20 @@ final class Expirer {
         guard present?.expiry == expiry.at, host.failure == nil, let version = replica.log.position.next(in: replica.epoch) else {
             return
         }
-        if let present, host.flushCollector.removeIfHidden(expiry.key, present, of: replica) { return }
-        var change = LogEntry.Change.delete
-        if let id = present?.content.head?.id, !settings.has(.expireHeadsAlone) {
-            let garbage = LogEntry.KeyedChange(key: id.name(in: .garbage, of: replica.slot), change: .set(value: [], expiry: nil))
-            change = .several([LogEntry.KeyedChange(key: expiry.key, change: .delete), garbage])
+        if Space(of: expiry.key, in: replica.slot) == .timers {
+            if fieldsLeft > 0 { fieldsLeft -= host.expireFields(timer: expiry.key, in: replica, budget: fieldsLeft) }
+            return
         }
+        if let present, host.flushCollector.removeIfHidden(expiry.key, present, of: replica) { return }
+        var owned: [LogEntry.KeyedChange] = []
+        if let id = present?.content.head?.id, !settings.has(.expireHeadsAlone) {
+            owned.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: replica.slot), change: .set(value: [], expiry: nil)))
+        }
+        if present?.content.head?.hasExpiringFields == true {
+            owned.append(FieldTimer.removal(for: expiry.key, in: replica.slot))
+        }
+        let change: LogEntry.Change =
+            owned.isEmpty ? .delete : .several([LogEntry.KeyedChange(key: expiry.key, change: .delete)] + owned)
         host.announceExpiry(of: expiry.key, isCollection: present?.isCollection == true, version, in: replica)
         host.enterOwn(change, key: expiry.key, version, in: replica)
         expiries.noteRemoval()

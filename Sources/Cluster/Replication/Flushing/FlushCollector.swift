@@ -108,9 +108,12 @@ final class FlushCollector {
     }
 
     private static func removal(of name: [UInt8], _ head: CollectionHead?, in slot: Slot) -> [LogEntry.KeyedChange] {
-        let removal: LogEntry.KeyedChange = LogEntry.KeyedChange(key: name, change: .delete)
-        guard let id = head?.id else { return [removal] }
-        return [removal, LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil))]
+        var changes: [LogEntry.KeyedChange] = [LogEntry.KeyedChange(key: name, change: .delete)]
+        if let id = head?.id {
+            changes.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil)))
+        }
+        if head?.hasExpiringFields == true { changes.append(FieldTimer.removal(for: name, in: slot)) }
+        return changes
     }
 
     /// - Parameter marker: nil removes it.

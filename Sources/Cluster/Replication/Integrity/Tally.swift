@@ -18,6 +18,8 @@ package struct Tally: Equatable, Sendable {
         package fileprivate(set) var replyBytes: UInt32 = 0
         package fileprivate(set) var pages: UInt32 = 0
         package fileprivate(set) var garbage: UInt32 = 0
+        /// All of them expire.
+        package fileprivate(set) var timers: UInt32 = 0
         package fileprivate(set) var locks: UInt16 = 0
         package fileprivate(set) var decisions: UInt16 = 0
         package fileprivate(set) var flushMarkers: UInt8 = 0
@@ -31,6 +33,7 @@ package struct Tally: Equatable, Sendable {
             case .flush: flushMarkers &+= UInt8(truncatingIfNeeded: sign)
             case .pages: pages &+= UInt32(truncatingIfNeeded: sign)
             case .garbage: garbage &+= UInt32(truncatingIfNeeded: sign)
+            case .timers: timers &+= UInt32(truncatingIfNeeded: sign)
             case .replies:
                 replies &+= UInt32(truncatingIfNeeded: sign)
                 replyBytes &+= UInt32(truncatingIfNeeded: sign &* valueBytes)
@@ -101,6 +104,7 @@ package struct Tally: Equatable, Sendable {
         sum.spaces.replies &+= other.spaces.replies
         sum.spaces.replyBytes &+= other.spaces.replyBytes
         sum.spaces.pages &+= other.spaces.pages
+        sum.spaces.timers &+= other.spaces.timers
         sum.spaces.garbage &+= other.spaces.garbage
         sum.spaces.flushMarkers &+= other.spaces.flushMarkers
         sum.spaces.locks &+= other.spaces.locks
@@ -133,8 +137,10 @@ extension Tally.Spaces: WireFormat {
         writer.pack(count: 24) { target in
             for number in [keys, expiring, replies, replyBytes, pages, garbage] { target.pack(number) }
         }
-        if locks > 0 || decisions > 0 || flushMarkers > 0 { for number in [locks, decisions] { writer.write(number) } }
-        if flushMarkers > 0 { writer.write(flushMarkers) }
+        guard locks > 0 || decisions > 0 || flushMarkers > 0 || timers > 0 else { return }
+        for number in [locks, decisions] { writer.write(number) }
+        if flushMarkers > 0 || timers > 0 { writer.write(flushMarkers) }
+        if timers > 0 { writer.write(timers) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -146,5 +152,6 @@ extension Tally.Spaces: WireFormat {
         garbage = try reader.readUInt32()
         if !reader.isAtEnd { (locks, decisions) = try (reader.readUInt16(), reader.readUInt16()) }
         if !reader.isAtEnd { flushMarkers = try reader.readUInt8() }
+        if !reader.isAtEnd { timers = try reader.readUInt32() }
     }
 }

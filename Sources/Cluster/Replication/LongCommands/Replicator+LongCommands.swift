@@ -101,6 +101,7 @@ extension Replicator {
             do throws(OperationFault) { reply = try runner.run(procedure, on: slot) } catch { return LongResult(.refused(error)) }
             guard procedure.isWrite else { return LongResult(.written(.reply(reply))) }
             if slot.draft.makesPages || gate.pass({ node.takeUnretainedValue().mustSeeHeads(own.replica) }) == true {
+                slot.draft.updateTimers()
                 slot.draft.noteGarbage()
             }
             var changes: Int = 0

@@ -14,6 +14,9 @@ protocol HousekeepingHost: PartHost {
     func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool
 
     func enterOwn(_ change: LogEntry.Change, key: [UInt8], _ version: Version, in replica: Replica)
+    /// Removes expired fields of the hash that a `FieldTimer` belongs to.
+    /// - Returns: how much of `budget` that took. A field in memory takes 1.
+    func expireFields(timer: [UInt8], in replica: Replica, budget: Int) -> Int
     /// Tells subscribers and blocked clients.
     func announceExpiry(of key: [UInt8], isCollection: Bool, _ version: Version, in replica: Replica)
 }

@@ -40,7 +40,7 @@ extension Replicator {
         let expired = all > 0 ? expiredKeys(of: replica, at: time) : (zero: 0, database: 0)
         let spaces = replica.tally.spaces
         let flushed: FlushMarker? = committedFlush(in: replica.slot)
-        let expiring = UInt64(all).less(UInt64(spaces.expiring) + UInt64(spaces.replies))
+        let expiring = UInt64(all).less(UInt64(spaces.expiring) + UInt64(spaces.replies) + UInt64(spaces.timers))
         return (
             KeyCounts(keys: replica.tally.keysOfZero.less(expired.zero), expiring: expiring.less(expired.zero)),
             KeyCounts(
@@ -77,7 +77,7 @@ extension Replicator {
             if known == 0 { continue }
             let isStale = known == nil || census.expiries.mayHaveExpired(slot, at: wallTime)
             guard left > 0 && isStale || known != nil && Database(in: slot) != nil else {
-                sum.expiring += UInt64(known ?? 0)
+                sum.expiring += UInt64(known ?? 0).less(UInt64(replicasBySlot[slot.index]?.tally.spaces.timers ?? 0))
                 continue
             }
             let replica = replica(slot)

@@ -37,7 +37,7 @@ extension Replicator {
     private var showsPendingWrites: Bool { view.isOfCopy ? has(.showPendingOnCopies) : !has(.runOnTheTable) }
 
     /// The draft is to be the slot's next write.
-    /// - Parameter findsGarbage: false if its changes name the pages that lose their heads already.
+    /// - Parameter findsGarbage: false if its changes have the timers, and name the pages that lose their heads, already.
     /// - Returns: whether this has added to its changes.
     @discardableResult
     func finishDraft(of replica: Replica, findsGarbage: Bool = true) -> Bool {
@@ -53,7 +53,9 @@ extension Replicator {
         if !procedures.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
             procedures.snapshots.keepPages(changedBy: draft) { latestEntry($0, of: replica) }
         }
-        guard findsGarbage, draft.noteGarbage() else { return changesMarker }
+        guard findsGarbage else { return changesMarker }
+        let changesTimers: Bool = draft.updateTimers()
+        guard draft.noteGarbage() else { return changesMarker || changesTimers }
         collector.note(replica.slot, behind: draft.version)
         return true
     }

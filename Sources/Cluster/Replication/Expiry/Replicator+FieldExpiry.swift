@@ -1,0 +1,31 @@
+import TorcEngine
+import TorcModel
+
+/// The leader removes expired hash fields by an ordinary write, computed behind all writes in the log. Members only apply it.
+extension Replicator {
+    /// The cost of a hash, in fields.
+    private static let costOfHash: Int = 2
+    /// Beyond the node's memory each page may be read from disk, on the loop.
+    private static let coldCostFactor: Int = 16
+    /// A damaged hash is tried again after this time, so that it does not hold up the expiries behind it.
+    private static let retryMilliseconds: UInt64 = 10_000
+
+    func expireFields(timer: [UInt8], in replica: Replica, budget: Int) -> Int {
+        guard mayDoHousekeeping(in: replica), hasRoom(replica), let version = replica.log.position.next(in: replica.epoch) else {
+            return 0
+        }
+        let factor: Int = cold.isOn ? Self.coldCostFactor : 1
+        let draft: Draft = beginDraft(version, of: replica).draft
+        let hash: DraftEntry = draft.entry(FieldTimer.owner(of: timer, in: replica.slot))
+        let removed: Int? =
+            hash.fieldExpiry == nil
+            ? 0 : procedures.runner?.removeExpiredFields(of: hash, in: draft, countMax: max(budget / factor, 1))
+        let retry: Timestamp = Timestamp(milliseconds: wallTime.milliseconds &+ Self.retryMilliseconds)
+        draft.setTimer(of: hash, to: removed == nil ? retry : hash.fieldExpiry)
+        finishDraft(of: replica)
+        let change: LogEntry.Change = draft.change
+        draft.end()
+        if failure == nil, !integrity.stopIfCorrupt(replica) { enterOwn(change, version, in: replica) }
+        return (Self.costOfHash + (removed ?? 0)) * factor
+    }
+}
