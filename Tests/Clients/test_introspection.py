@@ -23,6 +23,8 @@ SUPPORTED = sorted({name.decode() for table in (
 
 # What Redis 7.0 does not have, with the server that describes it.
 LATER = dict.fromkeys(('delifeq', 'waitaof', 'cluster|myshardid'), 'valkey')
+LATER |= dict.fromkeys(('hexpire', 'hpexpire', 'hexpireat', 'hpexpireat', 'httl', 'hpttl', 'hexpiretime', 'hpexpiretime', 'hpersist',
+                        'hgetex', 'hsetex', 'hgetdel'), 'redis')
 LATER |= dict.fromkeys(('delex', 'digest', 'increx', 'msetex', 'xackdel', 'xdelex'), 'redis')
 # Commands of Redis 7.0 with later options, which today's Redis describes.
 EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill')
@@ -350,7 +352,7 @@ class Introspection(unittest.TestCase):
         with redis.Redis(*targets.oracle().address) as r:
             others = {name.decode() for name in r.execute_command('COMMAND LIST')} - set(self.listed()[0])
         others = sorted(name.upper() for name in others)
-        self.assertGreater(len(others), 50)
+        self.assertIn('REPLICAOF', others)
         link = Link(targets.addresses()[0])
         for name in others:
             with self.subTest(name):
