@@ -14,7 +14,6 @@ from processes import Ring, until
 from test_dump import Client, pairs, sealed
 
 FAR = 4_102_444_800_000
-STARTED = int(time.time())
 NAMES = [b'a', b'b', b'c', b'd', b'', b'7', b'FIELDS']
 # For the large encoding, and for a field that overflows its leaf.
 LONG_NAMES = [b'l' * 100, b'o' * 300 + b'1', b'o' * 300 + b'2']
@@ -87,7 +86,7 @@ def comparable(words, reply):
     if step := UNORDERED.get(words[0]): return sorted(reply[1][at:at + step] for at in range(0, len(reply[1]), step))
     if not words[0].endswith((b'TTL', b'TIME')): return reply
     scale = 1000 if words[0].startswith(b'HP') else 1
-    start = STARTED * scale if words[0].endswith(b'TIME') else 0
+    start = int(time.time()) * scale if words[0].endswith(b'TIME') else 0
     return [at if at < 0 or start and at >= FAR // 1000 * scale else rounded((at - start) // scale) for at in numbers(reply[1])]
 
 
@@ -175,6 +174,7 @@ class HashFields(unittest.TestCase):
 
     def test_many_fields_go_and_leave_a_hash_of_the_former_size(self):
         client, names = self.client(), [b'field%d' % number for number in range(2_500)] + LONG_NAMES
+        client.must('DEL', 'many', 'none')
         for key in ('many', 'none'): client.must('HSET', key, b'stays' * 20, 1)
         for at in range(0, len(names), 500):
             part = names[at:at + 500]
@@ -205,6 +205,7 @@ class HashFields(unittest.TestCase):
 
     def test_a_long_reply_is_whole_while_fields_expire(self):
         client, names = self.client(database=6), [b'%0200d' % number for number in range(1_500)]
+        client.must('DEL', 'long')
         for at in range(0, len(names), 100): client.must('HSETEX', 'long', 'PX', 200 + at // 2, 'FIELDS', 100, *pairs(*[names[at:at + 100]] * 2))
         def is_empty():
             reply = values(client.must('HGETALL', 'long'))
@@ -214,6 +215,7 @@ class HashFields(unittest.TestCase):
 
     def test_renamed_copied_and_moved_hashes_lose_their_fields_on_time(self):
         client, other = self.client(database=3), self.client(database=4)
+        for each in (client, other): each.must('FLUSHDB')
         for key in ('renamed', 'copied', 'moved'): client.must('HSETEX', key, 'PXAT', FAR, 'FIELDS', 1, LONG_NAMES[1], 1)
         client.must('COPY', 'copied', 'far', 'DB', 4)
         self.assertEqual(numbers(other.must('HPEXPIRETIME', 'far', 'FIELDS', 1, LONG_NAMES[1])), [FAR])
@@ -263,9 +265,11 @@ class HashFields(unittest.TestCase):
         leader = ring.leader('db5')
         other = next(node for node in ring.nodes if node is not leader)
         client = self.client(other.address, 5)
+        client.must('DEL', 'far', 'soon')
         client.must('HSETEX', 'far', 'PXAT', FAR, 'FIELDS', 1, 'f', 1)
         client.must('HSETEX', 'soon', 'PX', 1_000, 'FIELDS', 1, 'f', 1)
         leader.end(signal.SIGKILL)
+        self.addCleanup(ring.await_settled)
         self.addCleanup(lambda: leader.start(other).await_ready())
         until(lambda: client('EXISTS', 'soon') == (':', b'0'), 30, 'the next leader has removed the field')
         self.assertEqual(numbers(client.must('HPEXPIRETIME', 'far', 'FIELDS', 1, 'f')), [FAR])
