@@ -12,6 +12,10 @@ const NAME_SIZE_MIN = 7.5;
 const COLORS_TOLD_APART = 24;
 const CELLS = 400;
 const SPARKS_MAX = 160;
+/** Names are turned by one of so many angles, since the browser renders the glyphs again for each new one. */
+const NAME_ANGLES = 72;
+/** An arc of a smaller angle is drawn with straight edges, which looks the same and is quicker. */
+const STRAIGHT_BELOW = 0.08;
 
 /** Where a part of the ring stands, from 0 to 1. */
 function angle(part) { return OPENING - TAU / 4 + part * (TAU - 2 * OPENING); }
@@ -215,14 +219,21 @@ class Ring {
     trace({begin, end}, inner, outer) {
         const {pen, radius} = this;
         pen.beginPath();
-        pen.arc(0, 0, radius * inner, begin, end);
-        pen.arc(0, 0, radius * outer, end, begin, true);
+        if (end - begin < STRAIGHT_BELOW) {
+            for (const [at, part] of [[begin, inner], [end, inner], [end, outer], [begin, outer]]) {
+                pen.lineTo(Math.cos(at) * radius * part, Math.sin(at) * radius * part);
+            }
+        } else {
+            pen.arc(0, 0, radius * inner, begin, end);
+            pen.arc(0, 0, radius * outer, end, begin, true);
+        }
         pen.closePath();
     }
 
     nameNodes() {
         const {pen} = this;
         pen.textBaseline = 'middle';
+        pen.font = `400 ${this.nameSize}px system-ui, sans-serif`;
         for (const [name, arc] of this.arcs) {
             const isUnwell = condition(arc.node) !== 'well';
             pen.globalAlpha = arc.presence * (this.focus && this.focus !== name ? 0.35 : 1);
@@ -250,12 +261,14 @@ class Ring {
     /** Where there are many: as spokes. */
     nameAlong(name, arc, isUnwell) {
         const {pen} = this, middle = (arc.begin + arc.end) / 2, isLeft = Math.cos(middle) < 0;
+        const reach = this.radius * 1.02 + 4, turn = Math.round(middle / TAU * NAME_ANGLES) / NAME_ANGLES * TAU;
         pen.save();
-        pen.rotate(isLeft ? middle + TAU / 2 : middle);
+        pen.translate(Math.cos(middle) * reach, Math.sin(middle) * reach);
+        pen.rotate(isLeft ? turn + TAU / 2 : turn);
         pen.textAlign = isLeft ? 'right' : 'left';
-        pen.font = `${isUnwell ? 600 : 400} ${this.nameSize}px system-ui, sans-serif`;
+        if (isUnwell) pen.font = `600 ${this.nameSize}px system-ui, sans-serif`;
         pen.fillStyle = isUnwell ? colors.theme[isDead(arc.node) ? 'bad' : 'busy'] : colors.theme.muted;
-        pen.fillText(this.shortName(name, this.font * 4.8), (isLeft ? -1 : 1) * (this.radius * 1.02 + 4), 0);
+        pen.fillText(this.shortName(name, this.font * 4.8), 0, 0);
         pen.restore();
     }
 
