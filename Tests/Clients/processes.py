@@ -138,9 +138,9 @@ class Server:
 
 
 def newer_oracle(name):
-    """The program of today's 'redis' or 'valkey', which scripts/setup installs. Skips the test if it is missing."""
-    program = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', '.build', name, 'bin', f'{name}-server')
-    if not os.path.exists(program): raise unittest.SkipTest(f'no {name}-server from conda-forge: install micromamba, and run scripts/setup')
+    """The program of today's 'redis' or 'valkey', or of 'redis-7.2', which scripts/setup installs. Skips the test if it is missing."""
+    program = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', '.build', name, 'bin', f'{name.split("-")[0]}-server')
+    if not os.path.exists(program): raise unittest.SkipTest(f'no {name} from conda-forge: install micromamba, and run scripts/setup')
     return os.path.normpath(program)
 
 

@@ -13,7 +13,7 @@ def oracle():
 
 @functools.cache
 def newer(name):
-    """Today's 'redis' or 'valkey': what is right for commands that came after Redis 7.0."""
+    """Today's 'redis' or 'valkey', or 'redis-7.2': what is right for commands that came after Redis 7.0."""
     return Redis(program=newer_oracle(name))
 
 

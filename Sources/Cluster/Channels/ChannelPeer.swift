@@ -10,6 +10,8 @@ final class ChannelPeer {
     static let window: UInt64 = 256 * 1024
     /// Beyond this messages are dropped, far below what would close the link (`Limits.peerOutputBytesMax`).
     static let unheardMax: UInt64 = 32 * 1024 * 1024
+    /// Changed keys are left out earlier, so that they do not take the room of messages.
+    static let unheardChangesMax: UInt64 = 8 * 1024 * 1024
     /// Half a second. In ticks, so that a pause of this node is not held against others.
     static let patience = 10
 
@@ -18,7 +20,12 @@ final class ChannelPeer {
     var knowsMonitors: Bool = false
     /// False below `FeatureLevel.five`.
     var takesLargeSizes: Bool = true
+    /// False for a gateway.
+    var mayLead: Bool = true
     var interests = TopicTable<Int>()
+    /// Whether it has asked for `Topic.changes`, and whether it is owed an `Invalidation.gap`.
+    var wantsChanges: Bool = false
+    var hasMissedChanges: Bool = false
     private(set) var said: UInt64 = 0
     private var marked: UInt64 = 0
     private(set) var heard: UInt64 = 0
@@ -33,11 +40,13 @@ final class ChannelPeer {
     var isSilent: Bool { silentTicks >= Self.patience }
     var isBehind: Bool { said - heard > Self.window && !isSilent }
     var isFull: Bool { said - heard > Self.unheardMax }
+    var hasRoomForChanges: Bool { said - heard <= Self.unheardChangesMax }
 
     /// Whether it can decode a message about this topic. A script can build a payload that is longer than any value.
     func takes(_ topic: Topic, payloadBytes: Int = 0) -> Bool {
         guard !takesLargeSizes else { return payloadBytes <= Limits.valueBytesMax }
-        return topic.name.count <= Limits.formerNameBytesMax && payloadBytes <= Limits.formerValueBytesMax
+        return topic.kind != .changes && topic.name.count <= Limits.formerNameBytesMax
+            && payloadBytes <= Limits.formerValueBytesMax
     }
 
     func subscribers(hearing channel: Topic) -> Int {

@@ -27,9 +27,12 @@ package final class ChannelRouter {
     package var onMonitoredChange: () -> Void = {}
     /// Messages that were not sent to a node because it was too far behind.
     package private(set) var dropped: UInt64 = 0
+    package private(set) lazy var changes: ChangeFeed = ChangeFeed(self)
+    /// False at a gateway.
+    var mayLead: Bool = true
     private let outbox: any Outbox
     private var own = TopicTable<Int>()
-    private var peers = NodeTable<ChannelPeer>()
+    private(set) var peers = NodeTable<ChannelPeer>()
     /// Both are bounded by the requests that clients may have open.
     private var questions = Deque<Question>()
     private var publishers = Deque<() -> Void>()
@@ -117,10 +120,14 @@ package final class ChannelRouter {
     // MARK: Inputs
 
     package func onLinkOpened(with node: NodeID, features: PeerFeatures = .own) {
-        defer { updateIsMonitored() }
+        defer {
+            updateIsMonitored()
+            changes.onLinkChanged(isLossOfLeader: false)
+        }
         let peer = ChannelPeer(node, outbox)
         peer.knowsMonitors = features.contains(.ringCommands)
         peer.takesLargeSizes = features.contains(.largeJobsAndCaches)
+        peer.mayLead = !features.contains(.isGateway)
         peers[node]?.close()
         peers[node] = peer
         if has(.forgetSubscriptions) { return }
@@ -129,15 +136,21 @@ package final class ChannelRouter {
     }
 
     package func onLinkClosed(with node: NodeID) {
+        let mayHaveLed: Bool = peers[node]?.mayLead == true
         peers[node]?.close()
         peers[node] = nil
         updateIsMonitored()
+        changes.onLinkChanged(isLossOfLeader: mayHaveLed)
         release()
     }
 
     package func onMessage(_ message: ChannelMessage, from node: NodeID) {
         guard let peer = peers[node] else { return }
         switch message {
+        case .interest(let topic, let subscribers) where topic.kind == .changes:
+            peer.wantsChanges = subscribers > 0
+            changes.onInterest(of: peer, mayLead: mayLead)
+        case .publication(let topic, let payload) where topic.kind == .changes: changes.receive(payload)
         case .interest(let topic, 0): peer.interests[topic] = nil
         case .interest(let topic, let subscribers):
             if peer.interests.size <= Self.interestBytesMax { peer.interests[topic] = Int(subscribers) }
@@ -145,6 +158,7 @@ package final class ChannelRouter {
         case .mark(let number): outbox.send(.channels(.heard(number)), to: node)
         case .heard(let number):
             peer.onHeard(number)
+            changes.onHeard(by: peer)
             expected[node] = nil
             release()
         }

@@ -5,7 +5,7 @@ package struct TopicTable<Value> {
     package typealias Item = (topic: Topic, value: Value)
 
     /// By the kind of their topics.
-    private var lists: [[Item]] = [[], [], [], []]
+    private var lists: [[Item]] = [[], [], [], [], []]
     private var places: [Topic: Int] = [:]
     /// What the sizes of its topics add up to.
     package private(set) var size = 0

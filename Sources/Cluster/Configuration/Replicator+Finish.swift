@@ -9,6 +9,7 @@ extension Replicator {
         guard !isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)
         startEmptyIfFirst(configuration, of: replica)
+        if replica.leadership != nil || configuration.primary == me { noteChangeOfLeader() }
         let closedSince = stepDown(replica, for: configuration)
         rememberPending(of: replica)
         replica.previousMembers = replica.configuration?.members ?? []

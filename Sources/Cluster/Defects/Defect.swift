@@ -162,6 +162,10 @@ package enum Defect: String, CaseIterable, Sendable {
     case confirmSubscriptionsEarly = "confirm-subscriptions-early"
     case forgetSubscriptions = "forget-subscriptions"
 
+    // Caches at clients
+    case keepCachesOverLostLinks = "keep-caches-over-lost-links"
+    case keepCachesOverFailovers = "keep-caches-over-failovers"
+
     // Gateways
     case confirmByGateways = "confirm-by-gateways"
     case rememberGateways = "remember-gateways"

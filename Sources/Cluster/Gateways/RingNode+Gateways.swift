@@ -40,7 +40,7 @@ extension RingNode {
         send(.gateway(.records(ring.records)), to: gateway)
         for other in others { send(.gateway(.arrived([gateway])), to: other) }
         replicator.onSessionOpened(withGateway: record.member)
-        channels.onLinkOpened(with: gateway)
+        channels.onLinkOpened(with: gateway, features: .ofGateway)
     }
 
     func closeLink(toGateway gateway: NodeID) {

@@ -65,7 +65,7 @@ extension RingNode {
         links.open(to: peer, .ofGateway)
         // Also without users: a first message makes the other end notice a new generation.
         send(users.map { .users(.number($0.number)) } ?? .keepAlive, to: peer)
-        channels.onLinkOpened(with: peer)
+        channels.onLinkOpened(with: peer, features: .ofGateway)
     }
 
     private func close(_ tunnel: Tunnel) {

@@ -139,6 +139,8 @@ package final class RingNode {
             seed: seeds.next(), now: now)
         coordinator = Coordinator(replicator: replicator, outbox: outbox, replies: replies, origin: origin)
         channels = ChannelRouter(outbox: outbox)
+        channels.mayLead = !settings.isGateway
+        channels.changes.onWanted = { [unowned self] in replicator.changes = $0 ? channels.changes : nil }
         replicator.isGateway = settings.isGateway
         replicator.procedures.olderNode = { [unowned self] in nodeBelowLevelTwo }
         replicator.obstacle = { [unowned self] in obstacle(toUsing: $0) }
@@ -251,6 +253,7 @@ package final class RingNode {
             coordinator.onTurn()
             replicator.finishTurn()
         } while replicator.isAnyReconfigured
+        replicator.changes?.send()
         keepRing()
         if router.isAnyTunnelDue { flushTunnels() }
         if let failure = replicator.failure ?? store.failure { end(failing: failure.message) }

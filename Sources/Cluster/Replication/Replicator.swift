@@ -41,6 +41,8 @@ package final class Replicator {
     /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
     package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
     private(set) var notesEvents = false
+    /// Nil while no client in the ring tracks keys.
+    var changes: ChangeFeed?
     var pendingEvents: [PendingEvents] = []
     /// True if some of them are committed, and wait only for the next turn.
     var hasUntoldEvents: Bool = false

@@ -12,10 +12,12 @@ package enum Help {
         "MEMORY": ["DOCTOR", "STATS", "USAGE <key> [SAMPLES <count>]"],
         "MODULE": ["LIST"],
         "CLIENT": [
-            "CONSISTENCY [one|quorum|all]", "GETNAME", "ID", "INFO", "KILL <address>",
+            "CACHING yes|no", "CONSISTENCY [one|quorum|all]", "GETNAME", "GETREDIR", "ID", "INFO", "KILL <address>",
             "KILL [ID <id>] [ADDR <address>] [LADDR <address>] [TYPE <type>] [USER <name>] [SKIPME yes|no] [MAXAGE <seconds>]",
             "LIST [TYPE <type>] [ID <id> ...]", "NO-EVICT on|off", "NO-TOUCH on|off", "PAUSE <milliseconds> [WRITE|ALL]",
-            "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>", "UNBLOCK <id> [TIMEOUT|ERROR]", "UNPAUSE",
+            "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>",
+            "TRACKING on|off [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN] [OPTOUT] [NOLOOP]", "TRACKINGINFO",
+            "UNBLOCK <id> [TIMEOUT|ERROR]", "UNPAUSE",
         ],
         "CLUSTER": [
             "COUNTKEYSINSLOT <slot>", "GETKEYSINSLOT <slot> <count>", "INFO", "KEYSLOT <key>", "LINKS", "MYID", "MYSHARDID",

@@ -37,8 +37,8 @@ package enum NodeCommand: Equatable, Sendable {
         switch self {
         case .databaseSize, .scan, .keys, .randomKey, .flush, .flushAll, .script, .function: false
         case .cluster: !command.slice(1).means("countkeysinslot") && !command.slice(1).means("getkeysinslot")
-        // The reply to EXEC could not leave out a part of itself.
-        case .client: !command.slice(1).means("reply")
+        // The reply to EXEC could not leave out a part of itself, and its reads are tracked before it is written.
+        case .client: !["reply", "tracking", "caching"].contains(command.slice(1).text.lowercased())
         case .acl: !command.slice(1).means("setuser") && !command.slice(1).means("deluser")
         case .subscribe, .unsubscribe, .monitor, .save: false
         case .backgroundSave, .lastSave, .waitForSync, .module, .memory, .lolwut: true

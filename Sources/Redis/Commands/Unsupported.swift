@@ -14,7 +14,6 @@ enum Unsupported {
     ]
 
     private static let beneath: [(container: String, names: String, reason: String)] = [
-        ("client", "tracking trackinginfo caching getredir", "Torc tells no client which keys have changed"),
         ("script", "debug", "Torc has no debugger for scripts"),
         ("memory", "malloc-stats purge", "MEMORY STATS and INFO memory say what there is"),
         ("module", "load loadex unload", noModules),
@@ -40,7 +39,7 @@ enum Unsupported {
     }()
 
     /// What follows Redis's words; nil: Redis has no such command either.
-    /// - Parameter name: in lower case; beneath another command with its name: `client|caching`.
+    /// - Parameter name: in lower case; beneath another command with its name: `script|debug`.
     static func reason(_ name: String) -> String? {
         // Commands of modules have a name such as JSON.SET.
         let isOfModule = !name.contains("|") && name.split(separator: ".", omittingEmptySubsequences: false).count == 2

@@ -24,9 +24,13 @@ extension CommandPage {
                 "client", -2, "2.4.0", categories: "", "Of this connection and the others.",
                 beneath: [
                     .init(
+                        "caching", 3, "6.0.0", flags: "noscript loading stale", takes: "mode(YES|NO)",
+                        "Says whether the keys of the next command are tracked."),
+                    .init(
                         "consistency", -2, "", flags: "noscript loading stale", takes: "[level(one=ONE|quorum=QUORUM|all=ALL)]",
                         "At which level the commands of this connection are done."),
                     .init("getname", 2, "2.6.9", flags: "noscript loading stale", "What this connection is called."),
+                    .init("getredir", 2, "6.0.0", flags: "noscript loading stale", "The connection that gets the invalidations."),
                     .init("help", 2, "5.0.0", flags: "loading stale", "Lists what is beneath it."),
                     .init("id", 2, "5.0.0", flags: "noscript loading stale", "The number of this connection."),
                     .init(
@@ -63,6 +67,13 @@ extension CommandPage {
                     .init(
                         "setname", 3, "2.6.9", flags: "noscript loading stale", takes: "connection-name",
                         "Gives this connection a name."),
+                    .init(
+                        "tracking", -3, "6.0.0", flags: "noscript loading stale",
+                        takes: """
+                            status(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix...] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]
+                            """,
+                        "Tells this connection when keys that it may have cached change."),
+                    .init("trackinginfo", 2, "6.2.0", flags: "noscript loading stale", "Shows what this connection tracks."),
                     .init(
                         "unblock", -3, "5.0.0", flags: "admin noscript loading stale",
                         takes: "client-id:integer [timeout_error(TIMEOUT|ERROR)]", "Ends the wait of a connection of this node."),

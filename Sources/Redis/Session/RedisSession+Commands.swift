@@ -71,6 +71,7 @@ extension RedisSession {
         name = []
         consistency = .quorum
         isReadOnly = false
+        tracking = nil
         writer = RESPWriter(.two, output: writer.output)
         writer.simple("RESET")
     }

@@ -61,7 +61,7 @@ package struct RedisSession: ~Copyable {
     package internal(set) var database = Database.zero
     /// The ring's layout. It can change only while the node is in no ring, when nothing is queued or watched.
     package var layout: DatabaseLayout = .sharded { didSet { database = layout.resolve(database) } }
-    package var consistency = Consistency.quorum
+    package var consistency = Consistency.quorum { didSet { updateTakesPlain() } }
     package internal(set) var isReadOnly = false
     /// Whether its node tells clients where to go, as Redis Cluster does: HELLO says so.
     package var isOfCluster = false
@@ -82,6 +82,8 @@ package struct RedisSession: ~Copyable {
     /// What CLIENT REPLY has asked for.
     package internal(set) var muting = Muting.none { didSet { updateTakesPlain() } }
     package var listening: Listening = [] { didSet { updateTakesPlain() } }
+    /// Nil unless CLIENT TRACKING is on.
+    package var tracking: TrackingMode? { didSet { updateTakesPlain() } }
     package internal(set) var watched: [Watched] = []
 
     package init(id: Int64) { self.id = id }
@@ -104,7 +106,9 @@ package struct RedisSession: ~Copyable {
         takesPlain = queue == nil && isUndisturbed
     }
 
-    private var isUndisturbed: Bool { muting == .none && listening.isEmpty && !mayLackDatabases && !isShedding }
+    private var isUndisturbed: Bool {
+        muting == .none && listening.isEmpty && !mayLackDatabases && !isShedding && !isTrackingCommands
+    }
 
     /// Whether commands on keys are simply queued.
     package var isQueueing: Bool { queue != nil && isUndisturbed }
@@ -121,7 +125,11 @@ package struct RedisSession: ~Copyable {
     }
 
     /// At which level they are.
-    package func levelOfPlain(isWrite: Bool) -> Consistency { isReadOnly && !isWrite ? .one : consistency }
+    package func levelOfPlain(isWrite: Bool) -> Consistency {
+        let level: Consistency = isReadOnly && !isWrite ? .one : consistency
+        // A copy could show a value whose invalidation has come already.
+        return level == .one && !isWrite && tracking != nil ? .quorum : level
+    }
 
     /// Whether it reads from copies: READONLY, or CLIENT CONSISTENCY one.
     package var readsCopies: Bool { levelOfPlain(isWrite: false) == .one }

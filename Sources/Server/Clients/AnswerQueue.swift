@@ -91,6 +91,9 @@ struct AnswerQueue<Request> {
         _ = append(held(write))
     }
 
+    /// Writes what is no request behind the answers that are ready, and before all others.
+    mutating func insertAhead(_ message: Output) { output += message }
+
     /// Answers a request that has a sequence, but needs no place unless others wait before it.
     mutating func appendTaken(_ write: (inout Output) -> Void) {
         if isEmpty { pass(1) }

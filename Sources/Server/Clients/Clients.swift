@@ -38,7 +38,7 @@ final class Clients {
     private(set) var load: ClientLoad!
     /// Whether its sampler is to hear of the end of this turn.
     var isSampling = false
-    /// Whether messages wait for the end of this turn, or commands are being timed.
+    /// Whether messages or invalidations wait for the end of this turn, or commands are being timed.
     var hasRedisWork = false
     private(set) var places = ClientPlaces()
     var count: Int { places.count }
@@ -123,6 +123,7 @@ final class Clients {
     /// Writes the answers of this turn: one write for each connection.
     /// - Parameter ticket: what must be durable before they leave (`release`); nil: nothing.
     func flush(behind ticket: Ticket? = nil) {
+        if hasRedisWork { redis.tracking.endTurn() }
         if !touched.isEmpty { write(behind: ticket) }
         if hasRedisWork { endRedisTurn(behind: ticket) }
         line.endTurn()
@@ -133,7 +134,7 @@ final class Clients {
     /// Messages leave behind the answers: nobody waits for a thousand writes to others, and what publishers send meanwhile is all
     /// there for the next turn.
     private func endRedisTurn(behind ticket: Ticket?) {
-        hasRedisWork = redis.settleTimes()
+        hasRedisWork = redis.settleTimes() || redis.tracking.hasWork
         redis.channels.deliveries.endTurn(isSettled: ticket == nil && held.isEmpty)
         if !touched.isEmpty { write(behind: ticket) }
     }
@@ -171,6 +172,7 @@ final class Clients {
         desk = nil
         willHandOver = {}
         redis.ring = nil
+        redis.tracking.feed = nil
         redis.channels.router = nil
         redis.idleClients.close()
         nextTurn?.close()

@@ -5,6 +5,7 @@ extension TorcNode {
     func wireChannels() {
         let redis = clients.redis
         redis.channels.router = ringNode.channels
+        redis.tracking.feed = ringNode.channels.changes
         redis.channels.onMonitorLine = { [unowned redis] in redis.deliver(monitorLine: String(decoding: $0, as: UTF8.self)) }
         ringNode.channels.onMonitoredChange = { [unowned redis] in
             redis.diagnosis.hasRemoteMonitors = redis.channels.router?.isMonitored == true

@@ -23,6 +23,7 @@ extension RedisConversation {
         var writer = RESPWriter(session.version)
         let step = session.take(command, at: clients.redis.ring?.time ?? now, &writer)
         if step.isWork { hasSentWork = true }
+        if let tracker { track(step, of: command, for: tracker) }
         ahead.database = session.database
         clients.redis.counters.take(session.lastCommand, isRejected: session.hasRejected)
         if let reason = clients.redis.cutOffReason, let refusal = refusalWhileCutOff(of: step, reason) {
@@ -32,6 +33,7 @@ extension RedisConversation {
         switch step {
         case .answered: say(reply: writer.output, command: session.hasRejected ? nil : session.lastCommand)
         case .closing:
+            endTracking()
             say(writer.output)
             return .ends
         case .reset:

@@ -49,7 +49,10 @@ final class RedisConversation: Conversation {
     var nextJob: (any RedisJob)?
     /// The latest write that took effect.
     var lastWrite: (slot: Slot, version: Version)? {
-        didSet { if earlyWrites.databases.areAny { noteEarlyWrite() } }
+        didSet {
+            if earlyWrites.databases.areAny { noteEarlyWrite() }
+            tracker?.noteOwnWrite(lastWrite)
+        }
     }
     let earlyWrites: EarlyWrites
     var ownEarlyWrites: EarlyWrites.Record?
@@ -64,6 +67,8 @@ final class RedisConversation: Conversation {
     let begin: Timestamp
     /// Nil: it has not listened to anything.
     var subscriber: Subscriber?
+    /// Nil unless CLIENT TRACKING is on.
+    var tracker: Tracker?
     let timed = TimedCommands()
     /// Of the client, for the slow log and MONITOR. Looking it up takes a system call.
     lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
@@ -137,6 +142,7 @@ final class RedisConversation: Conversation {
         leaveOrphans()
         publishHeldOutcomes()
         endListening()
+        endTracking()
         timed.items = Deque()
         heldRefusal.take()?.timer.close()
         job?.cancel()

@@ -63,4 +63,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case cold
     /// No fault: one more database has a `maxmemory` and evicts.
     case cache
+    /// No fault: every node has a client that caches keys of one more database.
+    case tracking
 }

@@ -9,7 +9,7 @@ struct PlanMaker {
     private static let rareKinds: [(kind: FaultKind, permille: Int)] = [
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
-        (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100),
+        (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100), (.tracking, 100),
     ]
 
     private let request: PlanRequest
@@ -89,6 +89,7 @@ struct PlanMaker {
         settings.hasRelocations = kinds.contains(.relocation)
         settings.hasColdEntries = kinds.contains(.cold)
         settings.hasChannels = kinds.contains(.pubsub)
+        settings.hasTracking = kinds.contains(.tracking)
         settings.hasFlushes = kinds.contains(.flush)
         settings.replication.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
         settings.replication.garbagePagesMax = 2

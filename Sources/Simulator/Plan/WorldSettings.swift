@@ -21,6 +21,7 @@ package struct WorldSettings: Sendable {
     /// True if the members found the ring together; otherwise the first founds it and the others join.
     package var isFoundedFromList: Bool = false
     package var hasChannels = false
+    package var hasTracking: Bool = false
     /// The policy of the database of `CacheWorkload`; nil if the world has none.
     package var cachePolicy: EvictionPolicy?
     /// The number of the node that is a reader; nil: none is.

@@ -38,6 +38,7 @@ package struct Failure: Equatable, Sendable {
         case early = "an async database loses little, and shows nothing that is long out of date"
         case publication = "a subscriber hears a publisher's messages in order, each at most once"
         case delivery = "over a working link, a confirmed subscriber hears every message"
+        case tracking = "a client's cache is never stale for good"
         case undecided = "the order of quorum operations can be found"
         case targets = "equal records, equal targets"
         case history = "the ring's history has one order, and is never written anew"

@@ -20,6 +20,7 @@ extension World {
         channels?.start()
         longCommands?.start()
         cache?.start()
+        tracking?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {
             schedule(after: step.at) { [unowned self] in perform(step.fault) }
@@ -37,6 +38,7 @@ extension World {
         if failure == nil { relocations?.checkWhatIsLeft() }
         if failure == nil { longCommands?.checkWhatIsLeft() }
         if failure == nil { early?.checkBounds() }
+        if failure == nil { tracking?.checkCaches() }
         return failure
     }
 

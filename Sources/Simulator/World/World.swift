@@ -29,9 +29,12 @@ package final class World {
     private(set) lazy var early: AsyncWorkload? = settings.replication.alwaysAsync.map { AsyncWorkload(self, in: $0) }
     private(set) lazy var channels = settings.hasChannels ? ChannelWorkload(self) : nil
     private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
+    private(set) lazy var tracking: TrackingWorkload? = settings.hasTracking ? TrackingWorkload(self) : nil
     var sideClients: [SideClients] {
-        [collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients, cache?.clients]
-            .compactMap { $0 }
+        [
+            collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients, cache?.clients,
+            tracking?.clients,
+        ].compactMap { $0 }
     }
     let targets = TargetTables()
     /// The slots that exist, and the keys that clients use, by slot.
@@ -80,6 +83,7 @@ package final class World {
         if settings.hasRelocations { slots.formUnion(RelocationWorkload.databases.compactMap(\.slot)) }
         if settings.hasFlushes { slots.formUnion(FlushWorkload.databases.compactMap(\.slot)) }
         if settings.hasLongCommands { slots.insert(LongWorkload.database.slot(of: [])) }
+        if settings.hasTracking { slots.insert(TrackingWorkload.database.slot(of: [])) }
         return (slots.sorted(), keys)
     }
 

@@ -57,6 +57,65 @@ final class ChannelRouterTests: XCTestCase {
         XCTAssertEqual(here.router.dropped, 1)
     }
 
+    /// `there` tracks, and has heard the gap with which `here` confirms that.
+    private func tracking(_ hear: @escaping (Invalidation) -> Void) throws -> (here: End, there: End) {
+        let (here, there) = try linked()
+        there.router.changes.setTracking(true)
+        there.pass(to: here)
+        XCTAssertEqual(here.sent, [.publication(.changes, Invalidation.gapBytes)])
+        here.pass(to: there)
+        there.router.changes.onInvalidation = hear
+        return (here, there)
+    }
+
+    private let write = KeyChange.Write(slot: Slot(key: [1]), version: Version(rawValue: 7))
+
+    func test_changes_ofOneTurn_arriveAsOneListAndOnlyWhileWanted() throws {
+        var heard: [Invalidation] = []
+        let (here, there) = try tracking { heard.append($0) }
+        var isWanted = true
+        here.router.changes.onWanted = { isWanted = $0 }
+        let keys: [[UInt8]] = [[], [1], [UInt8](repeating: 2, count: Limits.keyBytesMax)]
+        for key in keys { key.withUnsafeBytes { here.router.changes.note($0, by: write) } }
+        here.router.changes.noteFlush()
+        here.router.changes.send()
+        here.pass(to: there)
+        XCTAssertEqual(heard, [.keys(keys.map { KeyChange(key: $0, by: write) }), .flush])
+        there.router.changes.setTracking(false)
+        there.pass(to: here)
+        XCTAssertFalse(isWanted)
+    }
+
+    func test_changes_forANodeFarBehind_areLeftOutAndBecomeAGap() throws {
+        var heard: [Invalidation] = []
+        let (here, there) = try tracking { heard.append($0) }
+        let key = [UInt8](repeating: 2, count: Limits.keyBytesMax)
+        for _ in 0..<400 { key.withUnsafeBytes { here.router.changes.note($0, by: write) } }
+        here.pass(to: there)
+        XCTAssertLessThan(heard.count, 50)
+        XCTAssertFalse(heard.contains(.gap))
+        there.pass(to: here)
+        here.pass(to: there)
+        XCTAssertEqual(heard.last, .gap)
+    }
+
+    func test_changes_garbledListOrLostLink_isAGapUnlessTheLinkWasAGateways() throws {
+        var heard: [Invalidation] = []
+        let (here, there) = try tracking { heard.append($0) }
+        there.router.onMessage(.publication(.changes, [0, 0, 0]), from: here.id)
+        there.router.onLinkClosed(with: here.id)
+        there.router.onLinkOpened(with: here.id, features: .ofGateway)
+        there.router.onLinkClosed(with: here.id)
+        XCTAssertEqual(heard, [.gap, .gap])
+    }
+
+    func test_changes_interest_isNotToldToAnEarlierRelease() throws {
+        let (here, there) = (try End("here"), try End("there"))
+        here.router.changes.setTracking(true)
+        here.router.onLinkOpened(with: there.id, features: PeerFeatures.own.subtracting(.largeJobsAndCaches))
+        XCTAssertEqual(here.sent, [])
+    }
+
     func test_monitor_isToldOnlyToNodesThatKnowIt_andEndsWithTheLink() throws {
         let (here, there) = try linked()
         there.router.onInterest(in: .monitor, subscribers: 1)

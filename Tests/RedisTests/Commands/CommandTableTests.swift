@@ -154,8 +154,8 @@ final class CommandTableTests: XCTestCase {
 
             ("CLIENT nosuch", "-ERR unknown subcommand 'nosuch'. Try CLIENT HELP."),
             (
-                "CLIENT TRACKING on",
-                "-ERR unknown subcommand 'TRACKING'. Try CLIENT HELP. (Torc tells no client which keys have changed\(manual)"
+                "SCRIPT DEBUG yes",
+                "-ERR unknown subcommand 'DEBUG'. Try SCRIPT HELP. (Torc has no debugger for scripts\(manual)"
             ),
         ])
     }

@@ -83,6 +83,7 @@ extension Replicator {
     func enterEarly(_ entry: LogEntry, in replica: Replica, _ leadership: Leadership) {
         replica.share()
         addToLog(entry, of: replica)
+        if changes != nil { noteEarlyChanges(of: entry, in: replica) }
         leadership.earlyWindow.note(entry.version, commit: replica.log.commit, now: now)
         unsent.add(bytes: entry.size, of: replica.slot, now: now, delay: settings.asyncDelay)
     }

@@ -124,7 +124,7 @@ extension Replicator {
                         in: replica)
                 }
             } else {
-                remove(key: Array(change.key), in: replica)
+                remove(key: Array(change.key), in: replica, by: version)
             }
             return !has(.applyHalfABatch)
         }
@@ -135,7 +135,7 @@ extension Replicator {
         entry.forEachChange { key, new in
             defer { isFirst = false }
             if !isFirst, has(.applyHalfABatch) { return }
-            if let new { put(new, key: key, in: replica) } else { remove(key: key, in: replica) }
+            if let new { put(new, key: key, in: replica) } else { remove(key: key, in: replica, by: entry.version) }
         }
     }
 
@@ -192,26 +192,35 @@ extension Replicator {
         guard isPut else { return false }
         replica.tally = tally
         if let counted { replica.examination?.scrub?.tally = counted }
+        if changes != nil { noteChange(of: key, by: entry.version, in: replica) }
         return true
     }
 
-    func remove(key: [UInt8], in replica: Replica) {
+    func remove(key: [UInt8], in replica: Replica) { remove(key: key, in: replica, by: .zero) }
+
+    /// - Parameter version: of the write that removes it.
+    func remove(key: [UInt8], in replica: Replica, by version: Version) {
         guard let old = tableEntry(key, of: replica) else { return }
         if !has(.digestWithoutDeletions) { replica.tally.remove(old, key: key) }
         replica.scrub?.replace(old, by: nil, key: key)
         if Space(of: key, in: replica.slot) == .database { procedures.removed.note(key, of: old.version, in: replica.slot) }
         if notesAccesses { noteRemovalForCaches(of: key, old, in: replica.slot) }
-        change(key, from: old, to: nil, in: replica)
+        change(key, from: old, to: nil, in: replica, by: version)
     }
 
     /// Changes the table, and nothing that is counted of it.
     func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in replica: Replica) {
+        change(key, from: old, to: new, in: replica, by: .zero)
+    }
+
+    private func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in replica: Replica, by version: Version) {
         noteExpiry(from: old?.expiry, to: new?.expiry, in: replica)
         if let new {
             store.put(new, key: key, in: replica.slot)
         } else {
             store.remove(key: key, in: replica.slot)
         }
+        if changes != nil { noteChange(of: key, from: old, to: new, by: version, in: replica) }
         batch.noteChange()
     }
 

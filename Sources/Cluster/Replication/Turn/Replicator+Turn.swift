@@ -116,6 +116,8 @@ extension Replicator {
 
     private func releaseDurable() {
         defer {
+            // Before the responses, so that a writer's own cache hears of its write no later than the writer.
+            changes?.send()
             sendAcknowledgements()
             sendResponses()
         }

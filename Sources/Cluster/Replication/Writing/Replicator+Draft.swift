@@ -64,7 +64,7 @@ extension Replicator {
     func applyDraft(to replica: Replica) {
         let draft = view.draft
         draft.forEachChanged { entry in
-            guard entry.isThere else { return remove(key: Array(entry.name), in: replica) }
+            guard entry.isThere else { return remove(key: Array(entry.name), in: replica, by: draft.version) }
             var plain = PlainEntry(value: entry.bytes, version: draft.version, timestamp: draft.now)
             (plain.expiry, plain.isCollection) = (entry.expiry, entry.kind == .collection)
             if entry.bytes.count < Limits.largeValueBytes, putInPlace(plain, key: entry.name, in: replica) { return }

@@ -110,11 +110,12 @@ extension RedisConversation {
 
     /// Nothing that is said from here on leaves before the nodes in reach know what it listens to. Until then only further changes of
     /// its subscriptions are taken up.
-    func awaitOtherNodes() {
-        guard let router = channels.router, router.hasPeers else { return }
+    func awaitOtherNodes(then confirm: @escaping () -> Void = {}) {
+        guard let router = channels.router, router.hasPeers else { return confirm() }
         let sequence: UInt64 = answers.append(.question(ClosureJob { _ in }, 0))
         unconfirmedSubscriptions += 1
         router.whenHeard { [self] in
+            confirm()
             unconfirmedSubscriptions -= 1
             showsData = true
             answers.answer(sequence) { _, _ in }

@@ -22,6 +22,16 @@ extension RedisNode {
         case ("reply", 3):
             try conversation.session.takeReply(command.slice(2))
             writer.ok()
+        case ("tracking", 3...):
+            try conversation.takeTracking(command)
+            writer.ok()
+        case ("caching", 3):
+            try TrackingMode.setCaching(command.slice(2), in: &conversation.session.tracking)
+            writer.ok()
+        case ("getredir", 2): writer.integer(TrackingMode.redirectNumber(of: conversation.session.tracking))
+        case ("trackinginfo", 2):
+            let isBroken: Bool = conversation.tracker?.isRedirectBroken == true
+            TrackingMode.writeInformation(of: conversation.session.tracking, isRedirectBroken: isBroken, to: &writer)
         case ("consistency", 2): writer.bulk(conversation.session.consistency.name)
         case ("consistency", 3):
             guard let level = Consistency(name: command.slice(2).text) else {

@@ -50,6 +50,9 @@ extension RedisNode {
         if conversation.session.listening.contains(.subscriber) { flags += "P" }
         if conversation.isWaiting { flags += "b" }
         if conversation.session.queuedCommands >= 0 { flags += "x" }
+        if let mode = conversation.session.tracking {
+            flags += "t" + (conversation.tracker?.isRedirectBroken == true ? "R" : "") + (mode.scope == .broadcast ? "B" : "")
+        }
         if conversation.session.isReadOnly { flags += "r" }
         return flags.isEmpty ? "N" : flags
     }
@@ -71,7 +74,8 @@ extension RedisNode {
 
     private func manners(of conversation: RedisConversation, _ session: borrowing RedisSession) -> [(String, String)] {
         [
-            ("cmd", session.lastCommandName), ("user", VisibleText.line(conversation.user[...].text)), ("redir", "-1"),
+            ("cmd", session.lastCommandName), ("user", VisibleText.line(conversation.user[...].text)),
+            ("redir", "\(TrackingMode.redirectNumber(of: session.tracking))"),
             ("resp", "\(session.version.rawValue)"), ("lib-name", String(decoding: session.library, as: UTF8.self)),
             ("lib-ver", String(decoding: session.libraryVersion, as: UTF8.self)),
             ("consistency", session.consistency.name),

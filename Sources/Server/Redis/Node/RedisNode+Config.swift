@@ -10,6 +10,7 @@ extension RedisNode {
     /// Settings that each node keeps in memory. A change goes to the other nodes too.
     private static let forwardedSettings: Set<String> = [
         "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "acllog-max-len", "timeout", "tcp-keepalive",
+        "tracking-table-max-keys",
     ]
 
     /// Settings of Redis that libraries and tools read, with the values that describe Torc.
@@ -30,7 +31,7 @@ extension RedisNode {
             ("client-output-buffer-limit", "normal 0 0 0 slave 0 0 0 pubsub \(clients?.limits.subscriberBytesMax ?? 0) 0 0"),
             ("databases", "\(Database.count)"), ("save", ""),
             ("requirepass", ""), ("acllog-max-len", "\(clients?.access.log.length ?? 0)"),
-            ("acl-pubsub-default", "resetchannels"),
+            ("acl-pubsub-default", "resetchannels"), ("tracking-table-max-keys", "\(tracking.keysMax)"),
             ("timeout", "\(idleClients.timeoutSeconds)"), ("tcp-keepalive", "\(idleClients.keepAliveSeconds)"),
             ("enable-debug-command", allowsDebug ? "yes" : "no"),
         ]
@@ -195,6 +196,7 @@ extension RedisNode {
             return { self.redirects = value.means("yes") }
         case "slowlog-log-slower-than": return try number(from: -1) { $0.slowLog.threshold = $1 }
         case "acllog-max-len": return try number(from: 0) { self.clients?.access.log.length = Int($1) }
+        case "tracking-table-max-keys": return try number(from: 0) { self.tracking.keysMax = Int($1) }
         case "slowlog-max-len": return try number(from: 0) { $0.slowLog.length = $1 }
         case "latency-monitor-threshold": return try number(from: 0) { $0.latencyThreshold = $1 }
         default: throw .setting(name, "can't set immutable config")

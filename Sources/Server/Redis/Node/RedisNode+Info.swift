@@ -66,7 +66,7 @@ extension RedisNode {
             ("maxclients", "\(clients?.clientsMax ?? 0)"),
             ("client_recent_max_input_buffer", "\(conversations.map(\.pendingBytes).max() ?? 0)"),
             ("client_recent_max_output_buffer", "\(conversations.map(\.answerBytes).max() ?? 0)"),
-            ("blocked_clients", "\(all.sum(1))"), ("tracking_clients", "0"),
+            ("blocked_clients", "\(all.sum(1))"), ("tracking_clients", "\(tracking.trackers.count)"),
             ("clients_in_timeout_table", "0"), ("pubsub_clients", "\(all.sum(2))"),
             ("clients_connected_here", "\(own[0])"), ("clients_blocked_here", "\(own[1])"),
             ("clients_subscribed_here", "\(own[2])"),

@@ -80,8 +80,7 @@ extension RedisNode {
             "current_eviction_exceeded_time", "latest_fork_usec",
             "total_forks", "migrate_cached_sockets", "slave_expires_tracked_keys", "active_defrag_hits",
             "active_defrag_misses", "active_defrag_key_hits", "active_defrag_key_misses", "total_active_defrag_time",
-            "current_active_defrag_time", "tracking_total_keys", "tracking_total_items", "tracking_total_prefixes",
-            "unexpected_error_replies",
+            "current_active_defrag_time", "unexpected_error_replies",
         ]
         return [
             ("total_connections_received", "\(connections)"), ("total_commands_processed", "\(counters.total)"),
@@ -90,6 +89,8 @@ extension RedisNode {
             ("expired_keys", "\((ring?.expiredKeys ?? 0) &- expiredKeysBefore)"),
             ("evicted_keys", "\(evictedKeys)"),
             ("keyspace_hits", "\(counters.hits)"), ("keyspace_misses", "\(counters.misses)"),
+            ("tracking_total_keys", "\(tracking.keys.count)"), ("tracking_total_items", "\(tracking.keys.itemCount)"),
+            ("tracking_total_prefixes", "\(tracking.broadcasts.count)"),
             ("total_error_replies", "\(counters.errors.total)"),
         ] + trafficFields + none(missing)
     }

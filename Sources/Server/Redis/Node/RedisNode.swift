@@ -45,6 +45,7 @@ final class RedisNode {
     let startupBytes: UInt64 = UInt64(TorcUV.Process.residentBytes)
     let earlyWrites: EarlyWrites = EarlyWrites()
     let channels = Channels()
+    let tracking: Tracking = Tracking()
     let diagnosis = Diagnosis()
     private(set) lazy var peers: PeerAsker = PeerAsker(of: self)
     private(set) lazy var census: ClientCensus = ClientCensus(of: self)
@@ -124,11 +125,15 @@ final class RedisNode {
         case .flush, .flushAll:
             guard NodeCommand.isFlush(command) else { throw .syntax }
             let isOfAll = kind == .flushAll && obstacle() == nil
+            let scopes: [WalkScope] =
+                isOfAll
+                ? [WalkScope(conversation.session.layout.zero), .otherDatabases] : [WalkScope(conversation.session.database)]
             return .job(
-                FlushJob(
-                    isOfAll
-                        ? [WalkScope(conversation.session.layout.zero), .otherDatabases]
-                        : [WalkScope(conversation.session.database)]))
+                FlushJob(scopes) { [tracking] conversation in
+                    // As in Redis, even if the keys were deleted one by one, or there were none.
+                    tracking.feed?.noteFlush()
+                    conversation.finish { $0.ok() }
+                })
         case .script: return .job(try takeScript(command))
         case .function: return .job(try takeFunction(command))
         case .client: return try takeClient(command, of: conversation, &writer)
