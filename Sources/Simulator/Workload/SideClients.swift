@@ -46,16 +46,18 @@ final class SideClients {
     }
 
     /// - Parameter slot: if given, the request goes to a node that takes itself for its leader, if there is one.
+    /// - Parameter number: if given, the request goes to that node, if it runs.
     func send(
-        pause: Duration, isForEver: Bool = false, toLeaderOf slot: Slot? = nil,
+        pause: Duration, isForEver: Bool = false, toLeaderOf slot: Slot? = nil, toNode number: Int? = nil,
         _ submit: @escaping (SimulatedNode, UInt64) -> Void, hear: @escaping (Outcome?) -> Void
     ) {
         token += 1
         world.schedule(after: random.duration(in: .zero...pause)) { [unowned self, token] in
             guard isForEver || !isStopped else { return }
-            let leaders: [SimulatedNode] =
-                slot.map { slot in world.servingNodes.filter { $0.process?.replicator.replica(slot).leadership != nil } } ?? []
-            guard let node = (leaders.isEmpty ? world.servingNodes : leaders).randomElement(using: &random) else {
+            let preferred: [SimulatedNode] = world.servingNodes.filter { node in
+                node.number == number || slot.flatMap { node.process?.replicator.replica($0).leadership } != nil
+            }
+            guard let node = (preferred.isEmpty ? world.servingNodes : preferred).randomElement(using: &random) else {
                 return send(pause: .milliseconds(200), isForEver: isForEver, submit, hear: hear)
             }
             pending[token] = (node.number, hear)
