@@ -42,7 +42,7 @@ extension RingNode {
 
     /// `node` has heard of another process with this disk.
     func onRival(_ rival: NodeStart, at address: NodeAddress, seenBy node: NodeID) {
-        guard rival.life != ownDisk.life, !isEchoOfThePast(rival.life) else { return }
+        guard rival.life != ownDisk.life, !isEchoOfThePast(rival.life, at: address) else { return }
         guard stays(against: rival, at: address) else {
             return end(failing: HandshakeRules.copied(me, livingAt: address))
         }
@@ -54,9 +54,10 @@ extension RingNode {
         send(.disk(.stays(against: rival.life)), to: node)
     }
 
-    /// Whether it is what an earlier start of this very node said before it ended.
-    private func isEchoOfThePast(_ life: UInt64) -> Bool {
-        ownDisk.contains(life) && rivals.isEcho(life, now: now)
+    /// Whether it is what an earlier start of this very node said before it ended. A power failure may have erased that start from
+    /// the disk's history, so any start at this node's address may be one.
+    private func isEchoOfThePast(_ life: UInt64, at address: NodeAddress) -> Bool {
+        (ownDisk.contains(life) || address == settings.address) && rivals.isEcho(life, now: now)
     }
 
     /// `node` stays, that start of it goes.
