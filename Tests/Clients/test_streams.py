@@ -13,16 +13,13 @@ from steps import Command
 from wire import tree
 
 # Of the clock, or of Redis's own structures.
-OWN_FIELDS = (b'idle', b'seen-time', b'radix-tree-keys', b'radix-tree-nodes')
-# Redis 7.0 lacks them; test_node_commands compares them with Valkey's.
-LATER_FIELDS = (b'inactive', b'active-time')
+OWN_FIELDS = (b'idle', b'inactive', b'seen-time', b'active-time', b'radix-tree-keys', b'radix-tree-nodes')
 
 
 def timeless(node):
     """A reply of XINFO or XPENDING without those, and without the time of each pending message."""
     kind, items = node
     if not isinstance(items, list): return node
-    items = [item for at, item in enumerate(items) if item[1] not in LATER_FIELDS and not (at and items[at - 1][1] in LATER_FIELDS)]
     if [item[0] for item in items[-2:]] == [':', ':']: return kind, items[:-2] + items[-1:]
     return kind, [item[0] if at and items[at - 1][1] in OWN_FIELDS else timeless(item) for at, item in enumerate(items)]
 
@@ -44,8 +41,8 @@ def spoiled(words, r):
 
 
 class Streams(unittest.TestCase):
-    def compare(self, lines, cases):
-        differ = TimelessDiffer({'alone': targets.oracle().address}, targets.addresses())
+    def compare(self, lines, cases, oracle=targets.oracle):
+        differ = TimelessDiffer({'alone': oracle().address}, targets.addresses())
         for seed in range(settings.seed, settings.seed + settings.amount(cases, cases * 20)):
             r = random.Random(seed)
             commands = [['HELLO', r.choice('23')], ['SET', '{#}text', 'x'], ['HSET', '{#}hash', 'f', 'v']]
@@ -56,7 +53,7 @@ class Streams(unittest.TestCase):
         self.assertEqual(len(differ.found), 0, 'differences, see above')
         self.assertLess(differ.errors, differ.commands / 2)
 
-    def test_streams_and_groups(self): self.compare(stream_commands.streams, 40)
+    def test_streams_and_groups(self): self.compare(stream_commands.streams, 40, lambda: targets.newer('redis-7.2'))
     def test_places(self): self.compare(computing_commands.places, 15)
     def test_hyperloglogs(self): self.compare(computing_commands.counters, 5)
     def test_bit_fields_and_subsequences(self): self.compare(computing_commands.bits, 10)

@@ -11,7 +11,7 @@ struct Claim {
     private var deliveries = -1
     private var isForced = false
     private var wantsOnlyIDs = false
-    /// It is made only once it gets something.
+    /// Set once the consumer gets a message.
     private var consumer: UInt64?
     private var claimed: [StreamID] = []
     private var gone: [StreamID] = []
@@ -30,6 +30,7 @@ struct Claim {
             try group.save()
         }
         for index in 5..<end { try claim.consider(c.streamID(index), in: group) }
+        if claim.consumer == nil { try group.seeIdle(c[3]) }
         try claim.reply(from: group.stream)
     }
 
@@ -92,6 +93,7 @@ struct Claim {
             }
             try claim.consider(id, in: group)
         }
+        if claim.consumer == nil { try group.seeIdle(c[3]) }
         c.reply.array(3)
         c.reply(id: next)
         try claim.reply(from: group.stream)

@@ -64,6 +64,12 @@ extension ConsumerGroup {
         return consumer
     }
 
+    /// As `see`, for a read or claim that found nothing. It notes the time at most once a second, so that polling stays off the disk.
+    func seeIdle(_ name: Bytes) throws(RedisFault) {
+        if let known = try consumer(name), stream.context.milliseconds(since: known.seen) < 1_000 { return }
+        try see(name)
+    }
+
     /// - Returns: how many messages were pending for it.
     func remove(_ consumer: Consumer, named name: Bytes) throws(RedisFault) -> Int {
         let (own, all) = (try stream.owned.ranks(of: consumer.number), try pendingRanks)

@@ -42,14 +42,16 @@ struct ConsumerGroup {
     /// Messages that were added and not read; nil: not known.
     var lag: Int? {
         get throws(RedisFault) {
-            if let read, stream.added != 0, try !stream.mayHaveHoles(from: lastID) { return stream.added &- read }
+            if try stream.count == 0 { return 0 }
+            if try max(lastID, stream.highestDeletedID) < stream.firstID { return try stream.count }
+            if let read, try !stream.mayHaveHoles(from: lastID) { return stream.added &- read }
             return try stream.added(through: lastID).map { stream.added &- $0 }
         }
     }
 
     /// - Parameter id: of the next message.
     mutating func advance(to id: StreamID) throws(RedisFault) {
-        if let before = read, try !stream.mayHaveHoles(from: id) {
+        if let before = read, try lastID >= stream.firstID, try !stream.mayHaveHoles(from: lastID) {
             read = before &+ 1
         } else {
             read = try stream.added(through: id)

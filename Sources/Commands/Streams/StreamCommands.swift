@@ -126,6 +126,9 @@ enum StreamCommands {
             }
         }
         guard let stream = try Stream(1, in: c) else { throw .noSuchKey }
+        guard id >= stream.highestDeletedID else {
+            throw RedisFault("ERR The ID specified in XSETID is smaller than current max_deleted_entry_id")
+        }
         guard try stream.ranks(after: id).isEmpty else {
             throw RedisFault("ERR The ID specified in XSETID is smaller than the target stream top item")
         }

@@ -52,7 +52,9 @@ struct StreamRead {
         }
         guard word.means("streams"), left > 0 else { throw .syntax }
         guard left % 2 == 0 else {
-            throw RedisFault("ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.")
+            let (name, symbol): (String, String) = isOfGroup ? ("xreadgroup", ">") : ("xread", "$")
+            throw RedisFault(
+                "ERR Unbalanced '\(name)' list of streams: for each stream key an ID or '\(symbol)' must be specified.")
         }
         keys = index + 1..<index + 1 + left / 2
         return 1 + left
@@ -147,7 +149,10 @@ struct StreamRead {
         let news = try stream.ranks(after: group.lastID)
         let mayQueue = waitMilliseconds != nil && c.waiters != nil
         let free = news.count - (mayQueue ? c.waitersAhead(at: stream.head.entry, purpose: Self.purpose(ofGroup: group.name)) : 0)
-        guard free > 0 else { return false }
+        guard free > 0 else {
+            if c.attempt != .again { try group.seeIdle(name) }
+            return false
+        }
         beginReply(key)
         try deliver(news.prefix(min(countMax, free)), to: group.see(name, isActive: needsAcknowledging), of: group)
         return true
