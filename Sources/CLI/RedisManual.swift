@@ -18,7 +18,9 @@ enum RedisManual {
     static func text(of topic: String) -> String? {
         let found =
             page(topic).map { [$0] } ?? pages.filter { topics[$0.group.rawValue] ?? "OTHERS" == topic && !Command.isOwn($0.name) }
-        let lines = found.flatMap { $0.beneath.isEmpty ? [$0] : $0.beneath.filter { !$0.keys.isEmpty } }.map {
+        let lines = found.flatMap {
+            $0.beneath.isEmpty ? [$0] : $0.beneath.filter { !$0.keys.isEmpty || $0.name.hasPrefix("function|") }
+        }.map {
             "\($0.usage)\n    \($0.summary)"
         }
         return lines.isEmpty ? nil : lines.joined(separator: "\n")

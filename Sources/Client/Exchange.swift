@@ -60,9 +60,9 @@ struct Exchange {
         self.asker = asker
         isOrder = request.isOrder
         if let command {
-            // A message has no name by which the ring could know it again.
+            // The ring knows a write again by its name only in a slot, which PUBLISH and FUNCTION do not have.
             (slot, isWrite) = (command.slot, command.isWrite || command.info.publishes)
-            (needsLeader, mayRepeat) = (true, !command.info.publishes)
+            (needsLeader, mayRepeat) = (true, slot != nil || !isWrite)
             return
         }
         guard case .operation(let operation) = request.kind else {

@@ -1,9 +1,12 @@
 """Libraries of functions: Redis's replies, and one version in the whole ring."""
 import concurrent.futures
+import json
 import os
 import signal
+import socket
 import subprocess
 import unittest
+import urllib.request
 
 import redis
 
@@ -110,6 +113,52 @@ class Functions(unittest.TestCase):
         with stopped(sleeper): elsewhere.function_load(returning(2), replace=True)
         self.assertEqual(there.fcall('version', 0), 2)
 
+    def over_json(self, address, *commands, **fields):
+        with socket.create_connection(address, 10) as link, link.makefile() as answers:
+            link.sendall(''.join(json.dumps({'type': 'COMMAND', 'command': words, **fields}) + '\n' for words in commands).encode())
+            return [answer.get('result', answer.get('error')) for answer in (json.loads(answers.readline()) for _ in commands)]
+
+    def test_json_http_and_torc_reach_functions(self):
+        first, second, third = targets.addresses()
+        for database in 0, 1:
+            answers = self.over_json(
+                first, ['FUNCTION', 'LOAD', 'REPLACE', LIBRARY], ['FCALL', 'put', 1, 'doubled', database], ['GET', 'doubled'],
+                ['FCALL_RO', 'fetch', 1, 'doubled'], ['FCALL', 'words', 0, 'a'], ['FCALL', 'nosuch', 0], database=database)
+            self.assertEqual(answers[:5], ['lib', 'OK', f'{database}' * 2, f'{database}' * 2, [[], ['a'], '["a"]', 2]])
+            self.assertIn('Function not found', answers[5])
+        request = urllib.request.Request('http://{}:{}/command?database=1'.format(*second), b'["FCALL","fetch",1,"doubled"]')
+        with urllib.request.urlopen(request) as response: self.assertEqual(json.load(response)['result'], '11')
+
+        def torc(*words):
+            return subprocess.check_output([os.path.join(settings.binaries, 'torc'), '-server', '{}:{}'.format(*third), *words], text=True)
+        self.assertIn('version', torc('FUNCTION', 'LOAD', returning(41)))
+        self.assertIn('41', torc('FCALL', 'version', '0'))
+        self.assertIn('FUNCTION LOAD', torc('HELP', 'FUNCTION'))
+        self.assertEqual([self.client(third).info('memory')[f'number_of_{kind}'] for kind in ('libraries', 'functions')], [2, 9])
+
+    def test_a_call_over_json_publishes_and_is_done_once_when_sent_again(self):
+        client = self.client()
+        client.delete('counted')
+        client.function_load(HEAD + "redis.register_function('count', function(keys) redis.call('PUBLISH', 'counts', 'one') "
+                             "return redis.call('INCR', keys[1]) end)")
+        listener = self.enterContext(client.pubsub())
+        listener.subscribe('counts')
+        self.assertEqual(listener.get_message(timeout=10)['type'], 'subscribe')
+        for address, is_retry in zip(targets.addresses()[1:], (False, True), strict=True):
+            answers = self.over_json(address, ['FCALL', 'count', 1, 'counted'], database=1, client='counter', seq=1, retry=is_retry)
+            self.assertEqual(answers, [1])
+            if not is_retry: self.assertEqual(listener.get_message(timeout=10)['data'], b'one')
+
+    def test_a_call_over_json_has_the_rights_of_its_user(self):
+        ring = processes.Ring(settings.binaries, 1)
+        self.addCleanup(ring.close)
+        client = self.client(ring.nodes[0].address, 0)
+        client.function_load(LIBRARY)
+        client.execute_command('ACL', 'SETUSER', 'default', '-set')
+        denied, read = self.over_json(ring.nodes[0].address, ['FCALL', 'put', 1, 'key', 'a'], ['FCALL', 'fetch', 1, 'key'])
+        self.assertIn("can't run this command", denied)
+        self.assertIsNone(read)
+
     def test_libraries_that_are_loaded_at_once_are_all_kept(self):
         addresses = targets.addresses()
         clients = [self.client(addresses[number % len(addresses)]) for number in range(12)]
@@ -134,6 +183,7 @@ class Functions(unittest.TestCase):
     def test_libraries_survive_a_kill_and_are_in_backups(self):
         ring = targets.ring_on_disk()
         self.client(ring.nodes[0].address).function_load(returning(5))
+        self.client(ring.nodes[0].address).script_flush()
         for node in ring.nodes: node.end(signal.SIGKILL)
         for node in ring.nodes: node.start()
         for node in ring.nodes: node.await_ready()
@@ -142,5 +192,6 @@ class Functions(unittest.TestCase):
         file, target = os.path.join(processes.folder('functions'), 'backup'), processes.Ring(settings.binaries, 1)
         self.addCleanup(target.close)
         for node, verb in (ring.nodes[1], 'backup'), (target.nodes[0], 'restore'):
-            subprocess.run([os.path.join(settings.binaries, 'torc'), '-server', f'127.0.0.1:{node.port}', verb, file], check=True)
+            report = subprocess.check_output([os.path.join(settings.binaries, 'torc'), '-server', f'127.0.0.1:{node.port}', verb, file])
+            self.assertNotIn(b' script', report)
         self.assertEqual(self.client(target.nodes[0].address).fcall('version', 0), 5)

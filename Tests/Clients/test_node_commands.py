@@ -76,9 +76,33 @@ class NodeCommands(unittest.TestCase):
                      'CONFIG SET timeout -1', 'CONFIG SET timeout x', 'CONFIG SET tcp-keepalive 2147483648'):
             with self.subTest(line): self.assertEqual(client(line), valkey(line))
 
+    def test_commands_are_timed(self) -> None:
+        client = self.connect()
+        client('CONFIG RESETSTAT')
+        names = {b'get', b'hset', b'client|id'}
+
+        def histograms() -> dict:
+            for line in ('GET timed', 'HSET timed-hash f v', 'CLIENT ID'): client(line)
+            found = fields(client('LATENCY HISTOGRAM GET hset client'))
+            return found if set(found) == names else {}
+        until(histograms, 30, 'each command has been sampled')
+        for name, items in histograms().items():
+            calls, buckets = fields(items)[b'calls'], fields(fields(items)[b'histogram_usec'])
+            self.assertEqual(buckets[max(buckets)], calls)
+            self.assertRegex(client.info('latencystats')[f'latency_percentiles_usec_{name.decode()}'], r'^p50=[1-9].*,p99=.*,p99.9=')
+            self.assertRegex(client.info('commandstats')[f'cmdstat_{name.decode()}'], r',usec=[1-9]')
+
+    def test_a_read_that_waits_creates_its_consumer(self) -> None:
+        client, waiter = self.connect(), self.connect(targets.addresses()[1])
+        for line in ('DEL waited', 'XGROUP CREATE waited g $ MKSTREAM'): client(line)
+        waiter.socket.sendall(b'XREADGROUP GROUP g early BLOCK 0 STREAMS waited >\r\n')
+        until(lambda: [fields(row)[b'name'] for row in client('XINFO CONSUMERS waited g')] == [b'early'], 10, 'it is listed')
+        client('XADD waited 1-1 f v')
+        until(lambda: client('XPENDING waited g')[0] == 1, 10, 'it gets the message')
+
     def test_reports_answer_alone_and_in_a_transaction(self) -> None:
         client = self.connect()
-        self.assertEqual([client('MODULE LIST'), client('LATENCY HISTOGRAM set')], [[], []])
+        self.assertEqual([client('MODULE LIST'), client('LATENCY HISTOGRAM nosuch')], [[], []])
         self.assertIn(b'Redis ver. 7.', client('LOLWUT'))
         self.assertEqual(client('CLUSTER MYSHARDID'), client('CLUSTER MYID'))
         stats = fields(client('MEMORY STATS'))

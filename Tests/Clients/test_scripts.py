@@ -1,5 +1,7 @@
 """Of scripts, what a redis-server can't be asked about: a ring, and where Torc differs on purpose."""
+import hashlib
 import signal
+import time
 import unittest
 
 import redis
@@ -59,6 +61,33 @@ class Scripts(unittest.TestCase):
             until(lambda: watcher.client_list(client_id=[number])[0]['cmd'] == 'eval', 10, 'the script is under way')
             self.assertEqual(watcher.client_kill_filter(_id=number), 1)
         self.assertEqual(listener.get_message(timeout=10)['data'], b'free')
+
+    def test_a_node_that_never_hears_of_a_flush_forgets_its_scripts(self):
+        ring = targets.ring()
+        ring.await_settled()
+        self.addCleanup(ring.await_settled)
+        leader = ring.leader('scripts')
+        sleeper = next(node for node in ring.nodes if node is not leader)
+        there, elsewhere = self.client(1, sleeper.address), self.client(1, leader.address)
+        digests = [there.script_load('return 1'), hashlib.sha1(b'return 2').hexdigest()]
+        self.assertEqual([there.evalsha(digests[0], 0), there.eval('return 2', 0), there.evalsha(digests[1], 0)], [1, 2, 2])
+        with stopped(sleeper):
+            until(lambda: elsewhere.info('clients')['cluster_connections'] == 1, 60, 'the link to it is closed')
+            elsewhere.script_flush()
+        ring.await_settled()
+        for client in elsewhere, there:
+            for digest in digests: self.assertRaises(redis.exceptions.NoScriptError, client.evalsha, digest, 0)
+        self.assertEqual([there.eval('return 2', 0), elsewhere.evalsha(digests[1], 0)], [2, 2])
+
+    def test_a_flush_outlasts_the_lease_of_a_node_that_does_not_answer(self):
+        ring = targets.ring()
+        ring.await_settled()
+        self.addCleanup(ring.await_settled)
+        leader = ring.leader('scripts')
+        with stopped(next(node for node in ring.nodes if node is not leader)):
+            start = time.monotonic()
+            self.client(1, leader.address).script_flush()
+            self.assertGreater(time.monotonic() - start, 3)
 
     def test_what_one_node_loaded_all_know_after_restarts_and_joins_until_it_is_flushed(self):
         ring = targets.ring_on_disk()

@@ -285,7 +285,7 @@ class Failures(Case):
 
     def test_the_cache_of_redis_py_stays_right_through_kills(self):
         # redis-py keeps its cache for servers that report 7.4.
-        self.enterContext(mock.patch.object(CacheProxyConnection, 'MIN_ALLOWED_VERSION', '7.0.0'))
+        self.enterContext(mock.patch.object(CacheProxyConnection, 'MIN_ALLOWED_VERSION', '7.2.0'))
         clients = [self.enterContext(redis.Redis(*self.ring.nodes[0].address, db=database, protocol=3, cache_config=CacheConfig()))
                    for database in (0, 1)]
         self.check_through_kills(lambda keys: [[client.get(key) for key in keys] for client in clients])

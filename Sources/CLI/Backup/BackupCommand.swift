@@ -44,7 +44,7 @@ struct BackupCommand {
         do throws(BackupError) {
             let writer = try copy.write(to: file)
             try file.finish()
-            let (entries, bytes) = (writer.sum.entries - writer.scripts - writer.pages, writer.sum.bytes)
+            let (entries, bytes) = (writer.keys, writer.sum.bytes)
             let kind = older.map { " written since \($0.name)" } ?? ""
             return TransferReport(
                 text:

@@ -10,9 +10,9 @@ struct BackupWriter {
     private var pieces = ByteWriter()
     private var blocks: UInt32 = 0
     private(set) var sum = BackupSum()
-    /// Those of its entries that are no keys.
+    /// Entries that are neither pages nor in the space of scripts.
+    private(set) var keys: UInt64 = 0
     private(set) var scripts: UInt64 = 0
-    private(set) var pages: UInt64 = 0
     /// What has been written.
     private(set) var bytes: UInt64 = 0
 
@@ -27,8 +27,8 @@ struct BackupWriter {
         sum.add(piece)
         piece.entries.forEach { entry in
             let space = Space(of: entry.key, in: piece.slot)
-            if space == .scripts { scripts += 1 }
-            if space == .pages { pages += 1 }
+            if space == .scripts, Space.isScript(entry.key) { scripts += 1 }
+            if space != .scripts, space != .pages { keys += 1 }
         }
         pieces.write(piece)
         if pieces.count >= Self.blockBytes { try flush() }

@@ -88,7 +88,7 @@ struct RestoreCommand {
                 try ring.add(KeyedEntry(key: name, entry: item.entry), in: destination)
             }
             if Database(of: item.key, in: slot) != nil { keys += 1 }
-            if Space(of: item.key, in: slot) == .scripts { scripts += 1 }
+            if Space(of: item.key, in: slot) == .scripts, Space.isScript(item.key) { scripts += 1 }
             sum.add(item)
             pace.pass(item.key.count + item.entry.value.count)
         } progress: {

@@ -146,7 +146,7 @@ package final class Coordinator {
     }
 
     /// A request of the node itself, about a name of the ring's own. `take` hears the outcome once, perhaps before this returns.
-    func ask(_ operation: Operation, of name: [UInt8], in slot: Slot? = nil, _ take: @escaping (Outcome) -> Void) {
+    package func ask(_ operation: Operation, of name: [UInt8], in slot: Slot? = nil, _ take: @escaping (Outcome) -> Void) {
         let number = inFlight.next
         let new = RequestInFlight(
             token: 0, request: RequestID(origin: origin, number: number), slot: slot ?? Slot(key: name), key: name,

@@ -12,7 +12,7 @@ package enum Space: UInt8, Sendable {
     // The numbers are on disk: do not change them.
     /// Keys of the one database that lives in the slot.
     case database = 1
-    /// Texts under their SHA-1, in `Space.scriptSlot`.
+    /// In `Space.scriptSlot`: texts under their SHA-1, and under shorter names the libraries of functions and the mark of SCRIPT FLUSH.
     case scripts = 2
     /// Long replies of procedures under their request ids, until their coordinators have them.
     case replies = 3
@@ -33,6 +33,9 @@ package enum Space: UInt8, Sendable {
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
+
+    /// Whether a name in `scripts` is that of a script's text.
+    package static func isScript(_ name: some Collection<UInt8>) -> Bool { name.count == prefixBytes + Script.shaBytes }
 
     /// The byte between the braces. 0xFF hashes to slot 7920.
     @inline(__always)

@@ -3,12 +3,12 @@ import TorcModel
 
 /// A command that needs no connection of Redis around it: what JSON, HTTP, `TorcClient` and `torc` take.
 ///
-/// Invariant: it publishes, or it names keys, all of one slot.
+/// Invariant: it is PUBLISH or FUNCTION, or it runs in one slot, which has all the keys that it names.
 package struct LoneCommand: Sendable {
     package let words: RESPCommand
     package let info: CommandInfo
     package let isWrite: Bool
-    /// Its first; nil: it publishes.
+    /// Its first; nil for PUBLISH and FUNCTION. A function that is called without keys runs where the empty key is.
     package let key: [UInt8]?
     package let database: Database
 
@@ -20,8 +20,14 @@ package struct LoneCommand: Sendable {
         self.words = words
         self.info = info
         self.database = database
-        isWrite = info.page(of: words)?.flags.contains("write") == true
-        key = info.publishes ? nil : try Self.firstKey(of: info.keys(of: words), in: database)
+        switch info.kind {
+        case .script(let kind):
+            isWrite = !kind.isReadOnly
+            key = try kind.keyCount(of: words) == 0 ? [] : Self.firstKey(of: info.keys(of: words), in: database)
+        case .data, .session, .node:
+            isWrite = info.page(of: words)?.flags.contains("write") == true
+            key = info.publishes || info.usesFunctions ? nil : try Self.firstKey(of: info.keys(of: words), in: database)
+        }
         guard (0..<words.count).allSatisfy({ words.slice($0).count <= Limits.valueBytesMax }) else {
             throw RedisFault("ERR value is over the limit of \(Limits.valueBytesMax) bytes")
         }
@@ -58,7 +64,16 @@ extension CommandInfo {
     package var standsAlone: Bool {
         switch kind {
         case .data: name != "move" && name != "swapdb"
-        case .script, .session, .node: publishes
+        case .script, .session, .node: publishes || usesFunctions
+        }
+    }
+
+    /// True for FCALL, FCALL_RO and FUNCTION.
+    package var usesFunctions: Bool {
+        switch kind {
+        case .script(let kind): kind.isFunction
+        case .node(.function): true
+        default: false
         }
     }
 }

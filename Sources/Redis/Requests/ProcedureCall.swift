@@ -22,7 +22,7 @@ package struct ProcedureCall: Equatable, Sendable {
     /// Set for a transaction whose only command on keys is split among slots. It then does what that command does by itself.
     package private(set) var split: SplitCommand?
 
-    package var callsFunctions: Bool { scripts.contains { $0?.isFunction == true } }
+    package func uses(_ source: ScriptCommand.Source) -> Bool { scripts.contains { $0?.source == source } }
 
     /// - Throws: if the command's keys are in several slots.
     package init(_ command: RESPCommand, _ info: CommandInfo, in database: Database) throws(RedisFault) {

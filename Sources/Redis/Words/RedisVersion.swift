@@ -1,4 +1,4 @@
 /// The Redis whose commands and wording Torc follows.
 package enum RedisVersion {
-    package static let text = "7.0.15"
+    package static let text = "7.2.4"
 }

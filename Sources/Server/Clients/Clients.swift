@@ -174,6 +174,7 @@ final class Clients {
         redis.ring = nil
         redis.tracking.feed = nil
         redis.channels.router = nil
+        redis.scriptLease.close()
         redis.idleClients.close()
         nextTurn?.close()
         nextTurn = nil

@@ -225,7 +225,7 @@ final class HTTPConversation: Conversation {
             // How long it waits says nothing of the node.
             if command.mayWait { current = nil }
             let token = ClientToken(place: place, sequence: answers.append(.command(exchange))).rawValue
-            clients.submit(command, consistency: request.consistency, token: token)
+            clients.submit(command, consistency: request.consistency, rights: gate.rights, token: token)
         } catch {
             say(HTTPCommandRequest.response(to: error.outcome), exchange)
         }

@@ -35,6 +35,11 @@ extension TorcNode: RingView {
         ringNode.askPeers(question, take)
     }
 
+    func ask(_ operation: Operation, of name: [UInt8], in slot: Slot, _ take: @escaping (Outcome) -> Void) {
+        _ = now
+        ringNode.coordinator.ask(operation, of: name, in: slot, take)
+    }
+
     func silenceReason(of node: NodeID) -> String { ringNode.silenceReason(of: node) }
 
     var counts: SlotCensus.Counts { ringNode.replicator.census.counts }

@@ -70,6 +70,18 @@ extension RedisConversation: SlotAsker {
         }
     }
 
+    /// The job is done, with the reply in the outcome or the reason why it has none.
+    func finish(with outcome: Outcome) {
+        var reply: ProcedureReply? = outcome.procedureReply
+        finish { writer in
+            if let bytes = reply?.next(publish: { _ in }) {
+                writer.output.append(slice: bytes)
+            } else {
+                writer.refuse(RedisFault(outcome))
+            }
+        }
+    }
+
     /// The job is done, and something else comes of it than a reply.
     func end(_ goOn: () -> Void) {
         guard job != nil else { return }

@@ -169,7 +169,7 @@ void clua_fill_redis(lua_State *L) {
         const char *name;
         int value;
     } constants[] = {
-        {"LOG_DEBUG", 0}, {"LOG_VERBOSE", 1}, {"LOG_NOTICE", 2}, {"LOG_WARNING", 3}, {"REDIS_VERSION_NUM", 0x07000f},
+        {"LOG_DEBUG", 0}, {"LOG_VERBOSE", 1}, {"LOG_NOTICE", 2}, {"LOG_WARNING", 3}, {"REDIS_VERSION_NUM", 0x070204},
         {"REPL_NONE", 0}, {"REPL_AOF", 1}, {"REPL_SLAVE", 2}, {"REPL_REPLICA", 2}, {"REPL_ALL", 3},
     };
     luaL_register(L, NULL, functions);
@@ -177,6 +177,6 @@ void clua_fill_redis(lua_State *L) {
         lua_pushinteger(L, constants[i].value);
         lua_setfield(L, -2, constants[i].name);
     }
-    lua_pushliteral(L, "7.0.15");
+    lua_pushliteral(L, "7.2.4");
     lua_setfield(L, -2, "REDIS_VERSION");
 }

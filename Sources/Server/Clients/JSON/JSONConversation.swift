@@ -168,9 +168,9 @@ final class JSONConversation: Conversation {
             // What the client has seen goes by its slot.
             request.key = command.key ?? []
             let sequence = answers.append(request)
-            if command.mayWait { waiter = sequence }
+            if command.mayWait || command.info.usesFunctions { waiter = sequence }
             clients.submit(
-                command, consistency: request.consistency, name: request.name.map(ownName),
+                command, consistency: request.consistency, name: request.name.map(ownName), rights: plain.rights,
                 token: ClientToken(place: place, sequence: sequence).rawValue)
         } catch {
             complete(answers.append(request), with: error.outcome, servedBy: clients.node)

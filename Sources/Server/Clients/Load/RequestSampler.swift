@@ -27,6 +27,8 @@ final class RequestSampler: RequestTaker {
         let sequence: UInt64
         let series: Series
         let since: UInt64
+        /// In `CommandTable.pages`, for a Redis command from the read buffer. Its conversation times the other commands.
+        let command: Int?
         /// It is answered, and that may leave when this is durable.
         var ticket: Ticket?
     }
@@ -126,10 +128,11 @@ final class RequestSampler: RequestTaker {
         if let ticket = sample.ticket, clients.isHolding(ticket) { return false }
         times[sample.series, default: DurationHistogram()].note(nanoseconds: now - sample.since)
         onTime(now - sample.since)
+        if let command = sample.command { clients.redis.counters.time(command, nanoseconds: now - sample.since) }
         return true
     }
 
-    private func note(_ token: UInt64, _ requestClass: RequestClass) {
+    private func note(_ token: UInt64, _ requestClass: RequestClass, command: Int? = nil) {
         let token = ClientToken(rawValue: token)
         guard case .sampling(let since) = phase, samples.count < Self.openMax,
             let connection = clients.connection(at: token.place)
@@ -138,7 +141,8 @@ final class RequestSampler: RequestTaker {
         samples.append(
             Sample(
                 connection: connection, sequence: token.sequence,
-                series: Series(speaks: connection.conversation.speaks, requestClass: requestClass), since: since))
+                series: Series(speaks: connection.conversation.speaks, requestClass: requestClass), since: since,
+                command: connection.conversation.speaks == .resp ? command : nil))
     }
 
     // MARK: Before who carries requests out
@@ -148,8 +152,21 @@ final class RequestSampler: RequestTaker {
     ) -> Int {
         begin()
         let count = taker?.take(requests, token: token, hear) ?? 0
-        if count > 0 { note(token + UInt64(count - 1), RequestClass(requests[count - 1])) }
+        guard count > 0 else { return 0 }
+        note(token + UInt64(count - 1), RequestClass(requests[count - 1]), command: Self.command(of: requests[count - 1]))
         return count
+    }
+
+    private static func command(of request: RequestView) -> Int? {
+        switch request.kind {
+        case .get: CommandTable.find(ArraySlice("get".utf8))?.place
+        case .set: CommandTable.find(ArraySlice("set".utf8))?.place
+        case .command(let command):
+            command.resp.withCommand(at: 0, bulkBytesMax: Limits.largeValueBytes) { arguments, _ in
+                CommandTable.find(arguments[0])?.place ?? -1
+            }
+        case .add, .other: nil
+        }
     }
 
     func submit(

@@ -29,8 +29,10 @@ extension RedisConversation {
         else { return }
         // So is a login, and anybody could fill the log with those.
         guard !hasJob || clients.access.tries[place] == nil else { return }
-        guard hasJob || !answers.isEmpty else { return note(command, nanoseconds: clients.loop.now - since) }
-        time(.command(command), since: since)
+        guard hasJob || !answers.isEmpty else {
+            return note(command, at: session.lastCommand, nanoseconds: clients.loop.now - since)
+        }
+        time(.command(command, index: session.lastCommand), since: since)
     }
 
     /// Times commands from the read buffer until all of them are answered.
@@ -59,10 +61,16 @@ extension RedisConversation {
         let answered = answers.tail - UInt64(answers.count)
         while !timed.items.isEmpty, timed.items[0].end <= answered, !timed.items[0].hasJob, let item = timed.items.popFirst() {
             switch item.subject {
-            case .command(let command): note(command, nanoseconds: now - item.since)
+            case .command(let command, let index): note(command, at: index, nanoseconds: now - item.since)
             case .commands(let resp): resp.withUnsafeBytes { note(commands: $0, nanoseconds: now - item.since) }
             }
         }
+    }
+
+    /// - Parameter index: in `CommandTable.pages`.
+    private func note(_ command: RESPCommand, at index: Int, nanoseconds: UInt64) {
+        clients.redis.counters.time(index, nanoseconds: nanoseconds)
+        note(command, nanoseconds: nanoseconds)
     }
 
     func note(commands resp: UnsafeRawBufferPointer, nanoseconds: UInt64) {

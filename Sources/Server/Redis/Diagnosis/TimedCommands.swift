@@ -4,7 +4,8 @@ import TorcModel
 /// The commands of one connection whose replies are not made yet, the oldest first: no more than it may have open.
 final class TimedCommands {
     enum Subject {
-        case command(RESPCommand)
+        /// With its index in `CommandTable.pages`.
+        case command(RESPCommand, index: Int)
         /// Commands that were handed over together, in RESP.
         case commands([UInt8])
     }

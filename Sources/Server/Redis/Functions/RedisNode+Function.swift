@@ -3,30 +3,42 @@ import TorcProcedures
 import TorcProtocol
 import TorcRedis
 
-/// FUNCTION.
+/// FUNCTION, for clients of any protocol.
 extension RedisNode {
-    func takeFunction(_ command: RESPCommand) throws(RedisFault) -> any RedisJob {
-        switch try FunctionCommand(command) {
-        case .load(let text, let replaces):
-            let library: FunctionLibrary = try latestFunctions.library(of: text, runner)
-            return FunctionChangeJob(reply: library.name) { set throws(RedisFault) in
-                try set.adding([library], replaces: replaces, quote: "'")
-            }
-        case .restore(let payload, let policy):
-            let libraries: [FunctionLibrary] = try latestFunctions.libraries(in: payload, runner)
-            return FunctionChangeJob(isWhole: policy == .flush) { set throws(RedisFault) in
-                try set.adding(libraries, replaces: policy == .replace)
-            }
-        case .delete(let name): return FunctionChangeJob { set throws(RedisFault) in try set.removing(name) }
-        case .flush: return FunctionChangeJob(isWhole: true) { $0 }
-        case .list(let pattern, let withCode): return reading { $0.writeList(matching: pattern, withCode: withCode, to: &$1) }
-        case .dump: return reading { $1.bulk($0.payload) }
-        case .stats: return reading { $0.writeStats(to: &$1) }
-        case .kill: return try takeScript(RESPCommand([Array("script".utf8), Array("kill".utf8)]))
+    /// Calls `take` once, possibly at once, with the outcome and the version of the write, if there was one.
+    func run(function command: RESPCommand, _ version: RESPVersion, _ take: @escaping (Outcome, Version?) -> Void) {
+        func reply(_ written: Version? = nil, _ write: (inout RESPWriter) -> Void) {
+            var writer: RESPWriter = RESPWriter(version)
+            write(&writer)
+            take(Outcome(reply: writer.output.whole), written)
         }
-    }
-
-    private func reading(_ write: @escaping (FunctionSet, inout RESPWriter) -> Void) -> any RedisJob {
-        FunctionReadJob { conversation, functions in conversation.say { write(functions, &$0) } }
+        func read(_ write: @escaping (FunctionSet, inout RESPWriter) -> Void) {
+            functions.read(orElse: { take($0, nil) }) { set in reply { write(set, &$0) } }
+        }
+        func change(isWhole: Bool = false, name: [UInt8]? = nil, _ change: @escaping FunctionStore.Change) {
+            functions.change(isWhole: isWhole, change, orElse: { take($0, nil) }) { written in
+                reply(written) { if let name { $0.bulk(name) } else { $0.ok() } }
+            }
+        }
+        do throws(RedisFault) {
+            switch try FunctionCommand(command) {
+            case .load(let text, let replaces):
+                let library: FunctionLibrary = try functions.latest.library(of: text, runner)
+                change(name: library.name) { set throws(RedisFault) in try set.adding([library], replaces: replaces, quote: "'") }
+            case .restore(let payload, let policy):
+                let libraries: [FunctionLibrary] = try functions.latest.libraries(in: payload, runner)
+                change(isWhole: policy == .flush) { set throws(RedisFault) in
+                    try set.adding(libraries, replaces: policy == .replace)
+                }
+            case .delete(let name): change { set throws(RedisFault) in try set.removing(name) }
+            case .flush: change(isWhole: true) { $0 }
+            case .list(let pattern, let withCode): read { $0.writeList(matching: pattern, withCode: withCode, to: &$1) }
+            case .dump: read { $1.bulk($0.payload) }
+            case .stats: read { $0.writeStats(to: &$1) }
+            case .kill: killScriptsInRing { take($0, nil) }
+            }
+        } catch {
+            take(error.outcome, nil)
+        }
     }
 }

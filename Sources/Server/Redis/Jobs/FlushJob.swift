@@ -89,7 +89,7 @@ final class FlushJob: RedisJob {
         // The slots of a leader of an earlier release are asked one by one.
         case (.emptySlots, .unsupported): break
         case (.page(let part), .answer(.keys(let keys, let after, _))):
-            let keys: [[UInt8]] = keys.filter { !StoredFunctions.isName($0, in: part.slot) }
+            let keys: [[UInt8]] = part.scope.space == .scripts ? keys.filter(Space.isScript) : keys
             delete(keys, in: part.slot, rest: after.map { Part(scope: part.scope, slot: part.slot, after: $0) })
         case (.write(let slot, let rest), .batch(let version, _, _)), (.write(let slot, let rest), .written(let version, _, _)):
             mayHaveDeleted = true

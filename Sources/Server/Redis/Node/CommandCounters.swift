@@ -8,6 +8,7 @@ struct CommandCounters {
         var rejected: UInt64 = 0
         /// Refused for what its words say.
         var failed: UInt64 = 0
+        var times: CommandTimes = CommandTimes()
     }
 
     /// By their place in `CommandTable.pages`.
@@ -28,11 +29,17 @@ struct CommandCounters {
     /// - Parameter place: -1: there is no such command.
     mutating func take(_ place: Int, isRejected: Bool) {
         guard place >= 0 else { return unknown += 1 }
-        if place >= commands.count {
-            commands += Array(repeating: Command(), count: CommandTable.pages.count - commands.count)
-        }
+        if place >= commands.count { makeRoom() }
         if isRejected { commands[place].rejected += 1 } else { commands[place].calls += 1 }
     }
+
+    mutating func time(_ place: Int, nanoseconds: UInt64) {
+        guard place >= 0 else { return }
+        if place >= commands.count { makeRoom() }
+        commands[place].times.note(nanoseconds: nanoseconds)
+    }
+
+    private mutating func makeRoom() { commands += Array(repeating: Command(), count: CommandTable.pages.count - commands.count) }
 
     /// The command was answered with an error.
     /// - Parameters:

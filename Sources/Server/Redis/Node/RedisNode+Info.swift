@@ -28,7 +28,7 @@ extension RedisNode {
             InfoSection(name: "Modules", otherName: "module_list") { [] },
             InfoSection(name: "Commandstats", isDefault: false, fields: commandFields),
             InfoSection(name: "Errorstats", fields: errorFields),
-            InfoSection(name: "Latencystats", isDefault: false) { [] },
+            InfoSection(name: "Latencystats", isDefault: false, fields: latencyFields),
             InfoSection(name: "Cluster") { [("cluster_enabled", self.redirects ? "1" : "0")] },
             InfoSection(name: "Torc", fields: ringFields), InfoSection(name: "Keyspace", fields: keyspaceFields),
         ]

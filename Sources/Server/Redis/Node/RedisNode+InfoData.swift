@@ -20,10 +20,7 @@ extension RedisNode {
             ("used_memory_dataset_perc", share(data, used)),
             ("allocator_allocated", "\(used)"), ("allocator_active", "\(used)"), ("allocator_resident", "\(used)"),
         ] + amount("total_system_memory", Process.machineBytes) + scriptFields
-            + none([
-                "number_of_functions",
-                "number_of_libraries", "used_memory_vm_functions", "used_memory_functions",
-            ]) + amount("maxmemory", parameters.maxmemory) + [
+            + none(["used_memory_vm_functions"]) + amount("maxmemory", parameters.maxmemory) + [
                 ("maxmemory_policy", parameters.policy.name), ("allocator_frag_ratio", "1.00"), ("allocator_frag_bytes", "0"),
                 ("allocator_rss_ratio", "1.00"), ("allocator_rss_bytes", "0"), ("rss_overhead_ratio", "1.00"),
                 ("rss_overhead_bytes", "0"), ("mem_fragmentation_ratio", "1.00"),
@@ -44,7 +41,9 @@ extension RedisNode {
         let (lua, texts) = (UInt64(runner.memoryBytes), UInt64(scripts.bytes))
         let counts = [
             ("used_memory_vm_eval", "\(lua)"), ("used_memory_scripts_eval", "\(texts)"),
-            ("number_of_cached_scripts", "\(scripts.count)"),
+            ("number_of_cached_scripts", "\(scripts.count)"), ("number_of_functions", "\(functions.latest.functionCount)"),
+            ("number_of_libraries", "\(functions.latest.libraries.count)"),
+            ("used_memory_functions", "\(functions.latest.libraries.reduce(0) { $0 + $1.text.count })"),
         ]
         return amount("used_memory_lua", lua) + amount("used_memory_vm_total", lua) + amount("used_memory_scripts", texts)
             + counts
@@ -111,7 +110,8 @@ extension RedisNode {
         counters.named.map { name, counts in
             (
                 "cmdstat_" + name,
-                "calls=\(counts.calls),usec=0,usec_per_call=0.00,rejected_calls=\(counts.rejected),failed_calls=\(counts.failed)"
+                "calls=\(counts.calls),usec=\(UInt64(counts.times.mean * Double(counts.calls))),usec_per_call=\(decimal(counts.times.mean)),"
+                    + "rejected_calls=\(counts.rejected),failed_calls=\(counts.failed)"
             )
         }
     }

@@ -14,45 +14,61 @@ extension RedisNode {
                 throw RedisFault("ERR ask for \(Limits.batchWritesMax) scripts at most")
             }
             let shas = (2..<command.count).map { ScriptCache.normal(command.slice($0)) }
-            return ScriptFetchJob(shas.filter { scripts.find(sha: $0[...]) == nil }) { [scripts] conversation in
-                conversation.say { writer in
-                    writer.array(shas.count)
-                    for sha in shas { writer.integer(scripts.find(sha: sha[...]) == nil ? 0 : 1) }
-                }
+            return RedisConversation.renewingScriptLease(toFind: true) { [scripts] conversation in
+                conversation.schedule(
+                    ScriptFetchJob(shas.filter { scripts.find(sha: $0[...]) == nil }) { conversation in
+                        conversation.say { writer in
+                            writer.array(shas.count)
+                            for sha in shas { writer.integer(scripts.find(sha: sha[...]) == nil ? 0 : 1) }
+                        }
+                    })
             }
         case "flush":
             guard NodeCommand.isFlush(command, from: 2) else {
                 throw RedisFault("ERR SCRIPT FLUSH only support SYNC|ASYNC option")
             }
             // The caches go last: until then a node could fill its own from the ring again.
-            return FlushJob([.space(.scripts, Space.scriptSlot)]) { [self] conversation in
-                scripts.removeAll()
-                peers.ask(CommandQuestion(command)) { [weak conversation] _ in conversation?.finish { $0.ok() } }
-            }
-        default:
-            return ClosureJob { [self] conversation in
-                let killed: Int = killScripts()
-                peers.ask(CommandQuestion(command)) { [weak conversation] rows in
+            return FlushJob([.space(.scripts, Space.scriptSlot)]) { [scriptLease] conversation in
+                scriptLease.flush { [weak conversation] failure in
                     conversation?.finish { writer in
-                        guard killed > 0 || rows.sum() > 0 else {
-                            return writer.refuse(RedisFault("NOTBUSY No scripts in execution right now."))
-                        }
-                        writer.ok()
+                        if let failure { writer.refuse(RedisFault(failure).afterPartialWrite) } else { writer.ok() }
                     }
                 }
             }
+        default:
+            return ClosureJob { [self] conversation in killScriptsInRing { [weak conversation] in conversation?.finish(with: $0) }
+            }
+        }
+    }
+
+    /// A linearizable request of the node itself. Calls `take` once, possibly at once.
+    func askScriptSlot(_ operation: Operation, _ name: [UInt8], _ take: @escaping (Outcome) -> Void) {
+        guard let ring else { return take(.unavailable("this node stops")) }
+        ring.ask(operation, of: name, in: Space.scriptSlot, take)
+    }
+
+    func killScriptsInRing(_ take: @escaping (Outcome) -> Void) {
+        let killed: Int = killScripts()
+        peers.ask(CommandQuestion(RESPCommand([Array("script".utf8), Array("kill".utf8)]))) { rows in
+            let idle: RedisFault = RedisFault("NOTBUSY No scripts in execution right now.")
+            take(killed > 0 || rows.sum() > 0 ? Outcome(reply: Array("+OK\r\n".utf8)) : idle.outcome)
         }
     }
 
     private func killScripts() -> Int { killLongScripts() + longProbes.all.count { $0.kill() } }
 
-    /// SCRIPT as another node passes it on. FLUSH empties the cache; EXISTS gives a row with the text of each script that is in it;
-    /// KILL a row with the number of scripts that it has ended.
+    /// SCRIPT as another node passes it on. FLUSH empties the cache and gives a row with this node's name. EXISTS gives a row with the
+    /// text and generation of each script in the cache, and KILL a row with the number of scripts that it has ended.
     func scriptRows(for command: RESPCommand) -> [ReplyRow] {
         guard command.count >= 2 else { return [] }
         if command.slice(1).means("kill") { return [ReplyRow([Int64(killScripts())])] }
-        if command.slice(1).means("flush") { scripts.removeAll() }
+        if command.slice(1).means("flush") {
+            scriptLease.drop()
+            return [ReplyRow(bytes: Array(node.text.utf8))]
+        }
         guard command.slice(1).means("exists") else { return [] }
-        return (2..<command.count).compactMap { scripts.find(sha: command.slice($0)) }.map { ReplyRow(bytes: $0.script.text) }
+        return (2..<command.count).compactMap { scripts.find(sha: command.slice($0)) }.map {
+            ReplyRow([scriptLease.generation], bytes: $0.script.text)
+        }
     }
 }

@@ -63,8 +63,8 @@ final class RedisNode {
 
     let runner = CommandRunner()
     let scripts: ScriptCache
-    /// The libraries as this node saw them last. They are used only after the ring has confirmed them.
-    var latestFunctions: FunctionSet = FunctionSet()
+    private(set) lazy var scriptLease: ScriptLease = ScriptLease(of: self)
+    private(set) lazy var functions: FunctionStore = FunctionStore(of: self)
     /// By their tokens: what was under way when its connection closed, and may publish.
     var orphans: [UInt64: RedisConversation.Open] = [:]
     /// As `Procedures.isTurnLong`.
@@ -135,7 +135,7 @@ final class RedisNode {
                     conversation.finish { $0.ok() }
                 })
         case .script: return .job(try takeScript(command))
-        case .function: return .job(try takeFunction(command))
+        case .function: return .job(RedisConversation.running(function: command))
         case .client: return try takeClient(command, of: conversation, &writer)
         case .acl: return try takeACL(command, of: conversation, &writer)
         case .cluster: return try takeCluster(command, &writer)
@@ -155,8 +155,7 @@ final class RedisNode {
         case .lolwut:
             if command.count > 2, command.slice(1).means("version") { _ = try command.integer(2) }
             writer.text("Torc \(NodeOptions.version), Redis ver. \(RedisVersion.text)\n")
-        // As Redis with `latency-tracking no`.
-        case .latency where command.slice(1).means("histogram"): writer.map(0)
+        case .latency where command.slice(1).means("histogram"): writeHistograms(command, &writer)
         case .slowLog, .latency: throw .unknownForm(command.slice(1), of: command.nameText.uppercased())
         case .debug: try takeDebug(command, &writer)
         }

@@ -31,6 +31,8 @@ protocol RingView: AnyObject {
     var commandPeers: [NodeID] { get }
     /// Calls `take` once, possibly at once, with the rows of those that answer in time.
     func askPeers(_ question: CommandQuestion, _ take: @escaping ([NodeID: [ReplyRow]]) -> Void)
+    /// A request of the node itself, at `quorum`. Calls `take` once, possibly at once.
+    func ask(_ operation: Operation, of name: [UInt8], in slot: Slot, _ take: @escaping (Outcome) -> Void)
     /// Why a node says nothing, in words.
     func silenceReason(of node: NodeID) -> String
     /// What the slots of this node add up to, and how many of them it should hold.

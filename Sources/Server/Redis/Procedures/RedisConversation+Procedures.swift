@@ -43,8 +43,9 @@ extension RedisConversation {
 
     /// - Parameters:
     ///   - hasAskedRing: for the scripts that this node does not know.
+    ///   - hasLease: true if the `ScriptLease` was renewed for this call.
     ///   - functions: the libraries, if they were read for this call.
-    func carryOut(_ call: ProcedureCall, hasAskedRing: Bool = false, functions: FunctionSet? = nil) {
+    func carryOut(_ call: ProcedureCall, hasAskedRing: Bool = false, hasLease: Bool = false, functions: FunctionSet? = nil) {
         if call.transaction?.needsHolders == true {
             var call = call
             return schedule(
@@ -60,14 +61,20 @@ extension RedisConversation {
             return say(writer.output)
         }
         let functions: FunctionSet? = functions ?? currentFunctions
-        if functions == nil, call.callsFunctions { return schedule(FunctionReadJob { $0.carryOut(call, functions: $1) }) }
+        if functions == nil, call.uses(.function) { return schedule(Self.readingFunctions { $0.carryOut(call, functions: $1) }) }
+        let isBySHA: Bool = call.uses(.sha)
+        if !hasLease, isBySHA || call.uses(.text), clients.redis.scriptLease.mustRenew(toFind: isBySHA) {
+            return schedule(Self.renewingScriptLease(toFind: isBySHA) { $0.carryOut(call, hasLease: true, functions: functions) })
+        }
         do throws(RedisFault) {
             let prepared = try PreparedProcedure(
                 call, session.version, scripts: clients.redis.scripts, functions: functions, rights: session.rights)
             if !prepared.missing.isEmpty {
                 guard hasAskedRing else {
                     return schedule(
-                        ScriptFetchJob(prepared.missing) { $0.carryOut(call, hasAskedRing: true, functions: functions) })
+                        ScriptFetchJob(prepared.missing) {
+                            $0.carryOut(call, hasAskedRing: true, hasLease: true, functions: functions)
+                        })
                 }
                 guard call.transaction != nil else { throw .noScript }
             }
@@ -79,6 +86,16 @@ extension RedisConversation {
                 awaitsFirstRun: call.transaction == nil && prepared.repeatsUntriedScript)
         } catch {
             refuse(error)
+        }
+    }
+
+    /// - Parameter toFind: true if the command looks for a script by its SHA-1, and so cannot do without the lease.
+    static func renewingScriptLease(toFind: Bool, before goOn: @escaping (RedisConversation) -> Void) -> any RedisJob {
+        ClosureJob { conversation in
+            conversation.clients.redis.scriptLease.renew { [weak conversation] failure in
+                guard let conversation else { return }
+                if let failure, toFind { conversation.finish(with: failure) } else { conversation.end { goOn(conversation) } }
+            }
         }
     }
 

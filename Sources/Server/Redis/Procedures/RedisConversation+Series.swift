@@ -91,7 +91,8 @@ extension RedisConversation {
     }
 
     func provenScript(named word: UnsafeRawBufferPointer, _ kind: ScriptCommand) -> Script? {
-        kind.isFunction ? currentFunctions?.proven(word) : clients.redis.scripts.proven(word, kind)
+        if kind.isFunction { return currentFunctions?.proven(word) }
+        return clients.redis.scriptLease.isCurrent ? clients.redis.scripts.proven(word, kind) : nil
     }
 
     /// Takes up what follows it for the same slot.

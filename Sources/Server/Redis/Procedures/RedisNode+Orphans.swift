@@ -4,12 +4,15 @@ import TorcProtocol
 import TorcRedis
 
 /// What a script or transaction publishes leaves also where its client is gone: others may wait to hear that its lock is free.
+/// The same goes for a function that was called over JSON or HTTP.
 extension RedisNode {
     func completeOrphan(_ token: UInt64, with outcome: Outcome) {
         var unheard = RESPWriter(.two)
         let now = Timestamp(milliseconds: 0)
         switch orphans.removeValue(forKey: token) {
-        case .procedure(let prepared, _, _): prepared.call.write(outcome, at: now, to: &unheard, serve: publishOnly)
+        case .procedure(let prepared, _, _):
+            prepared.note(outcome)
+            prepared.call.write(outcome, at: now, to: &unheard, serve: publishOnly)
         case .series(let series):
             var reply = outcome.procedureReply
             while reply?.next(publish: publishUnheard) != nil {}
