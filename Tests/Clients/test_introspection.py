@@ -26,8 +26,8 @@ LATER = dict.fromkeys(('delifeq', 'waitaof', 'cluster|myshardid'), 'valkey')
 LATER |= dict.fromkeys(('hexpire', 'hpexpire', 'hexpireat', 'hpexpireat', 'httl', 'hpttl', 'hexpiretime', 'hpexpiretime', 'hpersist',
                         'hgetex', 'hsetex', 'hgetdel'), 'redis')
 LATER |= dict.fromkeys(('delex', 'digest', 'increx', 'msetex', 'xackdel', 'xdelex'), 'redis')
-# Commands of Redis 7.0 with later options, which today's Redis describes.
-EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill')
+# Commands of Redis 7.0 with later options or flags, which today's Redis describes.
+EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill', 'blpop', 'brpop', 'blmove', 'brpoplpush', 'bzpopmin', 'bzpopmax')
 
 
 def asked(address, *args, protocol=2):

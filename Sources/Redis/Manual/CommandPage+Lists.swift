@@ -4,7 +4,7 @@ extension CommandPage {
         of: .list,
         [
             Self(
-                "blmove", 6, "6.2.0", flags: "write denyoom noscript blocking",
+                "blmove", 6, "6.2.0", flags: "write denyoom blocking",
                 keys: [.one("RW access delete"), .one("RW insert", at: 2)], cost: "O(log N)",
                 takes: "source:key destination:key wherefrom(LEFT|RIGHT) whereto(LEFT|RIGHT) timeout:double",
                 "LMOVE that waits for an element."),
@@ -13,15 +13,15 @@ extension CommandPage {
                 cost: "O(log N + M)", takes: "timeout:double numkeys:integer key... where(LEFT|RIGHT) [COUNT count:integer]",
                 "LMPOP that waits for an element."),
             Self(
-                "blpop", -3, "2.0.0", flags: "write noscript blocking", keys: [.all("RW access delete", last: -2)],
+                "blpop", -3, "2.0.0", flags: "write blocking", keys: [.all("RW access delete", last: -2)],
                 cost: "O(log N)", takes: "key... timeout:double",
                 "Takes the first element of one of some lists, or waits for one."),
             Self(
-                "brpop", -3, "2.0.0", flags: "write noscript blocking", keys: [.all("RW access delete", last: -2)],
+                "brpop", -3, "2.0.0", flags: "write blocking", keys: [.all("RW access delete", last: -2)],
                 cost: "O(log N)", takes: "key... timeout:double", "Takes the last element of one of some lists, or waits for one."
             ),
             Self(
-                "brpoplpush", 4, "2.2.0", flags: "write denyoom noscript blocking",
+                "brpoplpush", 4, "2.2.0", flags: "write denyoom blocking",
                 keys: [.one("RW access delete"), .one("RW insert", at: 2)], cost: "O(log N)", deprecated: ("6.2.0", "BLMOVE"),
                 takes: "source:key destination:key timeout:double", "RPOPLPUSH that waits for an element."),
             Self(

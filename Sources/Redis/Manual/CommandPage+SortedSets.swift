@@ -8,11 +8,11 @@ extension CommandPage {
                 cost: "O(M log N)", takes: "timeout:double numkeys:integer key... where(MIN|MAX) [COUNT count:integer]",
                 "ZMPOP that waits for a member."),
             Self(
-                "bzpopmax", -3, "5.0.0", flags: "write noscript blocking fast", keys: [.all("RW access delete", last: -2)],
+                "bzpopmax", -3, "5.0.0", flags: "write blocking fast", keys: [.all("RW access delete", last: -2)],
                 cost: "O(log N)", takes: "key... timeout:double",
                 "Takes the highest member of one of some sorted sets, or waits for one."),
             Self(
-                "bzpopmin", -3, "5.0.0", flags: "write noscript blocking fast", keys: [.all("RW access delete", last: -2)],
+                "bzpopmin", -3, "5.0.0", flags: "write blocking fast", keys: [.all("RW access delete", last: -2)],
                 cost: "O(log N)", takes: "key... timeout:double",
                 "Takes the lowest member of one of some sorted sets, or waits for one."),
             Self(
