@@ -36,6 +36,7 @@ extension Pause.Scope {
             info.page(of: command)?.accepts(count: command.count) == true
         else { return false }
         if case .session(.exec) = info.kind { return self == .all || session.hasQueuedWrite }
+        if case .node(.function) = info.kind { return self == .all || info.page(of: command)?.flags.contains("write") == true }
         return self == .all || info.mayWrite
     }
 }

@@ -23,6 +23,16 @@ final class RedisPauseTests: RedisTestCase {
         XCTAssertEqual(sink.pending.map(\.operation.isWrite), [true, false])
     }
 
+    func test_pause_ofWrites_holdsOnlyTheFormsOfFunctionThatWrite() throws {
+        let (client, other) = (try connect(), try connect())
+        XCTAssertEqual(reply(to: "CLIENT PAUSE 60000 WRITE", from: other), "+OK")
+        client.send("FUNCTION LIST\r\nFUNCTION FLUSH\r\n")
+        run { client.lineCount >= 1 }
+        XCTAssertTrue(reply(to: "INFO clients", from: other).contains("blocked_clients:1 "))
+        XCTAssertEqual(reply(to: "CLIENT UNPAUSE", from: other), "+OK")
+        run { client.lineCount == 2 }
+    }
+
     func test_pause_endsByItself_andHoldsTransactionsWithWrites() throws {
         let client = try connect()
         client.send("MULTI\r\nINCR a\r\n")
