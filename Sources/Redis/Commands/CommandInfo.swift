@@ -37,6 +37,10 @@ package final class CommandInfo: Sendable {
     package let isForSeries: Bool
     /// Whether its only key is its first argument.
     private let hasOneKey: Bool
+    /// The argument that says how many keys follow, if it has no others.
+    private let keyCountIndex: Int?
+    /// XREAD and XREADGROUP.
+    private let readsStreams: Bool
     package let isForScripts: Bool
     package let publishes: Bool
     /// Of its page in `CommandTable.pages`; behind it come those beneath it.
@@ -54,6 +58,8 @@ package final class CommandInfo: Sendable {
         mayWait = page.flags.contains("blocking")
         hasOneKey =
             !page.flags.contains("movablekeys") && page.keys.count == 1 && page.keys[0].first == 1 && page.keys[0].last == 0
+        keyCountIndex = page.keys.count == 1 && page.keys[0].search == .counted ? page.keys[0].first : nil
+        readsStreams = page.keys.first?.search == .streams
         isForScripts = !page.flags.contains("noscript")
         publishes = ["publish", "spublish"].contains(page.name)
         isContainer = !page.beneath.isEmpty
@@ -134,9 +140,19 @@ package final class CommandInfo: Sendable {
     package func evidentSlot(of words: UnsafeBufferPointer<UnsafeRawBufferPointer>, in database: Database) -> Slot? {
         if let slot = database.slot { return slot }
         if hasOneKey || merge != nil && words.count == 1 + keyStep { return Slot(key: words[1]) }
-        guard case .script = kind, words.count > ScriptCommand.firstKey, words[2].count == 1, words[2][0] == UInt8(ascii: "1")
+        if readsStreams { return Self.onlyStream(in: words).map { Slot(key: $0) } }
+        guard let index = keyCountIndex, words.count > index + 1, words[index].count == 1, words[index][0] == UInt8(ascii: "1")
         else { return nil }
-        return Slot(key: words[ScriptCommand.firstKey])
+        return Slot(key: words[index + 1])
+    }
+
+    /// As `mayWait`, but false for an XREAD or XREADGROUP that has no BLOCK.
+    package func mayWait(with words: UnsafeBufferPointer<UnsafeRawBufferPointer>) -> Bool {
+        mayWait && (!readsStreams || words.contains { $0.means("block") })
+    }
+
+    private static func onlyStream(in words: UnsafeBufferPointer<UnsafeRawBufferPointer>) -> UnsafeRawBufferPointer? {
+        words.firstIndex { $0.means("streams") } == words.count - 3 ? words[words.count - 2] : nil
     }
 
     /// The keys of a command.

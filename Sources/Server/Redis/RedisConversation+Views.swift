@@ -44,7 +44,7 @@ extension RedisConversation {
     private func request(
         _ info: CommandInfo, _ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer
     ) -> RequestView? {
-        guard info.isForSeries, !info.mayWait, info.accepts(count: arguments.count),
+        guard info.isForSeries, !info.mayWait(with: arguments), info.accepts(count: arguments.count),
             !info.isBareGetOrSet(argumentCount: arguments.count), let slot = info.evidentSlot(of: arguments, in: session.database)
         else { return nil }
         var flags: CommandView.Flags = session.version == .three ? .resp3 : []

@@ -7,6 +7,28 @@ import XCTest
 
 /// What COMMAND says fits what the commands do.
 final class CommandTableTests: XCTestCase {
+    func test_evidentSlot_isThatOfTheOnlyKey() throws {
+        let cases: [(line: String, key: String?, mayWait: Bool)] = [
+            ("MSETEX 1 a v EX 5", "a", false), ("MSETEX 2 a v b v", nil, false), ("FCALL f 1 a b", "a", false),
+            ("FCALL f 0 a", nil, false), ("ZUNIONSTORE a 1 b", nil, false), ("XREAD COUNT 1 STREAMS a 0", "a", false),
+            ("XREAD STREAMS a streams 0 0", nil, false), ("XREADGROUP GROUP g c Block 0 STREAMS a >", "a", true),
+            ("BLMPOP 0 1 a LEFT", "a", true),
+        ]
+        for (line, key, mayWait) in cases {
+            let words = line.split(separator: " ").map { word in
+                let copy = UnsafeMutableRawBufferPointer.allocate(byteCount: word.utf8.count, alignment: 1)
+                copy.copyBytes(from: word.utf8)
+                return UnsafeRawBufferPointer(copy)
+            }
+            defer { for word in words { word.deallocate() } }
+            let info = try XCTUnwrap(CommandTable.find(words[0]))
+            words.withUnsafeBufferPointer {
+                XCTAssertEqual(info.evidentSlot(of: $0, in: .zero), key.map { Slot(key: Array($0.utf8)) }, line)
+                XCTAssertEqual(info.mayWait(with: $0), mayWait, line)
+            }
+        }
+    }
+
     private let samples = [
         "delex a", "delifeq a 1", "digest a", "increx a", "msetex 2 a 1 b 2 ex 9",
         "get k", "set k v", "set k v EX 5 GET", "setnx k v", "setex k 5 v", "psetex k 5 v", "getset k v", "getdel k", "getex k",
