@@ -42,8 +42,10 @@ extension RingNode {
 
     /// `node` has heard of another process with this disk.
     func onRival(_ rival: NodeStart, at address: NodeAddress, seenBy node: NodeID) {
-        guard rival.life != ownDisk.life, !isEchoOfThePast(rival.life, at: address) else { return }
+        guard rival.life != ownDisk.life, !isEchoOfThePast(rival.life) else { return }
         guard stays(against: rival, at: address) else {
+            // A power failure may have erased an earlier start of this node from the disk's history.
+            if takesPart, address == settings.address, rivals.isEcho(rival.life, now: now) { return }
             return end(failing: HandshakeRules.copied(me, livingAt: address))
         }
         if !rivals.isRefused(rival.life) {
@@ -54,10 +56,9 @@ extension RingNode {
         send(.disk(.stays(against: rival.life)), to: node)
     }
 
-    /// Whether it is what an earlier start of this very node said before it ended. A power failure may have erased that start from
-    /// the disk's history, so any start at this node's address may be one.
-    private func isEchoOfThePast(_ life: UInt64, at address: NodeAddress) -> Bool {
-        (ownDisk.contains(life) || address == settings.address) && rivals.isEcho(life, now: now)
+    /// Whether it is what an earlier start of this very node said before it ended.
+    private func isEchoOfThePast(_ life: UInt64) -> Bool {
+        ownDisk.contains(life) && rivals.isEcho(life, now: now)
     }
 
     /// `node` stays, that start of it goes.

@@ -212,6 +212,20 @@ final class OldDiskTests: XCTestCase {
         }
     }
 
+    func test_unknownStartAtTheOwnAddress_countsOnlyIfItKeepsSpeaking() throws {
+        let ring = nodes.makeRing(3)
+        let node = try XCTUnwrap(ring[2].node)
+        func tell() {
+            node.onRival(
+                NodeStart(life: 0, takesPart: true), at: node.settings.address, seenBy: TestNodes.settings(1).member.node)
+        }
+        tell()
+        nodes.run(for: .seconds(7))
+        XCTAssertEqual(node.phase, .ready)
+        tell()
+        XCTAssertTrue(nodes.run(until: { ring[2].exitCode == 1 }, within: .seconds(2)))
+    }
+
     /// The whole ring starts, and one of its folders twice.
     func test_twoCopiesAtOnce_oneStays() throws {
         let ring = nodes.makeRing(3)
