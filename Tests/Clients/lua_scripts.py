@@ -39,7 +39,8 @@ return show(cjson.new().encode_invalid_numbers(@)) | return show(cjson.new().enc
 ''')
 
 EXPRESSIONS = items(r'''
-redis | string | table | math | bit | cjson | struct | coroutine | _VERSION | _G._G == _G | getmetatable(_G) | getmetatable(math)
+(function() local t = {} for k, v in pairs(redis) do t[k] = k:find('VERSION') and type(v) or v end return t end)()
+string | table | math | bit | cjson | struct | coroutine | _VERSION | _G._G == _G | getmetatable(_G) | getmetatable(math)
 rawget(_G, 'KEYS') | rawget(math, 'pi') | rawget(_G, 'x') | getmetatable('').__index == string | cjson.encode(math.pi) | _G[{}]
 x | io | os | require | debug | print | dofile | loadfile | getfenv | setfenv | newproxy | module | package | _G[1]
 redis.call() | redis.pcall() | redis.call({}) | pcall(redis.call) | redis.sha1hex() | redis.log(1) | redis.log('a', 'b')

@@ -27,7 +27,8 @@ LATER |= dict.fromkeys(('hexpire', 'hpexpire', 'hexpireat', 'hpexpireat', 'httl'
                         'hgetex', 'hsetex', 'hgetdel'), 'redis')
 LATER |= dict.fromkeys(('delex', 'digest', 'increx', 'msetex', 'xackdel', 'xdelex'), 'redis')
 # Commands of Redis 7.0 with later options or flags, which today's Redis describes.
-EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill', 'blpop', 'brpop', 'blmove', 'brpoplpush', 'bzpopmin', 'bzpopmax')
+BLOCKING = ('blpop', 'brpop', 'blmove', 'brpoplpush', 'bzpopmin', 'bzpopmax')
+EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill', *BLOCKING)
 
 
 def asked(address, *args, protocol=2):
@@ -197,7 +198,7 @@ class Introspection(unittest.TestCase):
     def test_command_info_says_what_redis_says(self):
         """All of it, of every command: flags, categories, tips, ranges of keys, and what is beneath."""
         names, own = self.listed()
-        names = [name for name in names if name not in ('zrank', 'zrevrank')]  # their arity has changed since
+        names = [name for name in names if name not in ('zrank', 'zrevrank', *BLOCKING)]  # their arity or flags have changed since
         if targets.is_torc(): self.assertEqual(own, {'client|consistency', 'client|no-touch', 'client|setinfo'})
         for protocol in (2, 3):
             replies = self.both('COMMAND', 'INFO', *names, protocol=protocol)

@@ -1,5 +1,6 @@
 """The language of scripts, its libraries, its sandbox and its bounds (docs/design/lua.md). Replies are those of redis-server, byte
 for byte."""
+import contextlib
 import random
 import unittest
 
@@ -51,6 +52,12 @@ class AsRedis(unittest.TestCase):
         for resp in (2, 3): self.compare(scripts, resp)
 
     def test_expressions(self): self.compare_values(lua_scripts.EXPRESSIONS)
+
+    def test_the_version_is_that_of_info(self):
+        text, number = results('return redis.REDIS_VERSION', 'return redis.REDIS_VERSION_NUM')
+        with contextlib.closing(Link(address())) as link: self.assertIn(b'redis_version:%s\r\n' % text, link.ask(b'INFO', b'server'))
+        self.assertEqual(int(number).to_bytes(3, 'big'), bytes(map(int, text.split(b'.'))))
+
     def test_statements(self): self.compare(lua_scripts.STATEMENTS)
     def test_scripts_that_come_again(self): self.compare([f'return {n}' for n in range(200) for _ in range(2)] * 2)
     def test_cjson(self): self.compare_random(lua_inputs.cjson)

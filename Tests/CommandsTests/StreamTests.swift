@@ -74,6 +74,8 @@ final class StreamTests: XCTestCase {
         let read = "XREADGROUP GROUP g a BLOCK 0 STREAMS s >"
         (slot.context.attempt, slot.context.waiters) = (.first, { _ in 1 })
         XCTAssertEqual(slot.run(read), "")
+        XCTAssertEqual(changed, 1, "the consumer is created")
+        XCTAssertEqual(slot.run(read), "")
         XCTAssertEqual(changed, 0)
         slot.context.attempt = .again
         XCTAssertTrue(slot.run(read).contains("1-0"))

@@ -70,7 +70,7 @@ extension CommandPage {
                     .init(
                         "tracking", -3, "6.0.0", flags: "noscript loading stale",
                         takes: """
-                            status(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix...] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]
+                            status(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix...!] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]
                             """,
                         "Tells this connection when keys that it may have cached change."),
                     .init("trackinginfo", 2, "6.2.0", flags: "noscript loading stale", "Shows what this connection tracks."),
