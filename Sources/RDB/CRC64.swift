@@ -13,10 +13,13 @@ enum CRC64 {
         return table
     }()
 
-    static func checksum(of bytes: UnsafeRawBufferPointer) -> UInt64 {
+    static func checksum(of bytes: UnsafeRawBufferPointer) -> UInt64 { checksum(of: bytes, after: 0) }
+
+    /// - Parameter earlier: the checksum of what precedes the bytes.
+    static func checksum(of bytes: UnsafeRawBufferPointer, after earlier: UInt64) -> UInt64 {
         table.withUnsafeBufferPointer { table in
             func entry(_ row: Int, _ byte: UInt64) -> UInt64 { table[row &* 256 &+ Int(truncatingIfNeeded: byte & 0xFF)] }
-            var (crc, offset): (UInt64, Int) = (0, 0)
+            var (crc, offset): (UInt64, Int) = (earlier, 0)
             while bytes.count - offset >= 8 {
                 let word: UInt64 = crc ^ bytes.littleEndian(at: offset)
                 crc = entry(7, word) ^ entry(6, word >> 8) ^ entry(5, word >> 16) ^ entry(4, word >> 24)

@@ -7,9 +7,7 @@ import TorcBase
 ///     2   the RDB version, little endian
 ///     8   the CRC-64 of everything before it, little endian
 package enum DumpPayload {
-    private static let footerBytes: Int = 10
-    /// Stands before the text of each library in a payload of FUNCTION DUMP.
-    private static let libraryOpcode: UInt8 = 245
+    static let footerBytes: Int = 10
 
     package static func encode(_ value: RDBValue) -> [UInt8] {
         let version: UInt16 = if case .expiringHash = value { RDBVersion.withFieldExpiry } else { RDBVersion.written }
@@ -19,7 +17,7 @@ package enum DumpPayload {
     package static func encode(libraries: [[UInt8]]) -> [UInt8] {
         encode(version: RDBVersion.written) { writer in
             for text in libraries {
-                writer.bytes.append(libraryOpcode)
+                writer.bytes.append(RDBOpcode.library.rawValue)
                 writer.write(string: text)
             }
         }
@@ -29,16 +27,29 @@ package enum DumpPayload {
         var writer: RDBWriter = RDBWriter()
         write(&writer)
         writer.bytes.append(littleEndian: version)
-        writer.bytes.append(littleEndian: writer.bytes.withUnsafeBytes(CRC64.checksum))
+        writer.bytes.append(littleEndian: writer.bytes.withUnsafeBytes(CRC64.checksum(of:)))
         return writer.bytes
     }
 
     /// - Parameter bytesMax: bounds the size of the result plus all that is decompressed for it, and thereby the work.
     package static func decode(_ payload: UnsafeRawBufferPointer, bytesMax: Int) throws(RDBError) -> RDBValue {
+        try decode(payload, bytesMax: bytesMax, stringBytesMax: Limits.valueBytesMax)
+    }
+
+    private static func decode(_ payload: UnsafeRawBufferPointer, bytesMax: Int, stringBytesMax: Int) throws(RDBError) -> RDBValue
+    {
         var reader: RDBReader = try reader(of: payload, bytesMax: bytesMax)
+        reader.stringBytesMax = stringBytesMax
         let value: RDBValue = try reader.value(ofType: reader.input.byte())
         guard reader.input.remaining == 0 else { throw .damaged("bytes follow the value") }
         return value
+    }
+
+    /// As `decode`, but takes strings of any length, so that the caller can say which key has one.
+    package static func decode(anyLength payload: [UInt8], bytesMax: Int) throws(RDBError) -> RDBValue {
+        try payload.withUnsafeBufferPointer { bytes throws(RDBError) in
+            try decode(UnsafeRawBufferPointer(bytes), bytesMax: bytesMax, stringBytesMax: .max)
+        }
     }
 
     package static func decode(libraries payload: [UInt8], bytesMax: Int) throws(RDBError) -> [[UInt8]] {
@@ -50,7 +61,7 @@ package enum DumpPayload {
         var reader: RDBReader = try reader(of: payload, bytesMax: bytesMax)
         var texts: [[UInt8]] = []
         while reader.input.remaining > 0 {
-            guard try reader.input.byte() == libraryOpcode else { throw .damaged("given type is not a function") }
+            guard try reader.input.byte() == RDBOpcode.library.rawValue else { throw .damaged("given type is not a function") }
             texts.append(try reader.copyOfString())
         }
         return texts

@@ -5,7 +5,7 @@ struct RDBVersion {
     /// Redis 7.4. It is the oldest version that holds the expiries of hash fields.
     static let withFieldExpiry: UInt16 = 12
     /// Valkey 9. Earlier releases of Valkey write 11.
-    private static let valkey: UInt16 = 80
+    static let valkey: UInt16 = 80
 
     let isValkey: Bool
 

@@ -41,7 +41,7 @@ extension RDBReader {
     }
 
     /// The id has nine characters of six bits each, then ten bits of version.
-    private static func moduleTypeName(_ id: UInt64) -> String {
+    static func moduleTypeName(_ id: UInt64) -> String {
         let alphabet: [Character] = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_")
         return String((0..<9).map { (index: Int) in alphabet[Int(id >> (58 - 6 * index) & 0x3F)] })
     }

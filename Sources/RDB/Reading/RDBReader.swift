@@ -12,6 +12,7 @@ struct RDBReader: ~Copyable {
 
     var input: ByteCursor
     let version: RDBVersion
+    var stringBytesMax: Int = Limits.valueBytesMax
     private var budget: Int
     /// Holds the latest compressed string.
     private var decompressed: UnsafeMutableRawPointer?
@@ -84,7 +85,7 @@ struct RDBReader: ~Copyable {
     }
 
     private mutating func charge(for string: RawString) throws(RDBError) {
-        guard string.countMax <= Limits.valueBytesMax else { throw .stringTooLong }
+        guard string.countMax <= stringBytesMax else { throw .stringTooLong }
         try charge(string.countMax + MemoryLayout<Int>.size)
     }
 

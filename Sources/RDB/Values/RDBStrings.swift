@@ -22,6 +22,9 @@ package struct RDBStrings: Equatable, Sendable {
 
     package var count: Int { ends.count }
 
+    /// Of all strings together.
+    package var byteCount: Int { bytes.count }
+
     package mutating func append(_ string: UnsafeRawBufferPointer) {
         bytes.append(buffer: string)
         ends.append(bytes.count)

@@ -68,6 +68,19 @@ struct RDBWriter {
         }
     }
 
+    /// Valkey's encoding of a hash whose fields expire.
+    mutating func write(valkeyPairs pairs: RDBStrings, expiries: [UInt64]) {
+        write(type: .earlyExpiringHash)
+        write(count: expiries.count)
+        pairs.withView { pairs in
+            for (index, expiry) in expiries.enumerated() {
+                write(buffer: pairs[2 * index])
+                write(buffer: pairs[2 * index + 1])
+                bytes.append(littleEndian: expiry == 0 ? .max : expiry)
+            }
+        }
+    }
+
     private mutating func write(members: RDBStrings, scores: [Double]) {
         write(type: .sortedSet)
         write(count: scores.count)

@@ -1,0 +1,14 @@
+/// The first byte of a record that is not a key. Redis assigns the numbers: do not change them.
+enum RDBOpcode: UInt8 {
+    case slotSizes = 244
+    case library = 245
+    case moduleData = 247
+    case idleTime = 248
+    case frequency = 249
+    case property = 250
+    case databaseSizes = 251
+    case expiryInMilliseconds = 252
+    case expiryInSeconds = 253
+    case database = 254
+    case end = 255
+}
