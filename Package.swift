@@ -116,7 +116,7 @@ let package = Package(
             "TorcServer",
             on: [
                 "TorcProcedures", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage",
-                "TorcEngine", "TorcUV", "TorcCrypto", "CTorcBoard",
+                "TorcEngine", "TorcRDB", "TorcUV", "TorcCrypto", "CTorcBoard",
                 "CTorcCommit",
             ]),
         layer("TorcHistory", on: ["TorcCluster"]),
@@ -135,7 +135,8 @@ let package = Package(
         program(
             "torc", in: "CLI",
             on: [
-                "TorcBench", "TorcClient", "TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto",
+                "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
+                "TorcCrypto",
                 "TorcFlags", "CTorcEdit",
                 "CTorcZstd",
             ]),
@@ -180,7 +181,7 @@ let package = Package(
         tests("ClientTests", of: ["TorcClient", "TorcProtocol", "TorcModel"]),
         tests("BenchTests", of: ["TorcBench", "TorcClient", "TorcFlags", "TorcProtocol", "TorcModel", "TorcUV"]),
         tests("NodeTests", of: ["torc-node", "TorcServer", "TorcFlags"]),
-        tests("CLITests", of: ["torc", "TorcClient", "TorcModel"]),
+        tests("CLITests", of: ["torc", "TorcClient", "TorcRDB", "TorcModel"]),
         tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcCluster"]),
         tests("Integration", of: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage"]),
     ],

@@ -7,6 +7,7 @@ package enum NodeCommand: Equatable, Sendable {
     case databaseSize, scan, keys, randomKey, flush, flushAll
     case script, function
     case save, backgroundSave, lastSave, waitForSync, module, memory, lolwut
+    case sync, replicationOptions
 
     package var hasOthersBeneath: Bool {
         switch self {
@@ -40,7 +41,7 @@ package enum NodeCommand: Equatable, Sendable {
         // The reply to EXEC could not leave out a part of itself, and its reads are tracked before it is written.
         case .client: !["reply", "tracking", "caching"].contains(command.slice(1).text.lowercased())
         case .acl: !command.slice(1).means("setuser") && !command.slice(1).means("deluser")
-        case .subscribe, .unsubscribe, .monitor, .save: false
+        case .subscribe, .unsubscribe, .monitor, .save, .sync, .replicationOptions: false
         case .backgroundSave, .lastSave, .waitForSync, .module, .memory, .lolwut: true
         case .config, .info, .role, .latency, .debug, .publish, .pubSub, .slowLog: true
         }
@@ -58,6 +59,6 @@ package enum NodeCommand: Equatable, Sendable {
         "script": .node(.script), "function": .node(.function),
         "flushdb": .node(.flush),
         "save": .node(.save), "bgsave": .node(.backgroundSave), "lastsave": .node(.lastSave), "waitaof": .node(.waitForSync),
-        "module": .node(.module), "lolwut": .node(.lolwut),
+        "module": .node(.module), "lolwut": .node(.lolwut), "sync": .node(.sync), "replconf": .node(.replicationOptions),
     ]
 }

@@ -9,7 +9,7 @@ enum Unsupported {
         ("migrate", "Torc sends no keys to other servers; use DUMP here and RESTORE there"),
         ("bgrewriteaof", "a node shortens its log by itself"),
         ("shutdown", "a node of Torc is ended by a signal"),
-        ("failover replicaof slaveof psync sync replconf", "the nodes of a ring copy and take over by themselves"),
+        ("failover replicaof slaveof psync", "the nodes of a ring copy and take over by themselves"),
         ("sentinel", "a node answers as a Sentinel on the port of -sentinel-addr"),
     ]
 

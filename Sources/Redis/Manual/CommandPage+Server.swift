@@ -32,6 +32,10 @@ extension CommandPage {
                     .init("help", 2, "5.0.0", flags: "loading stale", "Lists what is beneath it."),
                     .init("list", 2, "4.0.0", flags: "admin noscript", tips: "nondeterministic_output_order", "An empty list."),
                 ]),
+            .init(
+                "sync", 1, "1.0.0", flags: "admin noscript no_async_loading no_multi",
+                "All data as an RDB file, for redis-cli --rdb."),
+            .init("replconf", -1, "3.0.0", flags: "admin noscript loading stale allow_busy", "Says what SYNC is to send."),
             .init("lolwut", -1, "5.0.0", flags: "readonly fast", takes: "[VERSION version:integer]", "The node's version."),
             .init(
                 "time", 1, "2.6.0", flags: "loading stale fast", tips: "nondeterministic_output", "The time of day of the node."),

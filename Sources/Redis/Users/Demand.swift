@@ -14,6 +14,8 @@ package enum Demand: Equatable, Sendable {
     static let administration = Demand("config", Array("set".utf8))
 
     /// Who may SELECT only some databases may not SELECT without naming one.
+    /// What SYNC needs beside its own permission.
+    package static let ofSnapshot: [Demand] = [.backup, Demand("select")]
     private static let ofAllDatabases = [Demand("select"), Demand("scan"), status]
 
     package init(_ name: String, _ words: [UInt8]...) { self = .command(RESPCommand([Array(name.utf8)] + words)) }

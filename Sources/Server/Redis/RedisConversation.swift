@@ -42,6 +42,7 @@ final class RedisConversation: Conversation {
     var scriptBytesUnderWay: Int = 0
     /// How often input has arrived, and the libraries that were read when it had arrived that often.
     private(set) var inputCount: UInt64 = 0
+    var snapshotRequest: SnapshotRequest = SnapshotRequest()
     var readFunctions: (set: FunctionSet, inputCount: UInt64)?
     var transactionRows: TransactionRows = TransactionRows()
     var job: (any RedisJob)?

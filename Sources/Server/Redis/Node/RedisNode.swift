@@ -150,6 +150,10 @@ final class RedisNode {
         case .save, .backgroundSave: try takeSave(kind, command, &writer)
         case .lastSave: writer.integer(Int64(clamping: lastSaveSeconds))
         case .waitForSync: return try takeSyncWait(command, of: conversation, &writer)
+        case .replicationOptions:
+            try conversation.snapshotRequest.take(options: command)
+            writer.ok()
+        case .sync: return .job(try SnapshotJob(for: conversation))
         case .module: writer.array(0)
         case .memory: if command.slice(1).means("stats") { writeMemoryFigures(&writer) } else { writer.text(memoryReport) }
         case .lolwut:
