@@ -12,6 +12,11 @@ enum Amount {
         return unit > 0 && size < 10 ? "\(size).\(tenths) \(units[unit])" : "\(size) \(units[unit])"
     }
 
+    /// - Parameter noun: in the singular.
+    static func count(_ count: Int, _ noun: String) -> String {
+        count == 1 ? "1 \(noun)" : "\(count) \(noun.hasSuffix("ry") ? noun.dropLast() + "ies" : noun + "s")"
+    }
+
     static func seconds(_ count: UInt64) -> String {
         switch count {
         case ..<120: "\(count) s"

@@ -25,6 +25,8 @@ enum Command: Equatable {
     case secret(SecretQuestion)
     case backup(BackupQuestion)
     case restore(BackupQuestion)
+    case `import`(ImportOptions)
+    case export(ExportOptions)
     case forget(id: String, evenIfAlive: Bool)
     /// - Parameter how: as it was typed, behind `REPAIR`.
     case repair(how: [String])
@@ -35,7 +37,7 @@ enum Command: Equatable {
     private static let ownNames = [
         "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
         "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
-        "RESTORE", "DATABASES", "SECRET", "HELP", "EXIT", "QUIT",
+        "RESTORE", "IMPORT", "EXPORT", "DATABASES", "SECRET", "HELP", "EXIT", "QUIT",
     ]
 
     /// Names that can be typed, for completion.
@@ -129,8 +131,24 @@ enum Command: Equatable {
         BACKUP file                  writes all keys of the running ring to a file; -: to standard output
         BACKUP file -since older     … only what changed since that backup
         BACKUP file -rate 20MB       … no faster than that in a second
+        BACKUP folder -keep 7        … to a file there that is named by its time, and removes all but the latest seven
         RESTORE file [newer …]       writes them to an empty ring of any size; -: from standard input; also with -rate
         RESTORE file -prefix text    … only keys that begin so, to a ring that may have others
+
+        Moving in from Redis or Valkey, and out again:
+        IMPORT dump.rdb              writes the keys and functions of an RDB file to the ring; -: from standard input
+        IMPORT redis://user@host:port  … of a running server; also rediss://, and redis+sentinel://host:port,host:port/master
+        IMPORT url -follow           … and keeps applying its writes until Ctrl-C; says when the application can switch
+        IMPORT source -dry-run       says what would be imported and what cannot be, and writes nothing
+        IMPORT source -verify        compares the source with the ring key by key, and writes nothing
+        IMPORT source -map 0:1       gives databases other numbers; -rate 20MB bounds the bytes in a second
+        IMPORT source -flush         first empties the databases that it writes to; -merge keeps their other keys
+        IMPORT source -skip-unsupported  leaves out what Torc cannot hold, and names it
+        IMPORT url -scan             reads key by key instead of asking the server for a snapshot
+        IMPORT url -source-password-file f  or TORC_SOURCE_PASSWORD; also -sentinel-password-file
+        IMPORT url -source-tls-ca f  whom to trust for rediss://; also -source-tls-cert and -source-tls-key
+        EXPORT dump.rdb              writes the ring to a file that Redis and Valkey load; -: to standard output; also with -rate
+        EXPORT dump.rdb -for valkey  … with the expiries of hash fields in Valkey's encoding
 
         Others:
         bench [FLAGS]                measures servers under load, from the command line only; torc bench -help
@@ -183,6 +201,8 @@ extension Command {
         case "WATCH": self = try Command.bare(.watch, rest, name)
         case "BACKUP": self = try BackupQuestion.backup(rest).map(Command.backup) ?? .help(about: "BACKUP")
         case "RESTORE": self = try BackupQuestion.restore(rest).map(Command.restore) ?? .help(about: "RESTORE")
+        case "IMPORT": self = try ImportOptions.read(rest).map(Command.import) ?? .help(about: "IMPORT")
+        case "EXPORT": self = try ExportOptions.read(rest).map(Command.export) ?? .help(about: "EXPORT")
         case "SECRET": self = try SecretQuestion.read(rest).map(Command.secret) ?? .help(about: "SECRET")
         case "FORGET": self = try Command.forget(rest)
         case "REPAIR": self = try Command.repair(rest)

@@ -46,9 +46,12 @@ struct Executor {
         case .watch: return WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
         case .secret(let question):
             return SecretCommand(client: client, servers: servers, printsJSON: printsJSON, printer: printer).run(question)
-        case .backup(let question): return transfer { place throws(BackupError) in try BackupCommand(question, place).run() }
+        case .backup(let question): return transfer { place throws(BackupError) in try BackupCommand.run(question, place) }
         case .restore(let question):
             return transfer { place throws(BackupError) in try RestoreCommand(question, place, only: database).run() }
+        case .import(let options): return run(options)
+        case .export(let options):
+            return transfer { place throws(BackupError) in try ExportCommand.run(options, place, only: database) }
         case .forget(let id, let evenIfAlive): return administer("FORGET \(id)\(evenIfAlive ? " -even-if-alive" : "")")
         case .repair(let how): return administer((["REPAIR"] + how).joined(separator: " "))
         case .redis(let words): return run(words)
@@ -157,6 +160,17 @@ struct Executor {
             return .ok
         } catch {
             return report(error)
+        }
+    }
+
+    private func run(_ options: ImportOptions) -> ExitCode {
+        do throws(BackupError) {
+            guard database == nil else { throw .refused("IMPORT takes -map FROM:TO instead of -database") }
+            let place: RingPlace = try RingPlace(client: client, servers: servers, timeout: timeout)
+            return try ImportCommand.run(options, place, printer: printer, printsJSON: printsJSON)
+        } catch {
+            printer.error(error.message)
+            return error.code
         }
     }
 

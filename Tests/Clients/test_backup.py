@@ -24,6 +24,19 @@ class BackupTests(unittest.TestCase):
         self.addCleanup(process.kill)
         return process
 
+    def test_a_folder_keeps_the_latest_backups_and_all_other_files(self):
+        node, folder = self.ring(1).nodes[0], processes.folder('backups')
+        old = [f'torc-2020010{day}T030000Z.backup' for day in (1, 2, 3)]
+        for name in *old, 'notes.backup': open(os.path.join(folder, name), 'w').close()
+        self.assertEqual(self.torc(node, 'backup', folder, '-keep', '2').wait(60), 0)
+        names = sorted(os.listdir(folder))
+        self.assertEqual(names[:-1], ['notes.backup', old[2]])
+        self.assertEqual(self.torc(node, 'restore', os.path.join(folder, names[-1])).wait(60), 0)
+        self.assertEqual(self.torc(node, 'backup', os.path.join(folder, 'notes.backup'), '-keep', '1').wait(60), 2)
+        node.end()
+        self.assertEqual(self.torc(node, '-timeout', '200ms', 'backup', folder, '-keep', '1').wait(60), 3)
+        self.assertEqual(sorted(os.listdir(folder)), names)
+
     def test_collections_are_of_one_moment_and_appear_whole(self):
         if settings.short: self.skipTest('it takes a minute')
         source, target = self.ring(1).nodes[0], self.ring(3)

@@ -38,7 +38,17 @@ struct BackupCommand {
         pace = Pace(bytesPerSecond: question.bytesPerSecond)
     }
 
-    func run() throws(BackupError) -> TransferReport {
+    static func run(_ question: BackupQuestion, _ place: RingPlace) throws(BackupError) -> TransferReport {
+        guard let count = question.keptCount else { return try BackupCommand(question, place).run() }
+        let folder: BackupFolder = try BackupFolder(question.files[0])
+        var question: BackupQuestion = question
+        question.files = [folder.newFile]
+        let report: TransferReport = try BackupCommand(question, place).run()
+        try folder.removeAll(butLatest: count)
+        return report
+    }
+
+    private func run() throws(BackupError) -> TransferReport {
         let file = try BackupFile.create(question.files[0])
         var copy = self
         do throws(BackupError) {

@@ -1,4 +1,6 @@
-/// Why a backup cannot be made, read or restored.
+import TorcModel
+
+/// Why a backup, restore, import or export fails.
 struct BackupError: Error, Equatable {
     /// One line: what is wrong, and what to do.
     let message: String
@@ -9,5 +11,6 @@ struct BackupError: Error, Equatable {
     static func unreachable(_ message: String) -> BackupError {
         BackupError(message: message, code: .unavailable, isPassing: true)
     }
+    static func silence(of server: NodeAddress) -> BackupError { .unreachable("\(server) does not answer") }
     static func refused(_ message: String) -> BackupError { BackupError(message: message, code: .usage) }
 }

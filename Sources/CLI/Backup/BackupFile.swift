@@ -4,7 +4,7 @@ import Glibc
 final class BackupFile {
     /// What people call it.
     let name: String
-    private let descriptor: Int32
+    let descriptor: Int32
 
     private init(_ name: String, _ descriptor: Int32) {
         self.name = name
@@ -13,7 +13,7 @@ final class BackupFile {
 
     deinit { if descriptor > STDERR_FILENO { close(descriptor) } }
 
-    private static func failure(_ what: String) -> BackupError {
+    static func failure(_ what: String) -> BackupError {
         .refused("\(what): \(String(cString: strerror(errno)))")
     }
 
@@ -76,15 +76,20 @@ final class BackupFile {
 
     /// What comes in, in a file that nobody else sees.
     private static func keptInput() throws(BackupError) -> BackupFile {
-        let folder = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
-        var template = Array("\(folder)/torc-restore-XXXXXX".utf8CString)
-        let descriptor = mkstemp(&template)
-        guard descriptor >= 0 else { throw failure("cannot write to \(folder)") }
-        unlink(template)
-        let copy = BackupFile("standard input", descriptor)
+        let copy: BackupFile = try temporary(named: "standard input")
         let input = BackupFile("standard input", STDIN_FILENO)
         while case let bytes = try input.read(1 << 20), !bytes.isEmpty { try copy.write(bytes) }
         return copy
+    }
+
+    /// An empty file in `TMPDIR` that has no name there.
+    static func temporary(named name: String? = nil) throws(BackupError) -> BackupFile {
+        let folder: String = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+        var template: [CChar] = Array("\(folder)/torc-XXXXXX".utf8CString)
+        let descriptor: Int32 = mkstemp(&template)
+        guard descriptor >= 0 else { throw failure("cannot write to \(folder)") }
+        unlink(template)
+        return BackupFile(name ?? "a temporary file in \(folder) (TMPDIR)", descriptor)
     }
 
     /// Whether both paths lead to one file.

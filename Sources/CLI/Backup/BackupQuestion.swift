@@ -10,6 +10,8 @@ struct BackupQuestion: Equatable {
     var since = ""
     /// Only keys that begin so are restored; empty: all.
     var prefix = ""
+    /// If set, the file is a folder, which keeps so many backups.
+    var keptCount: Int?
 
     /// Of a backup, unless it is told otherwise: it leaves the ring to its clients.
     static let backupBytesPerSecond = 30_000_000
@@ -18,9 +20,15 @@ struct BackupQuestion: Equatable {
         let question = BackupQuestion(bytesPerSecond: backupBytesPerSecond)
         let since: Flag<BackupQuestion> = .value(
             "since", "OLDER", \.since, .text, "only what changed since that backup; to restore it takes both")
-        let found = try read(words, "BACKUP", "writes all keys of a running ring to a file", "FILE", [since, rate], question)
+        let keep: Flag<BackupQuestion> = .value(
+            "keep", "N", \.keptCount, .integer(in: 1...100_000), "FILE is a folder that keeps the latest N")
+        let found = try read(
+            words, "BACKUP", "writes all keys of a running ring to a file", "FILE", [since, keep, rate], question)
         guard let found else { return nil }
         guard found.files.count == 1 else { throw UsageError("BACKUP takes one file, or -; HELP BACKUP") }
+        guard found.keptCount == nil || found.since.isEmpty else {
+            throw UsageError("-keep makes whole backups, and takes no -since")
+        }
         return found
     }
 
@@ -43,17 +51,8 @@ struct BackupQuestion: Equatable {
         _ question: BackupQuestion
     ) throws(UsageError) -> BackupQuestion? {
         let set = FlagSet(program: "torc \(name)", summary: summary, operands: operands, flags: flags)
-        let arguments = words.map { String(decoding: $0, as: UTF8.self) }
-        // Files may also stand before the flags.
-        let files = arguments.prefix { $0 == "-" || !$0.hasPrefix("-") }
-        let request: FlagSet<BackupQuestion>.Request
-        do throws(FlagError) {
-            request = try set.parse([name] + arguments.dropFirst(files.count), into: question)
-        } catch {
-            throw UsageError("\(name): \(error); HELP \(name)")
-        }
-        guard case .run(var question, let others) = request else { return nil }
-        question.files = files + others
+        guard case (var question, let files)? = try set.read(words, of: name, into: question) else { return nil }
+        question.files = files
         guard !question.files.isEmpty, !question.files.contains("") else {
             throw UsageError("\(name) takes a file, or -; HELP \(name)")
         }

@@ -4,9 +4,13 @@ import Glibc
 struct ProgressLine {
     private static let interval = Duration.milliseconds(200)
 
-    private let isShown = isatty(STDERR_FILENO) == 1
+    let isShown = isatty(STDERR_FILENO) == 1
     private let start = ContinuousClock.now
     private var last: ContinuousClock.Instant?
+    private let prefix: String
+
+    /// - Parameter step: stands before the figures.
+    init(_ step: String? = nil) { prefix = step.map { $0 + ": " } ?? "" }
 
     /// - Parameters:
     ///   - part: of the whole, 0 to 1.
@@ -18,7 +22,13 @@ struct ProgressLine {
         let seconds = (now - start) / .seconds(1)
         let rate = seconds > 0 ? ", \(Amount.bytes(UInt64(Double(bytes) / seconds)))/s" : ""
         let left = part > 0 && seconds >= 1 ? ", about \(Amount.seconds(UInt64(seconds / part - seconds) + 1)) left" : ""
-        write("\(Int(part * 100)) %, \(Amount.bytes(bytes))\(rate)\(left)")
+        write("\(prefix)\(Int(part * 100)) %, \(Amount.bytes(bytes))\(rate)\(left)")
+    }
+
+    mutating func show(_ text: String) {
+        guard isShown else { return }
+        last = .now
+        write(text)
     }
 
     /// Takes the line away.

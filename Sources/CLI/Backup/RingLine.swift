@@ -1,6 +1,7 @@
 import Glibc
 import TorcClient
 import TorcModel
+import TorcUV
 
 /// A connection to some server of a ring: where one fails, to the next, for a while.
 final class RingLine {
@@ -11,6 +12,8 @@ final class RingLine {
     private var servers: [NodeAddress]
     private let access: Access
     private let patience: Duration
+    private let language: Language
+    private let loop: Loop?
     private var line: ServerLine?
     /// Since when nothing has succeeded.
     private var trouble: ContinuousClock.Instant?
@@ -18,7 +21,10 @@ final class RingLine {
     private(set) var number = 0
 
     /// - Parameter servers: at least one.
-    init(_ servers: [NodeAddress], _ access: Access, patience: Duration) {
+    init(
+        _ servers: [NodeAddress], _ access: Access, patience: Duration, speaking language: Language = .http, on loop: Loop? = nil
+    ) {
+        (self.language, self.loop) = (language, loop)
         self.access = access
         self.servers = servers
         self.patience = patience
@@ -26,7 +32,7 @@ final class RingLine {
 
     func current() throws(BackupError) -> ServerLine {
         if let line { return line }
-        let new = try ServerLine(to: servers[0], access, patience: patience)
+        let new = try ServerLine(to: servers[0], access, patience: patience, speaking: language, on: loop)
         line = new
         number += 1
         return new

@@ -1,6 +1,7 @@
 import TorcClient
 import TorcModel
 import TorcProtocol
+import TorcUV
 
 /// Which ring it is, and where it is reached.
 struct RingPlace {
@@ -25,4 +26,9 @@ struct RingPlace {
     }
 
     func connect() -> RingLine { RingLine(servers, access, patience: timeout) }
+
+    /// It waits longer, since one large key can take many seconds.
+    func connectAsRedis(on loop: Loop) -> RingLine {
+        RingLine(servers, access, patience: max(timeout, .seconds(30)), speaking: .resp, on: loop)
+    }
 }

@@ -2,48 +2,69 @@ import TorcClient
 import TorcModel
 import TorcUV
 
-/// A connection to one server, for a thread that has nothing else to do than to wait for it. Its loop runs only within its calls.
+/// A connection to one server, for a thread that has nothing else to do than to wait for it. Its loop runs only within its calls,
+/// and within those of the connections that share it.
 final class ServerLine {
     /// For the head of each request.
     let login: String
-    private let address: NodeAddress
+    let address: NodeAddress
     private let patience: Duration
     private let loop: Loop
+    private let ownsLoop: Bool
     private let stream: Stream
     /// What came; up to `taken` it has been read.
     private var buffer: [UInt8] = []
     private var taken = 0
     private var failure: BackupError?
+    /// If set, it gets all input in place of the buffer.
+    private var sink: ((UnsafeRawBufferPointer) -> Void)?
+    private var isWaiting: Bool = false
 
-    /// - Parameter patience: how long to wait for the connection, and later for each piece of an answer.
-    init(to address: NodeAddress, _ access: Access, patience: Duration) throws(BackupError) {
+    /// - Parameters:
+    ///   - patience: how long to wait for the connection, and later for each piece of an answer.
+    ///   - shared: a loop that outlives the connection; nil: it has its own.
+    init(
+        to address: NodeAddress, _ access: Access, patience: Duration, speaking language: Language = .http, on shared: Loop? = nil
+    ) throws(BackupError) {
         self.address = address
         self.patience = patience
         login = access.httpField
         Signal.ignoreBrokenPipe()
-        do throws(IOError) { loop = try Loop() } catch { throw .unreachable(error.text) }
-        switch Dial.wait(on: loop, for: address, access, speaking: .http, timeout: patience) {
+        ownsLoop = shared == nil
+        if let shared { loop = shared } else { loop = try Loop.make() }
+        switch Dial.wait(on: loop, for: address, access, speaking: language, timeout: patience) {
         case .connected(let stream): self.stream = stream
         case .failed(let error):
-            loop.close()
+            if ownsLoop { loop.close() }
             // Also of a certificate: the ring has answered STATUS, so another node has a good one.
             throw .unreachable("\(address): \(error.advised)")
         }
         stream.onRead = { [unowned self] bytes in
-            buffer += bytes
-            loop.stop()
+            if let sink { sink(bytes) } else { buffer += bytes }
+            wake()
         }
-        stream.onDrained = { [unowned self] in loop.stop() }
+        stream.onDrained = { [unowned self] in wake() }
         stream.onClose = { [unowned self] reason in
             failure = .unreachable(reason == .endOfFile ? "\(address) closed the connection" : "\(address): \(reason)")
-            loop.stop()
+            wake()
         }
     }
 
     deinit {
-        stream.onClose = nil
-        loop.close()
+        (stream.onRead, stream.onDrained, stream.onClose) = (nil, nil, nil)
+        if ownsLoop { loop.close() } else { stream.close() }
     }
+
+    private func wake() { if isWaiting { loop.stop() } }
+
+    /// Hands all input that has not been read, and all that comes, to `sink`.
+    func divert(to sink: @escaping (UnsafeRawBufferPointer) -> Void) {
+        buffer[taken...].withUnsafeBytes(sink)
+        (buffer, taken, self.sink) = ([], 0, sink)
+    }
+
+    /// As `send`, but does not wait.
+    func post(_ bytes: [UInt8]) { if failure == nil { stream.write(bytes) } }
 
     /// Where the server ends meanwhile, what it has said before can still be read.
     func send(_ bytes: [UInt8]) throws(BackupError) {
@@ -59,7 +80,7 @@ final class ServerLine {
                 taken = end + 1
                 return Array(line.last == 0x0D ? line.dropLast() : line)
             }
-            guard buffer.count - taken < 64 << 10 else { throw .unreachable("\(address) does not answer as a node of Torc does") }
+            guard buffer.count - taken < 64 << 10 else { throw .unreachable("\(address) answers in another protocol") }
             try wait()
         }
     }
@@ -70,20 +91,40 @@ final class ServerLine {
         return Array(buffer[taken..<taken + count])
     }
 
-    /// Until bytes have come or gone, or the connection has ended.
     private func wait() throws(BackupError) {
-        if let failure { throw failure }
         buffer.removeFirst(taken)
         taken = 0
         let before = (buffer.count, stream.writeQueueBytes)
-        var isLate = false
-        let timer = Timer(loop) { [loop] in
+        if try !wait(atMost: patience), before == (buffer.count, stream.writeQueueBytes) { throw .silence(of: address) }
+    }
+
+    /// Until bytes have come or gone, or the connection has ended.
+    /// - Returns: false if the time ran out.
+    @discardableResult
+    func wait(atMost time: Duration) throws(BackupError) -> Bool {
+        if let failure { throw failure }
+        isWaiting = true
+        defer { isWaiting = false }
+        return loop.run(atMost: time)
+    }
+}
+
+extension Loop {
+    static func make() throws(BackupError) -> Loop {
+        do throws(IOError) { return try Loop() } catch { throw .unreachable(error.text) }
+    }
+
+    /// - Returns: false if nothing stopped it in that time.
+    @discardableResult
+    func run(atMost time: Duration) -> Bool {
+        var isLate: Bool = false
+        let timer: Timer = Timer(self) { [self] in
             isLate = true
-            loop.stop()
+            stop()
         }
-        timer.start(after: patience)
-        loop.run()
+        timer.start(after: time)
+        run()
         timer.close()
-        if isLate, before == (buffer.count, stream.writeQueueBytes) { throw .unreachable("\(address) does not answer") }
+        return !isLate
     }
 }

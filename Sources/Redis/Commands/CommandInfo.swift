@@ -159,6 +159,11 @@ package final class CommandInfo: Sendable {
     package func keys(of command: RESPCommand) -> [[UInt8]] {
         page(of: command)?.keys.flatMap { $0.keys(of: command) } ?? []
     }
+
+    /// Those of them that it may change.
+    package func writtenKeys(of command: RESPCommand) -> [[UInt8]] {
+        page(of: command)?.keys.filter { $0.flags.first != "RO" }.flatMap { $0.keys(of: command) } ?? []
+    }
 }
 
 extension RESPCommand {

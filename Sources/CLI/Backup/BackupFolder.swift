@@ -1,0 +1,45 @@
+import Glibc
+
+/// BACKUP FOLDER -keep N: whole backups named by their time, of which the latest N are kept.
+///
+/// Invariant: only files with such a name are removed, only after a new backup is on the disk, and never that one.
+struct BackupFolder {
+    private static let pattern: String = "torc-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z.backup"
+
+    private let path: String
+    private let newName: String
+
+    var newFile: String { "\(path)/\(newName)" }
+
+    init(_ path: String) throws(BackupError) {
+        var (now, parts): (time_t, tm) = (time(nil), tm())
+        var text: [CChar] = Array(repeating: 0, count: 64)
+        gmtime_r(&now, &parts)
+        let count: Int = strftime(&text, text.count, "torc-%Y%m%dT%H%M%SZ.backup", &parts)
+        (self.path, newName) = (path, String(decoding: text.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self))
+        _ = try olderNames()
+    }
+
+    func removeAll(butLatest count: Int) throws(BackupError) {
+        // The new name must be durable before an older backup goes.
+        let folder: Int32 = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        defer { close(folder) }
+        guard fsync(folder) == 0 else { throw BackupFile.failure("cannot sync \(path)") }
+        for name in try olderNames().sorted().dropLast(count - 1) where unlinkat(folder, name, 0) != 0 && errno != ENOENT {
+            throw BackupFile.failure("the backup is in \(newFile), but \(name) cannot be removed")
+        }
+    }
+
+    private func olderNames() throws(BackupError) -> [String] {
+        guard let folder = opendir(path) else { throw BackupFile.failure("-keep needs a folder; cannot read \(path)") }
+        defer { closedir(folder) }
+        var names: [String] = []
+        while let entry = readdir(folder) {
+            let name: String = withUnsafeBytes(of: &entry.pointee.d_name) {
+                String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+            }
+            if name != newName, fnmatch(Self.pattern, name, 0) == 0 { names.append(name) }
+        }
+        return names
+    }
+}

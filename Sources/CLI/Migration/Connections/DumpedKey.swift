@@ -1,0 +1,46 @@
+import TorcRDB
+import TorcUV
+
+/// A key as DUMP gives it.
+struct DumpedKey {
+    /// Bounds what one value may expand to.
+    static let memoryMax: Int = Int(clamping: Process.machineBytes / 2)
+
+    let name: [UInt8]
+    let payload: [UInt8]
+    /// In Unix milliseconds.
+    let expiry: UInt64?
+
+    /// - Returns: nil if the key is not there.
+    /// - Parameter expiry: as PEXPIRETIME gives it.
+    init?(_ name: [UInt8], dump: RedisReply, expiry: Int64?) {
+        guard let payload = dump.bytes, let expiry, expiry != -2 else { return nil }
+        (self.name, self.payload, self.expiry) = (name, payload, UInt64(exactly: expiry))
+    }
+
+    func decoded(in database: Int) throws(BackupError) -> RDBKey {
+        let content: RDBKey.Content
+        do throws(RDBError) {
+            content = .value(try DumpPayload.decode(anyLength: payload, bytesMax: Self.memoryMax))
+        } catch {
+            guard case .unsupported(let what) = error else {
+                throw .refused("\(KeyName(database, name)) cannot be read: \(error.words)")
+            }
+            content = .unsupported(what)
+        }
+        return RDBKey(database: database, name: name, expiry: expiry, content: content)
+    }
+}
+
+extension RDBError {
+    var words: String {
+        switch self {
+        case .wrongChecksum: "its checksum does not match"
+        case .unknownVersion(let version): "Torc does not read RDB version \(version)"
+        case .damaged(let how): how
+        case .unsupported(let what): "Torc does not support \(what)"
+        case .stringTooLong: "a string is too long"
+        case .tooLarge: "a value needs more than half of this machine's memory"
+        }
+    }
+}

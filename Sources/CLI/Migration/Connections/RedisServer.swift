@@ -1,0 +1,60 @@
+import TorcRDB
+
+/// The source of an import, or the ring.
+protocol RedisServer: AnyObject {
+    /// What messages call it.
+    var name: String { get }
+    /// Sends a pipeline, and returns one reply for each request.
+    func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply]
+}
+
+extension RedisServer {
+    /// - Throws: also if the reply is an error.
+    func ask(_ request: RedisRequest, in database: Int = 0) throws(BackupError) -> RedisReply {
+        try checked(exchange([request], in: database).first ?? .null)
+    }
+
+    func checked(_ reply: RedisReply) throws(BackupError) -> RedisReply {
+        guard let text = reply.errorText else { return reply }
+        throw .refused("\(name) says: \(text)")
+    }
+
+    /// A key that is there all the time is given at least once.
+    func scan(_ database: Int, _ take: ([[UInt8]]) throws(BackupError) -> Void) throws(BackupError) {
+        var cursor: [UInt8] = word(0)
+        repeat {
+            let page: [RedisReply] = try ask(RedisRequest("SCAN", cursor, word("COUNT"), word(1_000)), in: database).items
+            guard page.count == 2, let next = page[0].bytes else { throw .refused("\(name) gives no page for SCAN") }
+            try take(page[1].items.compactMap(\.bytes))
+            cursor = next
+        } while cursor != word(0)
+    }
+
+    /// The texts of its libraries. A server from before Redis 7 has none.
+    func libraries() throws(BackupError) -> [[UInt8]] {
+        let reply: RedisReply = try exchange([RedisRequest("FUNCTION DUMP")], in: 0).first ?? .null
+        if reply.errorText?.hasPrefix("ERR unknown command") == true { return [] }
+        let payload: [UInt8] = try checked(reply).bytes ?? []
+        do throws(RDBError) {
+            return try DumpPayload.decode(libraries: payload, bytesMax: DumpedKey.memoryMax)
+        } catch {
+            throw .refused("the functions of \(name) cannot be read: \(error.words)")
+        }
+    }
+
+    /// Cuts keys into groups whose values can be held in memory together. Sizes that the server does not tell count as 1 MiB.
+    func groups(of keys: [[UInt8]], in database: Int) throws(BackupError) -> [[[UInt8]]] {
+        let (bytesMax, countMax): (Int64, Int) = (32 << 20, 250)
+        var (groups, bytes): ([[[UInt8]]], Int64) = ([], 0)
+        for (key, reply) in zip(keys, try exchange(keys.map { RedisRequest("MEMORY USAGE", $0) }, in: database)) {
+            let size: Int64 = reply == .null ? 0 : min(reply.number ?? 1 << 20, bytesMax)
+            if groups.last?.count ?? countMax == countMax || bytes + size > bytesMax {
+                groups.append([])
+                bytes = 0
+            }
+            groups[groups.count - 1].append(key)
+            bytes += size
+        }
+        return groups
+    }
+}

@@ -1,0 +1,85 @@
+import Glibc
+import TorcModel
+import TorcUV
+
+/// The ring, spoken to in the protocol of Redis through any node that answers.
+final class RingServer: RedisServer {
+    let name: String = "the ring"
+    /// Nodes that stopped answering while they had requests. A node that was only paused carries them out when it goes on.
+    private(set) var silentNodes: Set<NodeAddress> = []
+    private let line: RingLine
+    private var selected: (connection: Int, database: Int)?
+
+    init(_ place: RingPlace, on loop: Loop) { line = place.connectAsRedis(on: loop) }
+
+    /// Repeats the requests that fail for a passing reason, so each must be safe to repeat and independent of the others.
+    func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply] {
+        var replies: [RedisReply] = try attempt(requests, in: database)
+        while case let failed = replies.indices.filter({ replies[$0].isPassingError }), !failed.isEmpty {
+            for (index, reply) in zip(failed, try attempt(failed.map { requests[$0] }, in: database)) { replies[index] = reply }
+        }
+        return replies
+    }
+
+    /// Sends each request at most once. One whose outcome is unknown gets an error that `isPassingError`.
+    /// - Throws: if no attempt has succeeded for a minute.
+    func attempt(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply] {
+        guard !requests.isEmpty else { return [] }
+        var replies: [RedisReply] = []
+        do throws(BackupError) {
+            try send(requests, in: database, into: &replies)
+            line.noteSuccess()
+        } catch {
+            if replies.contains(where: { $0.errorText == nil }) { line.noteSuccess() }
+            do throws(BackupError) { try line.recover(from: error) } catch {
+                throw BackupError(message: error.message, code: error.code)
+            }
+            replies += Array(repeating: .error("UNAVAILABLE"), count: requests.count - replies.count)
+        }
+        return replies
+    }
+
+    private func send(_ requests: [RedisRequest], in database: Int, into replies: inout [RedisReply]) throws(BackupError) {
+        let server: ServerLine = try line.current()
+        if selected?.connection != line.number || selected?.database != database {
+            let reply: RedisReply = try server.ask(RedisRequest("SELECT", word(database)))
+            try throwIfPassing(reply)
+            _ = try checked(reply)
+            selected = (line.number, database)
+        }
+        do throws(BackupError) {
+            server.post(Array(requests.lazy.map(\.bytes).joined()))
+            for _ in requests { replies.append(try server.readReply()) }
+        } catch {
+            if error == .silence(of: server.address) { silentNodes.insert(server.address) }
+            throw error
+        }
+        for reply in replies { try throwIfPassing(reply) }
+    }
+
+    private func throwIfPassing(_ reply: RedisReply) throws(BackupError) {
+        if reply.isPassingError { throw .unreachable("\(name) says: \(reply.errorText ?? "")") }
+    }
+
+    /// The keys of a group that are there, each with its value and expiry.
+    func dump(_ keys: [[UInt8]], in database: Int) throws(BackupError) -> [DumpedKey?] {
+        let replies: [RedisReply] = try exchange(
+            keys.flatMap { [RedisRequest("DUMP", $0), RedisRequest("PEXPIRETIME", $0)] }, in: database)
+        return try keys.indices.map { index throws(BackupError) in
+            if let text = replies[2 * index].errorText ?? replies[2 * index + 1].errorText {
+                throw .refused("\(KeyName(database, keys[index])) cannot be read from the ring: \(text)")
+            }
+            return DumpedKey(keys[index], dump: replies[2 * index], expiry: replies[2 * index + 1].number)
+        }
+    }
+
+    func keyCount(in database: Int) throws(BackupError) -> Int { Int(try ask(RedisRequest("DBSIZE"), in: database).number ?? 0) }
+}
+
+extension RedisReply {
+    /// Whether the ring may serve the same request a little later.
+    var isPassingError: Bool {
+        guard case .error(let text) = self else { return false }
+        return ["TRYAGAIN", "UNAVAILABLE", "BUSY", "LOADING", "CLUSTERDOWN", "MASTERDOWN"].contains(text.prefix { $0 != " " })
+    }
+}

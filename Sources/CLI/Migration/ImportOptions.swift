@@ -1,0 +1,99 @@
+import Glibc
+import TorcClient
+import TorcFlags
+import TorcModel
+
+/// The arguments of IMPORT.
+struct ImportOptions: Equatable {
+    enum Source: Equatable {
+        case file(String)
+        case server(SourceURL)
+    }
+
+    var source: Source = .file("")
+    var follows: Bool = false
+    var isDryRun: Bool = false
+    var verifies: Bool = false
+    var scans: Bool = false
+    var flushes: Bool = false
+    var merges: Bool = false
+    var skipsUnsupported: Bool = false
+    /// 0 means no limit.
+    var bytesPerSecond: Int = 0
+    /// The ring's database for each of the source's that gets another number.
+    var moves: [Int: Int] = [:]
+    private var pairs: [String] = []
+    private var passwordFile: String?
+    private var sentinelPasswordFile: String?
+    private var caFile: String?
+    private var certificateFile: String?
+    private var keyFile: String?
+
+    private static var flags: [Flag<ImportOptions>] {
+        [
+            .toggle("follow", \.follows, "keeps applying the source's writes"),
+            .toggle("dry-run", \.isDryRun, "says what would be imported, and writes nothing"),
+            .toggle("verify", \.verifies, "compares the source with the ring, and writes nothing"),
+            .toggle("scan", \.scans, "reads key by key instead of asking for a snapshot"),
+            .toggle("flush", \.flushes, "first empties the databases that it writes to"),
+            .toggle("merge", \.merges, "keeps the ring's other keys in those databases"),
+            .toggle("skip-unsupported", \.skipsUnsupported, "leaves out what Torc cannot hold"),
+            .value("rate", "BYTES", \.bytesPerSecond, .bytes, "of copied keys in a second at most"),
+            .value("map", "FROM:TO[,…]", \.pairs, .list(of: .text), "gives databases other numbers"),
+            .value("source-password-file", "FILE", \.passwordFile, .text, "has the source's password"),
+            .value("sentinel-password-file", "FILE", \.sentinelPasswordFile, .text, "has the Sentinels' password"),
+            .value("source-tls-ca", "FILE", \.caFile, .text, "the authorities to trust"),
+            .value("source-tls-cert", "FILE", \.certificateFile, .text, "a certificate to show to the source"),
+            .value("source-tls-key", "FILE", \.keyFile, .text, "the private key of that certificate"),
+        ]
+    }
+
+    /// - Returns: nil if the help is wanted.
+    static func read(_ words: [[UInt8]]) throws(UsageError) -> ImportOptions? {
+        let set: FlagSet<ImportOptions> = FlagSet(
+            program: "torc IMPORT", summary: "copies a Redis into the ring", operands: "SOURCE", flags: flags)
+        guard case (var options, let operands)? = try set.read(words, of: "IMPORT", into: ImportOptions()) else { return nil }
+        guard operands.count == 1, !operands[0].isEmpty else {
+            throw UsageError("IMPORT takes one redis:// URL or RDB file; HELP IMPORT")
+        }
+        options.source = try SourceURL(operands[0]).map(Source.server) ?? .file(operands[0])
+        for pair in options.pairs {
+            let numbers: [Int?] = pair.split(separator: ":", omittingEmptySubsequences: false).map { Int($0) }
+            guard numbers.count == 2, let from = numbers[0], let to = numbers[1], from >= 0, (0..<Database.count).contains(to),
+                options.moves.updateValue(to, forKey: from) == nil
+            else { throw UsageError("-map takes pairs such as 0:1, with each database once and targets below \(Database.count)") }
+        }
+        try options.checkCombination()
+        return options
+    }
+
+    private func checkCombination() throws(UsageError) {
+        let exclusive: [[(name: String, isSet: Bool)]] = [
+            [("-follow", follows), ("-dry-run", isDryRun), ("-verify", verifies)], [("-follow", follows), ("-scan", scans)],
+            [("-follow", follows), ("-merge", merges)], [("-flush", flushes), ("-merge", merges), ("-verify", verifies)],
+        ]
+        for case let names in exclusive.map({ $0.filter(\.isSet).map(\.name) }) where names.count > 1 {
+            throw UsageError("\(names[0]) and \(names[1]) do not go together; HELP IMPORT")
+        }
+        if case .file = source, follows || scans {
+            throw UsageError("\(follows ? "-follow" : "-scan") needs a redis:// URL, not a file")
+        }
+        if case .server(let url) = source, !url.usesTLS, caFile ?? certificateFile ?? keyFile != nil {
+            throw UsageError("-source-tls-… needs a URL that begins with rediss")
+        }
+    }
+
+    func access(to url: SourceURL) throws(TorcError) -> (server: Access, sentinels: Access) {
+        let tls: TorcTLS? = url.usesTLS ? TorcTLS(caFile: caFile, certificateFile: certificateFile, keyFile: keyFile) : nil
+        var password: String? = url.password ?? getenv("TORC_SOURCE_PASSWORD").map { String(cString: $0) }
+        var sentinelPassword: String?
+        if let passwordFile { password = try PasswordSource.file(passwordFile, namedBy: "-source-password-file") }
+        if let sentinelPasswordFile {
+            sentinelPassword = try PasswordSource.file(sentinelPasswordFile, namedBy: "-sentinel-password-file")
+        }
+        return (
+            try Access(ClientOptions(user: url.user, password: password, tls: tls)),
+            try Access(ClientOptions(password: sentinelPassword, tls: tls))
+        )
+    }
+}

@@ -1,0 +1,43 @@
+import TorcRDB
+
+/// What a snapshot holds, found out before anything is written.
+struct Survey {
+    private static let examplesMax: Int = 20
+
+    /// For each of the source's databases.
+    private(set) var keyCounts: [Int: Int] = [:]
+    private(set) var bytes: UInt64 = 0
+    private(set) var libraries: [[UInt8]] = []
+    private(set) var unsupportedCount: Int = 0
+    private var examples: [String] = []
+    private var modules: Set<String> = []
+
+    var keyCount: Int { keyCounts.values.reduce(0, +) }
+
+    mutating func add(_ record: RDBRecord) {
+        switch record {
+        case .library(let text): libraries.append(text)
+        case .moduleData(let module): modules.insert(module)
+        case .key(let key):
+            if let obstacle = key.obstacle {
+                unsupportedCount += 1
+                if examples.count < Self.examplesMax { examples.append("\(key.keyName): \(obstacle)") }
+            } else if case .value(let value) = key.content {
+                keyCounts[key.database, default: 0] += 1
+                bytes += UInt64(key.name.count + value.byteCount)
+            }
+        }
+    }
+
+    var summary: String {
+        let functions: String = libraries.isEmpty ? "" : " and \(Amount.count(libraries.count, "library")) of functions"
+        return "\(Amount.count(keyCount, "key")) (\(Amount.bytes(bytes)))\(functions)"
+    }
+
+    var unsupportedLines: [String] {
+        examples
+            + (unsupportedCount > examples.count ? ["and \(Amount.count(unsupportedCount - examples.count, "more key"))"] : [])
+    }
+
+    var moduleLines: [String] { modules.sorted().map { "what the module \($0) keeps outside of keys is left out" } }
+}

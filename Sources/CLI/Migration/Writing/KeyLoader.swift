@@ -1,0 +1,152 @@
+import TorcBase
+import TorcRDB
+import TorcRedis
+
+/// Writes the source's keys and libraries to the ring, in batches. Databases are named by their numbers at the source.
+///
+/// Invariant: nothing is written to a database of the ring before it has been found empty, unless the user has said what to do with
+/// its keys. Whatever is left out is reported.
+final class KeyLoader {
+    static let batchCountMax: Int = 4_000
+    static let batchBytesMax: Int = 4 << 20
+
+    private(set) var databases: DatabaseMap
+    private let ring: RingServer
+    private let options: ImportOptions
+    private let report: (String) -> Void
+    private let commands: KeyCommands = KeyCommands()
+    private var pace: Pace
+    /// Requests for one database that are safe to repeat, each for another key.
+    private var batch: [(key: KeyName, request: RedisRequest)] = []
+    private var batchBytes: Int = 0
+    private var skippedKeys: Set<KeyName> = []
+    private var skippedCommands: Set<String> = []
+    private var libraryNames: Set<[UInt8]> = []
+
+    init(_ ring: RingServer, _ databases: DatabaseMap, _ options: ImportOptions, report: @escaping (String) -> Void) {
+        (self.ring, self.databases, self.options, self.report) = (ring, databases, options, report)
+        pace = Pace(bytesPerSecond: options.bytesPerSecond)
+    }
+
+    /// Prepares the ring's databases for these. It checks all before it flushes any.
+    func claim(_ sources: [Int]) throws(BackupError) {
+        let targets: [Int] = try sources.map { source throws(BackupError) in try databases.use(source) }.filter(\.isNew).map(
+            \.target)
+        for target in targets where !options.merges {
+            if options.flushes {
+                _ = try ring.ask(RedisRequest("FLUSHDB"), in: target)
+            } else if case let count = try ring.keyCount(in: target), count > 0 {
+                throw .refused(
+                    "database \(target) of the ring is not empty (\(Amount.count(count, "key"))): -flush deletes its keys, -merge keeps them, -map names another"
+                )
+            }
+        }
+    }
+
+    private func target(of database: Int) throws(BackupError) -> Int {
+        try claim([database])
+        return try databases.use(database).target
+    }
+
+    func flush(where isFlushed: (Int) -> Bool) throws(BackupError) {
+        try send()
+        for (target, source) in databases.used where isFlushed(source) { _ = try ring.ask(RedisRequest("FLUSHDB"), in: target) }
+    }
+
+    // MARK: Keys
+
+    /// - Parameter key: nil removes it.
+    func replace(_ name: KeyName, with key: RDBKey?) throws(BackupError) {
+        let wasSkipped: Bool = !skippedKeys.isEmpty && skippedKeys.remove(name) != nil
+        if let obstacle = key?.obstacle {
+            guard options.skipsUnsupported else {
+                throw .refused("\(name) cannot be imported: \(obstacle); -skip-unsupported leaves it out")
+            }
+            skippedKeys.insert(name)
+            if !wasSkipped { report("left out \(name): \(obstacle)") }
+        } else if let key, case .value(let value) = key.content {
+            // To the ring 0 means no expiry.
+            let expiry: UInt64? = key.expiry.map { max($0, 1) }
+            guard !commands.isInPieces(value) else { return try writeInPieces(name, value, expiry: expiry) }
+            return try commands.forEach(name.bytes, value, expiry: expiry) { request throws(BackupError) in
+                try add(request, for: name)
+            }
+        }
+        // The ring may have what the key held before.
+        if options.follows, name.bytes.withUnsafeBytes(RedisFault.init(ofKey:)) == nil {
+            try add(RedisRequest("DEL", name.bytes), for: name)
+        }
+    }
+
+    func hasSkipped(anyOf keys: [KeyName]) -> Bool { !skippedKeys.isEmpty && keys.contains(where: skippedKeys.contains) }
+
+    func skip(command name: String) throws(BackupError) {
+        let name: String = VisibleText.line(name)
+        guard options.skipsUnsupported else {
+            throw .refused("the source ran \(name), which Torc does not have; -skip-unsupported leaves it out")
+        }
+        if skippedCommands.insert(name).inserted { report("left out the command \(name), which Torc does not have") }
+    }
+
+    private func add(_ request: RedisRequest, for key: KeyName) throws(BackupError) {
+        if batch.last?.key.database != key.database { try send() }
+        batch.append((key, request))
+        batchBytes += request.bytes.count
+        if batch.count >= Self.batchCountMax || batchBytes >= bytesAtOnce { try send() }
+    }
+
+    /// With a low rate the batches are small, so the loop runs often.
+    private var bytesAtOnce: Int {
+        options.bytesPerSecond > 0 ? min(Self.batchBytesMax, options.bytesPerSecond / 10) : Self.batchBytesMax
+    }
+
+    /// Returns when the ring has all that was given to `replace`.
+    func send() throws(BackupError) {
+        let items: [(key: KeyName, request: RedisRequest)] = exchange(&batch, with: [])
+        guard let database = items.first?.key.database else { return }
+        pace.pass(exchange(&batchBytes, with: 0))
+        for (item, reply) in zip(items, try ring.exchange(items.map(\.request), in: target(of: database))) {
+            try check(reply, for: item.key)
+        }
+    }
+
+    private func check(_ reply: RedisReply, for key: KeyName) throws(BackupError) {
+        if let text = reply.errorText { throw .refused("the ring refuses \(key): \(text)") }
+    }
+
+    /// A piece cannot be repeated, so after a failure the key begins again.
+    private func writeInPieces(_ name: KeyName, _ value: RDBValue, expiry: UInt64?) throws(BackupError) {
+        try send()
+        let target: Int = try target(of: name.database)
+        var (pieces, bytes, hasFailed): ([RedisRequest], Int, Bool) = ([], 0, false)
+        func sendPieces() throws(BackupError) {
+            pace.pass(exchange(&bytes, with: 0))
+            let replies: [RedisReply] = try ring.attempt(exchange(&pieces, with: []), in: target)
+            hasFailed = hasFailed || replies.contains(where: \.isPassingError)
+            for reply in replies where !hasFailed { try check(reply, for: name) }
+        }
+        repeat {
+            hasFailed = false
+            try commands.forEach(name.bytes, value, expiry: expiry) { request throws(BackupError) in
+                guard !hasFailed else { return }
+                pieces.append(request)
+                bytes += request.bytes.count
+                if pieces.count >= Self.batchCountMax || bytes >= bytesAtOnce { try sendPieces() }
+            }
+            try sendPieces()
+        } while hasFailed
+    }
+
+    /// Sends each command of the source at most once.
+    func replay(_ requests: [RedisRequest], of database: Int) throws(BackupError) -> [RedisReply] {
+        try ring.attempt(requests, in: target(of: database))
+    }
+
+    // MARK: Libraries
+
+    /// Loads these in place of those of the previous call.
+    func setLibraries(_ texts: [[UInt8]]) throws(BackupError) {
+        for name in exchange(&libraryNames, with: []) { _ = try ring.exchange([RedisRequest("FUNCTION DELETE", name)], in: 0) }
+        for text in texts { libraryNames.insert(try ring.ask(RedisRequest("FUNCTION LOAD REPLACE", text)).bytes ?? []) }
+    }
+}
