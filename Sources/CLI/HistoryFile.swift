@@ -22,6 +22,7 @@ enum HistoryFile {
         let words = ((try? Words.split(line)) ?? line.split { $0 <= 0x20 }.map(Array.init)).map { Command.text($0).uppercased() }
         if ["AUTH", "HELLO", "MIGRATE"].contains(words.first) { return false }
         if words.contains(where: ["SETUSER", "REQUIREPASS", "MASTERAUTH", "DRYRUN"].contains) { return false }
+        if words.first == "IMPORT", line.contains(UInt8(ascii: "@")) { return false }
         let isOfUsers = words.first.map { $0 == "ACL" || !Command.names.contains($0) } ?? false
         return !isOfUsers || !line.contains(where: "<>#!".utf8.contains)
     }

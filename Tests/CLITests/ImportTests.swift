@@ -29,6 +29,11 @@ final class ImportTests: XCTestCase {
         }
     }
 
+    func test_history_leavesOutAURLWithALogin() {
+        XCTAssertEqual(
+            ["import redis://:secret@a", "import redis://a"].map { HistoryFile.mayKeep(Array($0.utf8)) }, [false, true])
+    }
+
     func test_commandBuffer_cutAnywhere_givesTheSameCommands() throws {
         let commands = [words("SET k v"), [Array("DEL".utf8), [], Array("\r\n*1".utf8)], words("PING")]
         let bytes = commands.flatMap { RedisRequest(words: $0).bytes }

@@ -261,6 +261,13 @@ class Copying(Case):
             self.assertIn('kkk…" of database 0', text)
         self.assertEqual(list(contents(self.node, [0])), [(0, b'a')])
 
+    def test_a_node_that_serves_only_its_own_keys_is_refused(self):
+        own = processes.Ring(settings.binaries, 1, '-redis-cluster')
+        self.addCleanup(own.close)
+        self.node = own.nodes[0]
+        self.assertIn('-redis-cluster', self.torc('-database', 0, 'export', os.path.join(self.folder, 'part.rdb'), code=2))
+        self.assertEqual(os.listdir(self.folder), [])
+
     def test_verify_names_each_difference(self):
         source = self.source()
         fill(source)
@@ -397,10 +404,12 @@ class Following(Case):
         self.assertEqual(follower.finish(), 0)
         self.assert_same(source)
 
-    def test_flushes_and_swaps_are_followed(self):
+    def test_flushes_and_swaps_are_followed_with_the_permissions_of_the_manual(self):
         source = self.source()
         fill(source)
-        follower = self.follow(url(source))
+        with open(os.path.join(settings.ROOT, 'docs/import.md')) as page: rules = re.search(r'needs `(\+psync.*?)`', page.read())[1]
+        source.ask('ACL', 'SETUSER', 'mover', 'on', '>secret', *rules.split())
+        follower = self.follow(url(source, 'mover:secret@'))
         with writing(source) as await_more:
             for command in ['FLUSHDB'], ['SWAPDB', 0, 3]:
                 await_more()

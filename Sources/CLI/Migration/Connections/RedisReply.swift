@@ -49,6 +49,8 @@ extension ServerLine {
         }
     }
 
+    func post(_ requests: [RedisRequest]) { post(requests.reduce(into: []) { $0 += $1.bytes }) }
+
     func ask(_ request: RedisRequest) throws(BackupError) -> RedisReply {
         try send(request.bytes)
         return try readReply()

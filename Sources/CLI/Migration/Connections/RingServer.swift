@@ -41,6 +41,11 @@ final class RingServer: RedisServer {
 
     private func send(_ requests: [RedisRequest], in database: Int, into replies: inout [RedisReply]) throws(BackupError) {
         let server: ServerLine = try line.current()
+        if selected?.connection != line.number, try server.ask(RedisRequest("INFO cluster")).infoFields["cluster_enabled"] == "1"
+        {
+            throw .refused(
+                "\(server.address) runs with -redis-cluster and serves only its own keys: name a node or gateway that does not")
+        }
         if selected?.connection != line.number || selected?.database != database {
             let reply: RedisReply = try server.ask(RedisRequest("SELECT", word(database)))
             try throwIfPassing(reply)
@@ -48,7 +53,7 @@ final class RingServer: RedisServer {
             selected = (line.number, database)
         }
         do throws(BackupError) {
-            server.post(Array(requests.lazy.map(\.bytes).joined()))
+            server.post(requests)
             for _ in requests { replies.append(try server.readReply()) }
         } catch {
             if error == .silence(of: server.address) { silentNodes.insert(server.address) }

@@ -80,7 +80,7 @@ final class SourceServer: RedisServer {
             _ = try checked(line.ask(RedisRequest("SELECT", word(database))))
             selected = database
         }
-        line.post(Array(requests.lazy.map(\.bytes).joined()))
+        line.post(requests)
         let replies: [RedisReply] = try requests.map { _ throws(BackupError) in try line.readReply() }
         if let busy = replies.first(where: \.isPassingError)?.errorText { throw .unreachable("\(name) says: \(busy)") }
         return replies
