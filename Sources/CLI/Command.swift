@@ -27,6 +27,7 @@ enum Command: Equatable {
     case restore(BackupQuestion)
     case `import`(ImportOptions)
     case export(ExportOptions)
+    case setUp(RingPlan)
     case forget(id: String, evenIfAlive: Bool)
     /// - Parameter how: as it was typed, behind `REPAIR`.
     case repair(how: [String])
@@ -37,7 +38,7 @@ enum Command: Equatable {
     private static let ownNames = [
         "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
         "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
-        "RESTORE", "IMPORT", "EXPORT", "DATABASES", "SECRET", "HELP", "EXIT", "QUIT",
+        "RESTORE", "IMPORT", "EXPORT", "INIT", "DATABASES", "SECRET", "HELP", "EXIT", "QUIT",
     ]
 
     /// Names that can be typed, for completion.
@@ -121,6 +122,10 @@ enum Command: Equatable {
         ACL DELUSER name             removes a user
         ACL HELP                     the others: CAT, DRYRUN, GENPASS, LOG
 
+        A new ring:
+        INIT host[:port] …           writes a secret, a password, certificates and the configuration for each machine; -out names the folder
+        INIT host … -db0 single      … with database 0 in one slot; -sentinel-name gives the master that Sentinel clients ask for
+
         The secret that nodes prove to each other:
         SECRET NEW file              writes a new one, for torc-node -secret-file
         SECRET STATUS                which secrets each node accepts, by their fingerprints
@@ -203,6 +208,7 @@ extension Command {
         case "RESTORE": self = try BackupQuestion.restore(rest).map(Command.restore) ?? .help(about: "RESTORE")
         case "IMPORT": self = try ImportOptions.read(rest).map(Command.import) ?? .help(about: "IMPORT")
         case "EXPORT": self = try ExportOptions.read(rest).map(Command.export) ?? .help(about: "EXPORT")
+        case "INIT": self = try RingPlan.read(rest).map(Command.setUp) ?? .help(about: "INIT")
         case "SECRET": self = try SecretQuestion.read(rest).map(Command.secret) ?? .help(about: "SECRET")
         case "FORGET": self = try Command.forget(rest)
         case "REPAIR": self = try Command.repair(rest)

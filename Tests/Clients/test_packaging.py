@@ -1,15 +1,16 @@
-"""What a build says about itself, and the image's health check."""
+"""What a build says about itself, the image's health check, and what the Debian package rests on."""
 import json
 import os
 import re
 import shutil
+import socket
 import subprocess
 import unittest
 from pathlib import Path
 
 import settings
 from guarded import GuardedCase
-from processes import HOST, folder, run, until
+from processes import HOST, Server, folder, free_ports, run, until
 
 STAMP = 'Sources/System/CStamp'
 MAIN = '#include <stdio.h>\n#include "shim.h"\nint main() { puts(torc_commit() ? torc_commit() : "unknown"); }\n'
@@ -81,3 +82,37 @@ class PackagingTests(GuardedCase):
             until(lambda check=check: run(check, 20)[0] == 0, 30, f'the node at {host} is healthy')
             node.end()
             self.assertEqual(run(check, 20), (1, '', 'container: the node does not listen\n'))
+
+
+@unittest.skipUnless(settings.target == 'torc', 'about Torc')
+class InitTests(unittest.TestCase):
+    def torc(self, *words): return run([os.path.join(settings.binaries, 'torc'), *map(str, words)], 90)
+
+    def test_its_files_make_a_protected_ring_whose_nodes_tell_systemd_when_they_listen(self):
+        out, ports = Path(folder('torc-init.'), 'ring'), free_ports(3)
+        self.assertEqual(self.torc('init', *(f'{HOST}:{port}' for port in ports), '-out', out, '-db0', 'single')[0], 0)
+        self.assertEqual({path.stat().st_mode & 0o077 for path in [out, *out.rglob('*')]}, {0})
+        configuration = out / HOST / 'torc.toml'
+        configuration.write_text(configuration.read_text().replace('/etc/torc', str(out / HOST)))
+        manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        manager.bind(str(out / 'notify'))
+        manager.settimeout(60)
+        for number, port in enumerate(ports, 1):
+            node = Server(port)
+            node.launch([os.path.join(settings.binaries, 'torc-node'), '-config', configuration, '-id', f'node{number}', '-storage', 'memory',
+                         '-sentinel-addr', f'{HOST}:0'], out / f'node{number}', {'NOTIFY_SOCKET': str(out / 'notify')})
+            self.addCleanup(node.end)
+            self.assertEqual(manager.recv(100), b'READY=1')
+            socket.create_connection(node.address).close()
+        server = ['-server', f'localhost:{ports[0]}', '-tls-ca', out / 'ca.crt']
+        login = [*server, '-password-file', out / 'password']
+        self.assertEqual(self.torc(*login, 'status', '-wait', 'settled', '-nodes', 3)[0], 0)
+        self.assertEqual(self.torc(*login, 'mset', 'a', 1, 'b', 2)[0], 0)
+        self.assertEqual(self.torc(*server, 'get', 'a')[0], 2)
+
+    def test_bad_arguments_and_a_folder_that_exists_get_one_line_and_nothing_is_written(self):
+        parent = Path(folder('torc-init.'))
+        for words in [], ['a', 'a:8081'], ['a,b'], ['../a'], ['0.0.0.0'], ['a:0'], ['a', '-sentinel-name', 'a"b'], ['a', '-out', parent]:
+            with self.subTest(words):
+                code, _, errors = self.torc('init', *words, *['-out', parent / 'ring'] * ('-out' not in words))
+                self.assertEqual((code, errors.count('\n'), list(parent.iterdir())), (2, 1, []))

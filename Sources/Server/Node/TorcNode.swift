@@ -227,6 +227,8 @@ final class TorcNode {
     /// Runs the node until it is over.
     /// - Returns: the exit code.
     func run() -> Int32 {
+        // The data is open and the port listens. Waiting for the ring would block the start of its first machine.
+        ServiceManager.notify("READY=1")
         loop.run()
         return ringNode.exitCode
     }

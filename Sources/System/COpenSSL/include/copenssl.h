@@ -23,6 +23,12 @@ bool torc_equal(const void *one, const void *other, size_t count);
 bool torc_aead(bool seals, const uint8_t *key, uint64_t nonce, const uint8_t *header, int header_count, const uint8_t *from,
                int count, uint8_t *to, uint8_t *tag);
 
+enum { torc_pem_bytes_max = 4096 };
+
+/// Makes a P-256 key and its certificate, and writes both in PEM to buffers of `torc_pem_bytes_max` bytes.
+/// `authority` is the issuer's certificate followed by its key; NULL makes an authority. `hosts` is as "DNS:a,IP:10.0.0.1".
+bool torc_issue_certificate(const char *name, const char *hosts, int days, const char *authority, char *certificate, char *key);
+
 typedef struct torc_tls_context torc_tls_context;
 
 /// Each path may be NULL, except a server's certificate and key. A client without `authority` trusts what the system trusts;
