@@ -1,0 +1,173 @@
+"""Runs the commands of docs/install.md on three clean machines, moves a Redis with Sentinel in under load, and upgrades and removes the
+package. scripts/test-package starts it, in a network namespace of its own, with the folder of a Debian system.
+"""
+import contextlib
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'Clients'))
+import redis
+from machines import OPERATOR, Machine, make_bridge, shell
+
+import processes
+from processes import until
+
+with open('docs/install.md') as page: PAGE = page.read()
+
+
+def documented(start):
+    """The command of the page that begins so."""
+    return re.search(rf'^    ({re.escape(start)}.*)$', PAGE, re.MULTILINE)[1].replace('redis-sentinel1', OPERATOR)
+
+
+def step(text): print(f'test-package: {text}', flush=True)
+
+
+class Application(threading.Thread):
+    """Pushes numbers to a list at the master that its Sentinels name."""
+
+    def __init__(self):
+        super().__init__(daemon=True)
+        self.lock, self.client, self.acknowledged, self.is_over = threading.Lock(), None, [], threading.Event()
+
+    def connect(self, hosts, password=None):
+        self.client = redis.Sentinel([(host, 26379) for host in hosts]).master_for('mymaster', password=password, socket_timeout=3, retry=None)
+
+    def run(self):
+        number = 0
+        while not self.is_over.wait(0.001):
+            number += 1
+            with self.lock, contextlib.suppress(redis.RedisError):
+                self.client.rpush('numbers', number)
+                self.acknowledged.append(number)
+
+    def await_writes(self):
+        goal = len(self.acknowledged) + 500
+        until(lambda: len(self.acknowledged) >= goal, 60, 'the application writes')
+
+
+def start_redis():
+    folder = processes.folder('torc-package.')
+    with open(os.path.join(folder, 'sentinel.conf'), 'w') as file: file.write(f'sentinel monitor mymaster {OPERATOR} 6379 1\n')
+    for port, words in (6379, ['--save', '', '--repl-diskless-sync-delay', '0']), (26379, ['sentinel.conf', '--sentinel']):
+        server = processes.Server(port)
+        server.launch(['redis-server', *words, '--bind', OPERATOR, '--protected-mode', 'no'], folder)
+        until(lambda port=port: subprocess.run(['redis-cli', '-h', OPERATOR, '-p', str(port), 'PING'], capture_output=True, check=False).returncode == 0,
+              20, 'it answers')
+
+
+def install(machines):
+    for machine in machines:
+        shutil.copy(machine.path('/root/first.deb'), machine.path('/root/torc_0.2.0-1_amd64.deb'))
+        machine(documented('apt install') + ' --yes')
+        assert machine('systemctl is-active torc || true').strip() == 'inactive'
+    first = machines[0]
+    assert first('systemctl start torc; torc set a b; torc get a; systemctl stop torc').split() == ['OK', 'b']
+    exposure = float(re.search(r'level for torc.service: ([\d.]+)', first('systemd-analyze security torc'))[1])
+    assert exposure < 2, exposure
+    step(f'installed; systemd rates the exposure of the unit {exposure} of 10')
+
+
+def check_completions(machine):
+    share = machine.path('/usr/share')
+    ask = f'. {share}/bash-completion/completions/torc; COMP_WORDS=(torc import x -fo); COMP_CWORD=3; _torc torc -fo x; echo "${{COMPREPLY[@]}}"'
+    assert shell(['bash', '-c', ask]).split() == ['-follow']
+    for name, line, word in ('torc', 'imp', 'import'), ('torc', 'import x -fo', '-follow'), ('torc-node', '-fsync al', 'always'):
+        assert shell(['fish', '-N', '-c', f'source {share}/fish/vendor_completions.d/{name}.fish; complete -C "{name} {line}"']).split()[0] == word
+        shell(['zsh', '-n', f'{share}/zsh/vendor-completions/_{name}'])
+
+
+def found_ring(machines):
+    machines[0](documented('torc init'))
+    for machine in machines:
+        shutil.copytree(machines[0].path(f'/root/torc-ring/{machine.host}'), machine.path(f'/root/{machine.host}'))
+        machine(documented('install -g torc').replace('10.0.0.1', machine.host))
+    login = documented('export TORC_CLIENT')
+    machines[0](f"{login}; {documented('torc status')}")
+    assert 'password' in machines[1]('! torc get a 2>&1')
+    step('the ring is protected and settled')
+    return login
+
+
+def move_in(machine, login, application, hosts):
+    machine(f"{login}; {documented('torc import redis+sentinel://redis-sentinel1/mymaster -dry-run')}")
+    command = f"{login}; echo $$; exec {documented('torc import redis+sentinel://redis-sentinel1/mymaster -follow')}"
+    process = subprocess.Popen(['nsenter', '-t', machine.init, '-a', 'sh', '-c', command], stdout=subprocess.PIPE, text=True)
+    pid = int(process.stdout.readline())
+    assert any('the application can switch' in line for line in process.stdout)
+    application.await_writes()
+    with open(machine.path('/etc/torc/password')) as file: password = file.read().strip()
+    with application.lock:
+        begin, count = time.monotonic(), len(application.acknowledged)
+        machine(f'kill -INT {pid}')
+        assert process.wait(60) == 0
+        application.connect(hosts, password)
+    until(lambda: len(application.acknowledged) > count, 30, 'the application writes to the ring')
+    step(f'moved in; the application paused for {time.monotonic() - begin:.2f} s')
+
+
+def upgrade(machines, login, application):
+    for machine in machines:
+        before = machine('systemctl show -p MainPID torc')
+        machine(f"apt install --yes ./second.deb; {login}; {documented('torc status')}")
+        assert machine('systemctl show -p MainPID torc') != before
+        application.await_writes()
+    machines[1]('systemctl kill --kill-whom=main --signal=KILL torc')
+    application.await_writes()
+    machines[0](f"{login}; {documented('torc status')}")
+    step('upgraded node by node, and a killed node came back')
+
+
+def remove(machine):
+    machine(f"{documented('systemctl enable --now torc-backup')}; systemctl start torc-backup; ls /var/backups/torc/torc-*.backup")
+    machine('apt remove --yes torc; test -d /var/lib/torc/data/node3; test -f /etc/torc/ring.secret; ! systemctl is-active torc')
+    machine('apt purge --yes torc; test ! -e /var/lib/torc; test ! -e /etc/torc; ls /var/backups/torc/torc-*.backup')
+    step('removal keeps the data, and a purge keeps the backups')
+
+
+def share_a_machine(machine):
+    machine('apt install --yes ./first.deb; torc init -out two 10.0.0.3:7001 10.0.0.3:7002; install -g torc -m 640 two/10.0.0.3/* /etc/torc/')
+    machine('systemctl enable --now torc@node1 torc@node2')
+    machine('torc -server 10.0.0.3:7002 -password-file two/password status -wait settled -nodes 2')
+    before = machine('systemctl show -p MainPID torc@node2')
+    machine('apt install --yes ./second.deb; systemctl is-active torc@node2')
+    assert machine('systemctl show -p MainPID torc@node2') != before
+    machine('apt remove --yes torc; ! systemctl is-active torc@node1 torc@node2')
+    step('two nodes share a machine')
+
+
+def main(base):
+    signal.signal(signal.SIGTERM, processes.end_by_signal)
+    make_bridge()
+    start_redis()
+    application = Application()
+    application.connect([OPERATOR])
+    application.start()
+    with contextlib.ExitStack() as stack:
+        machines = [stack.enter_context(contextlib.closing(Machine(base, number))) for number in (1, 2, 3)]
+        try:
+            install(machines)
+            check_completions(machines[0])
+            login = found_ring(machines)
+            move_in(machines[0], login, application, [machine.host for machine in machines])
+            upgrade(machines, login, application)
+            application.is_over.set()
+            application.join()
+            lost = set(application.acknowledged) - set(map(int, application.client.lrange('numbers', 0, -1)))
+            assert not lost, f'{len(lost)} writes are lost'
+            step(f'none of {len(application.acknowledged):,} acknowledged writes is lost')
+            remove(machines[2])
+            share_a_machine(machines[2])
+        except Exception:
+            for machine in machines: print(machine('journalctl --no-pager -n 15 -t torc-node -t torc'), file=sys.stderr)
+            raise
+
+
+if __name__ == '__main__':
+    main(sys.argv[1])
