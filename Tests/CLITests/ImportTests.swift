@@ -58,6 +58,7 @@ final class ImportTests: XCTestCase {
             ("PEXPIREAT a 5 GT", [replay("PEXPIREAT a 5 XX", "a", .notZero)]), ("EXPIRE a 5", [.copy(key("a"))]),
             ("LMOVE a b LEFT LEFT", [replay("LMOVE a b LEFT LEFT", "a b")]), ("ZUNIONSTORE a 2 b c", [.copy(key("a"))]),
             ("SORT a BY w* STORE b", [.copy(key("b"))]), ("COPY a b REPLACE DB 2", [.copy(key("b", in: 2))]),
+            ("XCLAIM a g c 0 1-1", [replay("XCLAIM a g c 0 1-1", "a", .notEmpty)]),
             ("MOVE a 2", [.copy(key("a")), .copy(key("a", in: 2))]), ("JSON.SET a . 1", [.unknown(words("JSON.SET a . 1"))]),
         ]
         for (line, changes) in cases { XCTAssertEqual(try Change.all(of: words(line), in: 0), changes, line) }

@@ -5,7 +5,7 @@ import TorcRedis
 /// What the ring has to do for one command of a replication stream (docs/design/import.md).
 enum Change: Equatable {
     /// Which replies show that the ring's key was not what the source's key was. An error or nil always does.
-    enum Check: Equatable { case none, notZero, noNegativeItem }
+    enum Check: Equatable { case none, notZero, notEmpty, noNegativeItem }
 
     /// The ring runs the command.
     case replay([[UInt8]], keys: [[UInt8]], Check)
@@ -72,6 +72,8 @@ enum Change: Equatable {
         // If the ring's key has no expiry, it may have expired there and been created anew by a later command.
         case "pexpireat": return [.replay(words.prefix(3) + [word("XX")], keys: keys, .notZero)]
         case "persist", "smove": return [.replay(words, keys: keys, .notZero)]
+        // Redis 6 keeps an entry pending that the stream no longer has, and the ring does not.
+        case "xclaim": return [.replay(words, keys: keys, .notEmpty)]
         case "hpexpireat", "hexpireat", "hpersist": return [.replay(words, keys: keys, .noNegativeItem)]
         default: return [.replay(words, keys: keys, .none)]
         }
@@ -84,6 +86,7 @@ extension Change.Check {
         switch self {
         case .none: return true
         case .notZero: return reply != .integer(0)
+        case .notEmpty: return !reply.items.isEmpty
         case .noNegativeItem: return reply.items.allSatisfy { $0.number ?? 0 >= 0 }
         }
     }
