@@ -114,6 +114,8 @@ def writing(server):
             pipeline = r.choice(clients).pipeline(transaction=r.random() < 0.2)
             for line in r.choices(WRITES, k=10):
                 pipeline.execute_command(*(word.replace('#', str(r.randrange(8))).replace('$', str(r.randrange(50))) for word in line.split()))
+            # No other command makes the import copy this key, so a push that is lost or repeated stays visible.
+            pipeline.rpush('witness', sent[0])
             with contextlib.suppress(redis.ConnectionError): pipeline.execute(raise_on_error=False)
             sent[0] += 10
             is_over.wait(0.002)
@@ -307,11 +309,16 @@ class Snapshots(Case):
             link.sendall(b'REPLCONF capa eof rdb-only 1\r\nSYNC\r\n')
             self.assertEqual(stream.readline(), b'+OK\r\n')
             mark, data = stream.readline()[5:-2], bytearray(stream.read(1 << 20))
+            held = []
+
+            def has_stalled():
+                held.append(int(re.search(rb'mem_clients_normal:(\d+)', self.node.ask('INFO', 'memory')[1])[1]))
+                return len(held) > 20 and len(set(held[-20:])) == 1 and held[-1] > 1_000_000
+            until(has_stalled, 60, 'the node holds what the client has not read')
+            self.assertLess(held[-1], 20_000_000)
             victim = ring().nodes[1]
             victim.end(signal.SIGKILL)
             self.addCleanup(lambda: victim.start(*ring().nodes).await_ready())
-            memory = self.node.ask('INFO', 'memory')[1].decode()
-            self.assertLess(int(re.search(r'mem_clients_normal:(\d+)', memory)[1]), 20_000_000)
             while not data.endswith(mark):
                 data += (piece := stream.read1(1 << 20))
                 self.assertTrue(piece)
