@@ -30,9 +30,11 @@ class FailoverCases:
         master = failover.master
         subscriber = Link(master.sentinel.address)
         self.addCleanup(subscriber.close)
-        subscriber.ask(b'SUBSCRIBE', b'nothing')
+        subscriber.ask(b'SUBSCRIBE', b'+reset-master')
         self.check(failover)
-        self.assertEqual(exchange([Errand(subscriber, [], 1)], 30)[0], [CLOSED])
+        *resets, end = exchange([Errand(subscriber, [], 10)], 30)[0]
+        self.assertIn(b'master mymaster ', b''.join(resets))
+        self.assertEqual(end, CLOSED)
         self.assertIsNone(rings.named(master))
         self.assertEqual(master.sentinel.ask('SENTINEL', 'MASTERS'), ('*', []))
         self.assertRegex(master.sentinel.ask('SENTINEL', 'CKQUORUM', 'mymaster')[1], b'^NOQUORUM')

@@ -21,6 +21,14 @@ package struct SentinelEvents {
         }
     }
 
+    /// What a node says last when it is cut off. A client may have asked it after another node's `+switch-master`, and got the old
+    /// master. Lettuce would keep that address until the next event.
+    package var resets: [Event] {
+        told.sorted { $0.key < $1.key }.map {
+            Event(channel: "+reset-master", message: "master \($0.key) \(Self.words($0.value))")
+        }
+    }
+
     private static func events(from old: SentinelView.Instance, to master: SentinelView.Master) -> [Event] {
         let new: SentinelView.Instance = master.leader
         guard new.address != old.address else {

@@ -42,6 +42,7 @@ final class SentinelPort {
         for connection in Array(connections.values) {
             let isLate: Bool = !connection.session.isLoggedIn && time >= connection.since + Guests.stayMax
             if isLate || isCutOff && connection.session.isSubscriber {
+                if isCutOff { connection.tell(events.resets) }
                 connection.stream.close()
             } else if !news.isEmpty {
                 connection.tell(news)
