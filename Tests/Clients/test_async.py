@@ -19,9 +19,7 @@ class Async(unittest.TestCase):
         ring = Ring(settings.binaries, 3, '-fsync', 'always', '-failover-after', '5s', storage='rocksdb')
         self.addCleanup(ring.close)
         ring.order('RING', 'db1.durability=async')
-        leader = ring.leader('db1')
-        others = [node for node in ring.nodes if node is not leader]
-        cache, durable = self.client(leader, 1), self.client(leader, 0)
+        others = cache = durable = None
         for node in ring.nodes:
             self.assertEqual(self.client(node, 1).pipeline(transaction=False).set('k', node.name).get('k').execute()[1], node.name.encode())
 
@@ -36,7 +34,15 @@ class Async(unittest.TestCase):
             finally:
                 for node in others: os.kill(node.pid, signal.SIGCONT)
             return results
-        until(lambda: without_members(lambda: cache.set('k', 1), lambda: cache.get('k')) == [True, b'1'], 60, 'an early answer')
+
+        def answers_early() -> bool:
+            """An attempt that fails leaves the leader out of contact, and the lead may move."""
+            nonlocal others, cache, durable
+            ring.await_settled()
+            leader = ring.leader('db1')
+            others, cache, durable = [node for node in ring.nodes if node is not leader], self.client(leader, 1), self.client(leader, 0)
+            return without_members(lambda: cache.set('k', 1), lambda: cache.get('k')) == [True, b'1']
+        until(answers_early, 60, 'an early answer')
         # The first of these takes until its timeout, and by then the leader is out of contact.
         self.assertEqual(without_members(lambda: durable.set('{db1}k', 1), lambda: cache.set('k', 2)), [None, None])
         ring.await_settled()
