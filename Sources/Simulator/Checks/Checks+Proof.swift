@@ -10,6 +10,12 @@ extension Checks {
         equal.sawRightCopy(of: replica.slot, in: replica.epoch, at: node.member)
     }
 
+    /// A member may return while the grant is on its way, so the leader answers only for those that it reaches now.
+    func noteGrant(of item: SlotEpoch, to node: NodeID) {
+        guard let configuration = model(of: item.slot)?.configurations[item.epoch] else { return }
+        equal.sawGrant(of: item, to: node, reaching: reachedMembers(of: configuration, item.slot))
+    }
+
     /// `node` has just given its copy up, in one of the epochs that it knew in this turn. Each new member that its primary
     /// reached had a right copy in that epoch, and a majority of all did. (Since when counts, not whether it has one
     /// now: what rots later is another matter.)
@@ -17,7 +23,7 @@ extension Checks {
     func checkGivenUp(_ replica: Replica, at node: SimulatedNode, since epoch: Epoch) {
         guard let latest = replica.configuration, !latest.members.contains(node.member) else { return }
         let known = (min(epoch, latest.epoch)...latest.epoch).compactMap { model(of: replica.slot)?.configurations[$0] }
-        let lacks = known.filter { !$0.members.contains(node.member) }.map { ($0, lacking(in: $0, replica.slot)) }
+        let lacks = known.filter { !$0.members.contains(node.member) }.map { ($0, lacking(in: $0, replica.slot, for: node.member.node)) }
         guard !lacks.contains(where: { $0.1 == nil }), let (configuration, wrong) = lacks.last else { return }
         world.fail(
             .proof,
@@ -25,16 +31,21 @@ extension Checks {
     }
 
     /// The members without a right copy, where that is against the law.
-    private func lacking(in configuration: Configuration, _ slot: Slot) -> [Member]? {
+    private func lacking(in configuration: Configuration, _ slot: Slot, for dropper: NodeID) -> [Member]? {
         let wrong = configuration.members.filter { member in
             if let other = world.node(named: member.node), let now = other.process?.replicator.replica(slot) {
                 noteEqual(now, other)
             }
             return !equal.hadRightCopy(of: slot, in: configuration.epoch, at: member)
         }
-        let reached = wrong.filter { isReached($0, by: configuration.primary, in: configuration.epoch, slot) }
-        guard !reached.isEmpty || configuration.members.count - wrong.count < configuration.majority else { return nil }
-        return wrong
+        let reached: [Member] =
+            equal.reached(atGrantOf: slot, in: configuration.epoch, to: dropper) ?? reachedMembers(of: configuration, slot)
+        let isMajorityRight: Bool = configuration.members.count - wrong.count >= configuration.majority
+        return isMajorityRight && !wrong.contains(where: reached.contains) ? nil : wrong
+    }
+
+    private func reachedMembers(of configuration: Configuration, _ slot: Slot) -> [Member] {
+        configuration.members.filter { isReached($0, by: configuration.primary, in: configuration.epoch, slot) }
     }
 
     private func isReached(_ member: Member, by primary: Member, in epoch: Epoch, _ slot: Slot) -> Bool {

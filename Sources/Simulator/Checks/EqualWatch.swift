@@ -9,6 +9,16 @@ struct EqualWatch {
     }
 
     private var equal: [Place: Set<Member>] = [:]
+    /// For each node that may drop its copy, the members that the leader could reach when it said so.
+    private var reached: [Place: [NodeID: [Member]]] = [:]
+
+    mutating func sawGrant(of item: SlotEpoch, to node: NodeID, reaching members: [Member]) {
+        reached[Place(slot: item.slot, epoch: item.epoch), default: [:]][node] = members
+    }
+
+    func reached(atGrantOf slot: Slot, in epoch: Epoch, to node: NodeID) -> [Member]? {
+        reached[Place(slot: slot, epoch: epoch)]?[node]
+    }
 
     mutating func sawRightCopy(of slot: Slot, in epoch: Epoch, at member: Member) {
         equal[Place(slot: slot, epoch: epoch), default: []].insert(member)

@@ -175,6 +175,7 @@ extension SimulatedNode: NodeHost {
     package func send(_ message: PeerMessage, to node: NodeID) {
         guard mayAct(), let connection = links[node] else { return }
         checkSeals(message, on: connection)
+        if case .dropGranted(let item) = message { world.checks.noteGrant(of: item, to: node) }
         var writer = ByteWriter()
         writer.write(message)
         world.network.transmit(.message(writer.bytes), over: connection, to: 1 - connection.end(of: number))

@@ -120,7 +120,8 @@ extension Replicator {
         let isMajority = others.count - silent.count + 1 >= configuration.majority
         let differing = votes?.differing ?? []
         if differing.isEmpty, isMajority, !silent.contains(where: isAlive) {
-            leadership.proven = votes?.own ?? integrity.ownVouch(of: replica)
+            // A member that is away is compared when it returns, before any further copy goes.
+            if silent.isEmpty { leadership.proven = votes?.own ?? integrity.ownVouch(of: replica) }
             return nil
         }
         let isNew = silent.contains { votes?.asked.contains($0) != true && leadership.isDeclared($0) }
@@ -134,7 +135,7 @@ extension Replicator {
     /// Whether the copy that is to go adds up to something else than this one did at the same place.
     private func isUnlike(_ copy: Vouch, _ replica: Replica, _ leadership: Leadership) -> Bool {
         guard !replica.isUnsound else { return false }
-        let known = [leadership.opened, leadership.proven, integrity.ownVouch(of: replica)].compactMap { $0 }
+        let known = [leadership.opened, leadership.proven ?? replica.votes?.own, integrity.ownVouch(of: replica)].compactMap { $0 }
         guard known.contains(where: { $0.position == copy.position && $0.digest != copy.digest }) else { return false }
         if !leadership.hasDoubted {
             leadership.hasDoubted = true
