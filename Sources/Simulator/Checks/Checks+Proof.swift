@@ -13,6 +13,7 @@ extension Checks {
     /// A member may return while the grant is on its way, so the leader answers only for those that it reaches now.
     func noteGrant(of item: SlotEpoch, to node: NodeID) {
         guard let configuration = model(of: item.slot)?.configurations[item.epoch] else { return }
+        noteCopies(of: configuration, item.slot)
         equal.sawGrant(of: item, to: node, reaching: reachedMembers(of: configuration, item.slot))
     }
 
@@ -23,7 +24,9 @@ extension Checks {
     func checkGivenUp(_ replica: Replica, at node: SimulatedNode, since epoch: Epoch) {
         guard let latest = replica.configuration, !latest.members.contains(node.member) else { return }
         let known = (min(epoch, latest.epoch)...latest.epoch).compactMap { model(of: replica.slot)?.configurations[$0] }
-        let lacks = known.filter { !$0.members.contains(node.member) }.map { ($0, lacking(in: $0, replica.slot, for: node.member.node)) }
+        let lacks = known.filter { !$0.members.contains(node.member) }.map {
+            ($0, lacking(in: $0, replica.slot, for: node.member.node))
+        }
         guard !lacks.contains(where: { $0.1 == nil }), let (configuration, wrong) = lacks.last else { return }
         world.fail(
             .proof,
@@ -32,16 +35,21 @@ extension Checks {
 
     /// The members without a right copy, where that is against the law.
     private func lacking(in configuration: Configuration, _ slot: Slot, for dropper: NodeID) -> [Member]? {
-        let wrong = configuration.members.filter { member in
-            if let other = world.node(named: member.node), let now = other.process?.replicator.replica(slot) {
-                noteEqual(now, other)
-            }
-            return !equal.hadRightCopy(of: slot, in: configuration.epoch, at: member)
-        }
+        noteCopies(of: configuration, slot)
+        let wrong = configuration.members.filter { !equal.hadRightCopy(of: slot, in: configuration.epoch, at: $0) }
         let reached: [Member] =
             equal.reached(atGrantOf: slot, in: configuration.epoch, to: dropper) ?? reachedMembers(of: configuration, slot)
         let isMajorityRight: Bool = configuration.members.count - wrong.count >= configuration.majority
         return isMajorityRight && !wrong.contains(where: reached.contains) ? nil : wrong
+    }
+
+    private func noteCopies(of configuration: Configuration, _ slot: Slot) {
+        for member in configuration.members {
+            guard let node = world.node(named: member.node), let replica = node.process?.replicator.replica(slot) else {
+                continue
+            }
+            noteEqual(replica, node)
+        }
     }
 
     private func reachedMembers(of configuration: Configuration, _ slot: Slot) -> [Member] {
