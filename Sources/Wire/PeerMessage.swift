@@ -124,6 +124,9 @@ package enum PeerMessage: Equatable, Sendable {
     /// An operator says how these go on.
     case repair([RepairOrder])
 
+    /// Backups that are running, and the highest number of a cut that the sender knows. Needs `PeerFeatures.largeJobsAndCaches`.
+    case cuts(latest: UInt64, [Cut])
+
     /// Publish and subscribe; only to who has `PeerFeatures.channels`.
     case channels(ChannelMessage)
     /// Blocking commands; only to who has `PeerFeatures.procedures`.
@@ -146,7 +149,7 @@ extension PeerMessage: WireFormat {
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
         case request = 40, response = 41, requests = 42, responses = 43
         case relay = 110
-        case cache = 160
+        case cache = 160, cuts = 161
         case farewell = 45, farewellHeard = 46, disk = 47
         case statusRequest = 50, statusReport = 51, notedStatusReport = 52, versionedStatusReport = 53
         case addressReport = 55, secret = 56
@@ -174,6 +177,9 @@ extension PeerMessage: WireFormat {
             writer.write(Kind.shortage.rawValue)
             writer.write(shortage?.rawValue ?? 0)
         case .cache(let body): Self.write(.cache, body, to: &writer)
+        case .cuts(let latest, let list):
+            Self.write(.cuts, latest, to: &writer)
+            writer.write(list)
         case .acknowledge(let list): Self.write(.acknowledge, list, to: &writer)
         case .settled(let list): Self.write(.settled, list, to: &writer)
         case .confirmRequest(let round): Self.write(.confirmRequest, round, to: &writer)
@@ -267,6 +273,7 @@ extension PeerMessage: WireFormat {
             guard shortage != nil || number == 0 else { throw .invalid("shortage") }
             self = .shortage(shortage)
         case .cache: self = .cache(try reader.read())
+        case .cuts: self = try .cuts(latest: reader.readUInt64(), reader.readArray(elementBytesMin: Cut.wireBytes))
         case .acknowledge: self = .acknowledge(try reader.readArray(elementBytesMin: SlotPosition.wireBytes))
         case .settled: self = .settled(try reader.readArray(elementBytesMin: SlotPosition.wireBytes))
         case .confirmRequest: self = .confirmRequest(round: try reader.readUInt64())

@@ -1,7 +1,10 @@
-"""Large collections through a backup that is taken while they change, and a restore whose node dies."""
+"""Transactions and large collections through a backup that is taken while they change, and a restore whose node dies."""
+import concurrent.futures
 import os
+import random
 import signal
 import subprocess
+import threading
 import time
 import unittest
 
@@ -36,6 +39,49 @@ class BackupTests(unittest.TestCase):
         node.end()
         self.assertEqual(self.torc(node, '-timeout', '200ms', 'backup', folder, '-keep', '1').wait(60), 3)
         self.assertEqual(sorted(os.listdir(folder)), names)
+
+    def test_no_transaction_is_saved_in_part_while_nodes_die_and_join(self):
+        ring, target, folder = self.ring(3), self.ring(1).nodes[0], processes.folder('backup')
+        node, accounts, over, done = ring.nodes[0], [f'account{number}' for number in range(2000)], threading.Event(), []
+        zero, one = (redis.Redis(*node.address, db=database) for database in (0, 1))
+        zero.mset(dict.fromkeys(accounts, 100) | {f'filler{number}': b'v' * 1000 for number in range(2000)})
+        # Its slot takes several pages.
+        one.mset({f'filler{number}': b'v' * 1000 for number in range(1000)})
+        zero.rpush('ball', *range(3000))
+
+        def keep(seed):
+            draw = random.Random(seed)
+            while not over.is_set():
+                source, sink = draw.sample(accounts, 2)
+                try:
+                    if seed: zero.pipeline().decrby(source, 7).incrby(sink, 7).execute()
+                    else: zero.move('ball', 1) or one.move('ball', 0)
+                    done.append(seed)
+                except redis.RedisError: over.wait(0.02)
+
+        def back_up(name, *flags, meanwhile=lambda: None):
+            backup, before = self.torc(node, 'backup', os.path.join(folder, name), '-rate', '2MB', *flags), len(done)
+            until(lambda: os.path.exists(os.path.join(folder, name + '.partial')) and len(done) > before + 20, 60, 'both are at work')
+            meanwhile()
+            self.assertEqual(backup.wait(300), 0)
+
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            try:
+                workers = [pool.submit(keep, seed) for seed in range(4)]
+                back_up('whole')
+                back_up('newer', '-since', os.path.join(folder, 'whole'))
+                back_up('joined', meanwhile=ring.add)
+                back_up('killed', meanwhile=lambda: ring.nodes[1].end(signal.SIGKILL))
+            finally: over.set()
+            for worker in workers: worker.result()
+        restored = [redis.Redis(*target.address, db=database) for database in (0, 1)]
+        for names in ['whole'], ['whole', 'newer'], ['joined'], ['killed']:
+            restored[0].flushall()
+            self.assertEqual(self.torc(target, 'restore', *[os.path.join(folder, name) for name in names]).wait(120), 0)
+            balances = [int(balance) for balance in restored[0].mget(accounts)]
+            self.assertEqual(sum(balances), 100 * len(accounts), names)
+            self.assertEqual(sorted(client.llen('ball') for client in restored), [0, 3000], names)
+        self.assertGreater(len(set(balances)), 1)
 
     def test_collections_are_of_one_moment_and_appear_whole(self):
         if settings.short: self.skipTest('it takes a minute')

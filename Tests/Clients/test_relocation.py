@@ -80,6 +80,23 @@ class Relocations(unittest.TestCase):
         self.assertTrue(target.lrange('list', 0, -1) == items and target.get('string') == b'v' * LARGE)
         self.assertEqual(self.client(2).dbsize(), 0)
 
+    def test_a_move_takes_expiries_along_and_sees_no_flushed_key(self):
+        source, target, fields = self.client(1), self.client(2), {f'field{number}': b'v' * 100 for number in range(500)}
+        for client in source, target: client.hset('hash', mapping=fields | {'whose': client.get_connection_kwargs()['db']})
+        source.expire('hash', 1000), source.hexpire('hash', 500, 'field7')
+        self.assertFalse(source.move('hash', 2))
+        for start in range(0, 20_000, 1000): target.mset(dict.fromkeys(range(start, start + 1000), 'v'))
+        target.flushdb()
+        self.assertEqual([target.move('hash', 3), source.move('hash', 2), source.dbsize(), target.dbsize()], [False, True, 0, 1])
+        self.assertEqual([target.hget('hash', 'whose'), target.hlen('hash')], [b'1', 501])
+        self.assertTrue(500 < target.ttl('hash') <= 1000 and 0 < target.httl('hash', 'field7')[0] <= 500)
+
+    def test_a_key_moves_between_databases_of_one_slot(self):
+        zero, one, items = self.client(0), self.client(1), [b'%0100d' % number for number in range(500)]
+        zero.rpush('{db1}list', *items)
+        self.assertTrue(zero.move('{db1}list', 1) and one.copy('{db1}list', '{db1}list', destination_db=0) and one.lpop('{db1}list'))
+        self.assertEqual([client.lrange('{db1}list', 0, -1) for client in (zero, one)], [items, items[1:]])
+
     def test_of_those_who_move_one_key_at_once_one_succeeds(self):
         source = self.client(3)
         with concurrent.futures.ThreadPoolExecutor(5) as pool:

@@ -92,6 +92,7 @@ final class PeerMessageTests: XCTestCase {
             .doubt(slot), .mend(SlotEpoch(slot: slot, epoch: 3)),
             .dropQuery(DropQuery(item, copy: nil)),
             .dropQuery(DropQuery(item, copy: Vouch(slot: slot, epoch: 3, position: version, digest: 1))),
+            .cuts(latest: 9, [Cut(number: 8, slotsDone: 256)]),
             .dropGranted(item), .dropDelayed(DropDelay(item, .incomplete, nodes: [member.node])), .farewell, .farewellHeard,
             .channels(.interest(Topic(.pattern, [42]), subscribers: 3)), .channels(.publication(Topic(.shard, [1]), [2])),
             .channels(.mark(5)), .channels(.heard(5)), .waiter(.leave(1)), .waiter(.wake(2)),

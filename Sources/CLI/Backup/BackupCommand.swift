@@ -7,10 +7,15 @@ import TorcProtocol
 /// A slot that fits into one page is as it was at one moment. Of a larger one the pages are followed by what was written since the
 /// first of them, as far as that is known; else the slot begins anew.
 ///
+/// All slots are read at one `Cut`, so the file has all or nothing of each cross-slot transaction. If the ring cannot serve the cut any
+/// more, all slots begin anew at a later one.
+///
 /// Where it goes on from an older backup, each slot is asked for with the version as which it is there.
 struct BackupCommand {
     private static let slotsAtOnce = 256
     private static let triesMax = 5
+    /// Before each attempt at a cut. They add up to two minutes, in which a change of the ring can end.
+    private static let pauseSeconds: [UInt32] = [0, 0, 2, 4, 8, 16, 32, 60]
     /// For so long the nodes surely know what was written since a page (`Replicator.pin`).
     private static let freshFor = Duration.seconds(2)
     /// So often changes are fetched between pages: a database may take minutes, and no log is that long.
@@ -20,6 +25,7 @@ struct BackupCommand {
     private let place: RingPlace
     private let older: OlderBackup?
     private let source: SlotSource
+    private var cut: UInt64?
     private var pace: Pace
     private var progress = ProgressLine()
 
@@ -75,9 +81,33 @@ struct BackupCommand {
         defer { progress.end() }
         let head = BackupHead(ring: place.id, time: Self.now, slots: UInt32(Slot.count), older: older?.link)
         var writer = try BackupWriter(head, configuration: configuration) { bytes throws(BackupError) in try file.write(bytes) }
+        for (attempt, seconds) in Self.pauseSeconds.enumerated() {
+            if attempt > 0 { RingConfiguration.warn("the ring could not keep the backup's point in time; starting over") }
+            sleep(seconds)
+            writer.restartCounts()
+            cut = try source.openCut()
+            defer { if let cut { source.close(cut: cut) } }
+            guard try addAllSlots(to: &writer) else { continue }
+            // A rolling upgrade may have ended meanwhile, and let the first transactions in.
+            if cut == nil, let late = try source.openCut() {
+                source.close(cut: late)
+                continue
+            }
+            try writer.finish()
+            return writer
+        }
+        throw BackupError(
+            message:
+                "the ring lost the backup's point in time \(Self.pauseSeconds.count) times: wait until no slots change hands, "
+                + "and use a higher -rate, or give the nodes more -memory",
+            code: .unavailable)
+    }
+
+    /// - Returns: false if the cut is lost.
+    private mutating func addAllSlots(to writer: inout BackupWriter) throws(BackupError) -> Bool {
         var next = 0
         while next < Slot.count {
-            let pieces = try source.answer(to: request(from: next)) ?? []
+            guard let pieces = try source.answer(to: request(from: next)) else { return false }
             let came = ContinuousClock.now
             next += pieces.count
             // The ring is at work while this is compressed.
@@ -88,18 +118,17 @@ struct BackupCommand {
                 } else {
                     // One without an entry has a large one, which the ring gives only by itself.
                     let isFresh = piece.end != nil && ContinuousClock.now - came < Self.freshFor
-                    try complete(piece.slot, isFresh ? piece : nil, &writer)
+                    guard try complete(piece.slot, isFresh ? piece : nil, &writer) else { return false }
                 }
             }
             progress.show(Double(next) / Double(Slot.count), bytes: writer.sum.bytes)
         }
-        try writer.finish()
-        return writer
+        return true
     }
 
     private func request(from slot: Int) -> HTTPSlotsRequest {
         let slots = slot...min(slot + Self.slotsAtOnce, Slot.count) - 1
-        return HTTPSlotsRequest(slots: slots, known: older.map { Array($0.versions[slots]) } ?? [])
+        return HTTPSlotsRequest(slots: slots, known: older.map { Array($0.versions[slots]) } ?? [], cut: cut)
     }
 
     private mutating func add(_ piece: SlotPiece, to writer: inout BackupWriter) throws(BackupError) {
@@ -110,15 +139,16 @@ struct BackupCommand {
 
     /// Gets a slot that has more than one page.
     /// - Parameter page: the first one; nil: it is to be asked for.
-    private mutating func complete(_ slot: Slot, _ page: SlotPiece?, _ writer: inout BackupWriter) throws(BackupError) {
+    /// - Returns: false if the cut is lost.
+    private mutating func complete(_ slot: Slot, _ page: SlotPiece?, _ writer: inout BackupWriter) throws(BackupError) -> Bool {
         var page = page
         for _ in 0..<Self.triesMax {
             if page == nil { page = try ask(slot, known: older?.versions[slot.index]) }
-            guard let first = page else { break }
+            guard let first = page else { return false }
             page = nil
             try add(first, to: &writer)
-            if first.isLast { return }
-            if try addRest(behind: first, &writer) { return }
+            if first.isLast { return true }
+            if try addRest(behind: first, &writer) { return true }
         }
         throw BackupError(
             message: "slot \(slot) is written to faster than it can be copied; try again at another time, or with a higher -rate",
@@ -159,8 +189,9 @@ struct BackupCommand {
         _ slot: Slot, after: [UInt8]? = nil, since: Version? = nil, known: Version? = nil
     ) throws(BackupError) -> SlotPiece? {
         let known = known.map { [$0] } ?? []
-        return try source.answer(to: HTTPSlotsRequest(slots: slot.index...slot.index, after: after, since: since, known: known))?
-            .first
+        let request: HTTPSlotsRequest = HTTPSlotsRequest(
+            slots: slot.index...slot.index, after: after, since: since, known: known, cut: cut)
+        return try source.answer(to: request)?.first
     }
 
     static var now: Timestamp {

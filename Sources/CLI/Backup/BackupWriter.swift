@@ -27,6 +27,9 @@ struct BackupWriter {
         if !configuration.isEmpty { try put(.configuration, configuration) }
     }
 
+    /// All slots are about to be written again.
+    mutating func restartCounts() { (keys, scripts) = (0, 0) }
+
     mutating func add(_ piece: SlotPiece) throws(BackupError) {
         sum.add(piece)
         piece.entries.forEach { entry in

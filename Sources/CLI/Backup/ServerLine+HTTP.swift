@@ -11,7 +11,8 @@ extension ServerLine {
     }
 
     /// - Returns: the body of an answer that succeeded; nil: `410 Gone`.
-    func readAnswer() throws(BackupError) -> [UInt8]? {
+    /// - Parameter mayBeUnknown: also return nil for a path that the server does not have.
+    func readAnswer(mayBeUnknown: Bool = false) throws(BackupError) -> [UInt8]? {
         let words = String(decoding: try readLine(), as: UTF8.self).split(separator: " ")
         guard words.count >= 2, words[0].hasPrefix("HTTP/"), let status = Int(words[1]) else {
             throw .refused("the server does not speak HTTP: it is no node of Torc")
@@ -30,6 +31,7 @@ extension ServerLine {
         switch status {
         case 200, 204: return body
         case 410: return nil
+        case 404 where mayBeUnknown: return nil
         case 404: throw .refused("the server is of an earlier release, which knows nothing of backups")
         // Else there is no room for more.
         case 503 where !isPassing: throw BackupError(message: Self.reason(body), code: .unavailable)

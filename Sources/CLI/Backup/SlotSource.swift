@@ -10,6 +10,27 @@ final class SlotSource {
 
     init(_ ring: RingLine) { self.ring = ring }
 
+    /// - Returns: the number of a new `Cut`, or nil if the ring is of a release that has none.
+    func openCut() throws(BackupError) -> UInt64? {
+        asked = nil
+        let body: [UInt8]? = try ring.retrying { line throws(BackupError) in
+            try line.ask("POST", HTTPSlotsRequest.cutsPath, [])
+            return try line.readAnswer(mayBeUnknown: true)
+        }
+        guard let body else { return nil }
+        guard let number = UInt64(String(decoding: body.dropLast(), as: UTF8.self)) else {
+            throw .unreachable("a server sent no number for the backup's cut")
+        }
+        return number == 0 ? nil : number
+    }
+
+    /// It is tried once, since the nodes also close a cut by themselves.
+    func close(cut: UInt64) {
+        guard asked == nil, let line = try? ring.current() else { return }
+        try? line.ask("POST", "\(HTTPSlotsRequest.cutsPath)?close=\(cut)", [])
+        _ = try? line.readAnswer()
+    }
+
     /// Has the answer come while something else is done. Where this fails, `answer` asks again.
     func ask(_ request: HTTPSlotsRequest) { try? send(request) }
 
@@ -20,7 +41,7 @@ final class SlotSource {
         asked = (request, ring.number)
     }
 
-    /// - Returns: nil: only from its first page on is there a copy of the slot.
+    /// - Returns: nil if the slot has to be read again from its first page. For a first page: if the cut is lost.
     func answer(to request: HTTPSlotsRequest) throws(BackupError) -> [SlotPiece]? {
         while true {
             do throws(BackupError) {

@@ -108,11 +108,11 @@ package final class Coordinator {
             let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
-        if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
         if spansSlots(operation, in: slot) {
             let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
             return beginCrossSlot(operation, in: slot, consistency, token: token, as: name)
         }
+        if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
         if case .get = operation, let outcome = readAtOnce(key, slot, consistency, token: token) {
             return replies.complete(token, with: outcome, servedBy: replicator.me.node)
         }

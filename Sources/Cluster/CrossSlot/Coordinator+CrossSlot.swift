@@ -38,17 +38,20 @@ extension Coordinator {
     /// Requests that share a driver. They run in one turn.
     private static let groupMax: Int = 32
 
-    /// True for a procedure or batch of database 0 that names keys of several slots.
+    /// True for a procedure or batch of database 0 that names keys of several slots, and for MOVE and COPY to another database.
     func spansSlots(_ operation: Operation, in slot: Slot) -> Bool {
         switch operation {
         case .procedure(let procedure): procedure.spansSlots
         case .batch(let items): !operation.isOf(slot) && items.allSatisfy { Database(of: $0.key, in: slot) == .zero }
+        // During a rolling upgrade these stay relocations, which the earlier release knows.
+        case .relocation(.whole(.move)), .relocation(.whole(.copy)): replicator.obstacle(.five) == nil
         default: false
         }
     }
 
     func beginCrossSlot(_ operation: Operation, in slot: Slot, _ consistency: Consistency, token: UInt64, as name: ClientRequest?)
     {
+        let slot: Slot = if case .relocation(.whole(let relocation)) = operation { relocation.slots[0] } else { slot }
         let request: CrossSlotRequest = CrossSlotRequest(
             operation: operation, slot: slot, consistency: consistency, token: token, name: operation.isWrite ? name : nil)
         // It has taken the place of a procedure whose leaders kept vanishing, and has found that one's refusal.

@@ -12,7 +12,8 @@ extension CrossSlotDriver {
 
     func vote(on plan: CrossSlotRun.Plan) {
         // A request that may come again is decided where its first answer can be found, even if it changes nothing.
-        home = name != nil ? requests[0].slot : plan.effects.keys.min()
+        // A COPY is decided in the slot whose version its client gets, which WAIT goes by.
+        home = name != nil || requests[0].isRelocation && !plan.effects.isEmpty ? requests[0].slot : plan.effects.keys.min()
         let homeLock: SlotLock.ID? = home.flatMap(lock)
         let steps: StepSender = StepSender(coordinator)
         for (slot, item) in held.sorted(by: { $0.key > $1.key }) {

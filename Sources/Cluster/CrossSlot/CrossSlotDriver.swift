@@ -86,7 +86,8 @@ final class CrossSlotDriver {
     }
 
     private var interruption: OperationFault? {
-        isKilled ? .killed : replicator.now.since(attemptedAt) > replicator.scriptTimeLimit ? .procedureTooSlow : nil
+        guard requests.first?.isRelocation != true else { return nil }
+        return isKilled ? .killed : replicator.now.since(attemptedAt) > replicator.scriptTimeLimit ? .procedureTooSlow : nil
     }
 
     /// In each turn while `isComputing`.

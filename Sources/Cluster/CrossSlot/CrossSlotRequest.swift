@@ -1,6 +1,6 @@
 import TorcModel
 
-/// A client's procedure or batch on keys of several slots.
+/// A client's procedure or batch on keys of several slots, or its MOVE or COPY to another database.
 struct CrossSlotRequest {
     private static let sharedBytesMax: Int = 32 << 10
 
@@ -11,6 +11,8 @@ struct CrossSlotRequest {
     let token: UInt64
     /// The client's own name for a write that it may send again.
     let name: ClientRequest?
+
+    var isRelocation: Bool { if case .relocation = operation { true } else { false } }
 
     /// Whether it may be committed together with other clients' requests.
     var mayShare: Bool {

@@ -52,6 +52,7 @@ extension Replicator {
         if !takesAtOnce || isAnyDatabaseFull {
             answer.shortage = shortage(in: replica, for: .set(value: [], ttlMilliseconds: nil)) ?? view.memoryRefusal(in: .zero)
         }
+        if !has(.ignoreCuts) { answer.cut = latestCut }
         answer.isWatchBroken = fetch.watches.contains { wasThere($0.key, since: $0.position, in: replica) }
         var bytes: Int = 0
         for name in fetch.names {
@@ -69,8 +70,13 @@ extension Replicator {
     }
 
     private func item(_ name: [UInt8], of replica: Replica, isWhole: Bool) -> FetchAnswer.Item {
-        let entry: Entry? = verifiedEntryOrExpired(name, of: replica)
-        guard Space(of: name, in: replica.slot) == nil else { return FetchAnswer.Item(name: name, entry: entry) }
+        var entry: Entry? = verifiedEntryOrExpired(name, of: replica)
+        guard Database(of: name, in: replica.slot) != nil else { return FetchAnswer.Item(name: name, entry: entry) }
+        // It is not left out, since whoever replaces it has to free its pages.
+        if let flushed = entry, verifiedFlush(of: replica)?.hides(name, flushed, in: replica.slot) == true {
+            let longAgo: Timestamp = Timestamp(milliseconds: 1)
+            entry = Entry(flushed.content, version: flushed.version, timestamp: flushed.timestamp, expiry: longAgo)
+        }
         let isLive: Bool = entry?.isExpired(at: wallTime) == false
         _ = noteRead(name, in: replica.slot, found: isLive ? entry : nil)
         guard let entry, !entry.isCollection, entry.value.count >= Self.elidedBytesMin, !isWhole || !isLive else {

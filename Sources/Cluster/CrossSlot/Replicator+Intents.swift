@@ -27,10 +27,12 @@ extension Replicator {
         switch step {
         case .prepare(let ticket, let home, let effects):
             if prepare(effects, under: SlotLock.ID(slot: replica.slot, version: ticket), home: home, replica, draft) {
+                raise(CutMark(number: effects.cut), in: draft)
                 answer = .written()
             }
         case .decide(let ticket, let effects, let others, let reply):
             guard decide(effects, under: SlotLock.ID(slot: replica.slot, version: ticket), others, replica, draft) else { break }
+            raise(CutMark(number: effects.cut), in: draft)
             answer = .written(reply.map { .reply($0) } ?? .none)
             if let request, let reply { keepIfLong(reply, to: request) }
         case .fetch, .renew, .validate, .release: break
@@ -53,7 +55,7 @@ extension Replicator {
         if effects.isStaged {
             for change in StagedEffect.staging(effects.changes, in: id.slot, at: draft.version) { draft.make(change) }
         }
-        replica.leadership?.reservation?.events += effects.events.map(NameEvent.init)
+        replica.leadership?.reservation?.events += effects.events
         replica.leadership?.reservation?.heardAt = now
         return true
     }
@@ -68,7 +70,7 @@ extension Replicator {
             _ = end(lock, as: .committed, replica, draft)
         } else {
             for change in effects.changes { draft.make(change) }
-            draft.events? += effects.events.map(NameEvent.init)
+            draft.events? += effects.events
             endReservation(id.version, of: replica)
         }
         recordDecision(of: id, others: others, in: draft)
@@ -91,8 +93,4 @@ extension Replicator {
         noteUnlocked(replica)
         return true
     }
-}
-
-extension NameEvent {
-    fileprivate init(_ event: KeyEvent) { self.init(kind: event.kind, name: event.key) }
 }

@@ -142,6 +142,12 @@ package enum Defect: String, CaseIterable, Sendable {
     case hideReservations = "hide-reservations"
     case commitOnMisses = "commit-on-misses"
 
+    // Backups
+    case ignoreCuts = "ignore-cuts"
+    case readPastCutMarks = "read-past-cut-marks"
+    case keepCutsSecret = "keep-cuts-secret"
+    case forgetCutsAtRestart = "forget-cuts-at-restart"
+
     // Long commands
     case servePastLongCommands = "serve-past-long-commands"
     case applyUndecidedEffects = "apply-undecided-effects"

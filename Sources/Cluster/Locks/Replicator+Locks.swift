@@ -154,6 +154,7 @@ extension Replicator {
         guard !integrity.hasCorruptEntry(replica) else { return .refused(.interrupted) }
         let id = SlotLock.ID(slot: replica.slot, version: draft.version)
         put(SlotLock(id, home: home ?? id, for: relocation), in: draft, of: replica)
+        markRelocation(in: draft, isCommit: false)
         return .written(number: Int64(clamping: size))
     }
 

@@ -11,6 +11,7 @@ extension Replicator {
         var (lock, budget) = (lock, WalkBudget(settings))
         lock.state = state
         if let intent = lock.intent { return end(intent, of: lock, replica, draft) }
+        if state == .committed { markRelocation(in: draft, isCommit: true) }
         locks.noteEnding(replica.slot, now: now)
         return workOff(lock, replica, draft, &budget)
     }

@@ -144,6 +144,7 @@ package final class RingNode {
         replicator.isGateway = settings.isGateway
         replicator.procedures.olderNode = { [unowned self] in nodeBelowLevelTwo }
         replicator.obstacle = { [unowned self] in obstacle(toUsing: $0) }
+        replicator.hasLevel = { [unowned self] in obstacle(to: $0) == nil }
         replicator.leases.clock = { [unowned host] in host.readClock() }
         replicator.features = { [unowned self] in features(of: $0) }
         replicator.notice = { [unowned host] in host.note($0) }

@@ -51,6 +51,7 @@ package final class Replicator {
     package var procedures = Procedures()
     var locks = Locks()
     var reservations: Reservations = Reservations()
+    var cuts: Cuts
     var cold: ColdReads
     /// The view in use: the node's own, or during a slice that of a long command.
     private(set) lazy var view = ProcedureView(at: self)
@@ -71,6 +72,8 @@ package final class Replicator {
     package var features: (NodeID) -> PeerFeatures = { _ in .own }
     /// Why the ring cannot yet do what needs that level; nil if it can.
     package var obstacle: (FeatureLevel) -> String? = { _ in nil }
+    /// Whether there is no such obstacle. Unlike that question, this one does not bind the ring to the level.
+    var hasLevel: (FeatureLevel) -> Bool = { _ in true }
 
     /// By slot; made when something is first heard or asked of it.
     private(set) var replicasBySlot: [Replica?] = Array(repeating: nil, count: Slot.count)
@@ -158,6 +161,7 @@ package final class Replicator {
         self.now = now
         startedAt = now
         lastTick = now
+        cuts = Cuts(now: now)
         spreading = Spreading(now: now)
         leases = Leases(settings)
         asyncDatabases = AsyncDatabases(settings.alwaysAsync.map { [$0] } ?? [])
@@ -214,6 +218,7 @@ package final class Replicator {
         if hasMemoryLimits { evictor.onTick() }
         integrity.stopCorruptCopies()
         watchReservations()
+        watchCuts()
         attendToBusySlots()
         takeUpProcedures()
         passOverSilentWaiters()

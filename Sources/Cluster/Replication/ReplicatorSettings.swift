@@ -75,6 +75,8 @@ package struct ReplicatorSettings: Sendable {
     /// What that may read; 0: nothing is.
     package var scrubBytesPerSecond = 2 * 1024 * 1024
     package var backlogBytesMax = 64 * 1024 * 1024
+    /// What the snapshots for running backups may take of memory.
+    package var snapshotBytesMax: Int = 256 * 1024 * 1024
     /// Nil: an ordinary node. Else it is a reader, whose copies answer nothing while they may be older than that.
     package var readerLagMax: Duration?
     #if DEFECTS

@@ -48,17 +48,22 @@ package final class CrossSlotRun {
     private let operations: [Operation]
     private let firstSlots: [Slot]
     private let settings: Settings
-    private let fetched: FetchedSlots = FetchedSlots()
+    private let transfer: KeyTransfer?
+    private let fetched: FetchedSlots
     private let view: CrossSlotView
     private var runs: Int = 0
     private var now: Timestamp = Timestamp(milliseconds: 0)
 
     /// - Parameters:
-    ///   - operations: procedures, or one batch. Several run one after the other, and must have no WATCH.
+    ///   - operations: procedures, or one batch, MOVE or COPY. Several run one after the other, and must have no WATCH.
     ///   - firstSlots: they are reserved in any case.
     package init(_ operations: [Operation], firstSlots: [Slot], for owner: TransactionID, seed: UInt64, _ settings: Settings) {
         (self.operations, self.firstSlots, self.settings) = (operations, firstSlots, settings)
+        transfer = operations.first.flatMap(KeyTransfer.init)
+        fetched = FetchedSlots(places: transfer?.places ?? [])
         view = CrossSlotView(of: fetched, for: owner, seed: seed, policy: settings.policy)
+        // It has a limit of its own.
+        if transfer != nil { view.effectBytesMax = Self.fetchedBytesMax }
     }
 
     package var isLarge: Bool {
@@ -101,6 +106,12 @@ package final class CrossSlotRun {
     }
 
     private func declaredKeys(by runner: any ProcedureRunner) -> [Slot: SlotFetch] {
+        guard transfer == nil else {
+            view.ignoresValues = true
+            view.miss(key: KeyTransfer.sourceKey, withValue: true)
+            view.miss(key: KeyTransfer.targetKey, withValue: false)
+            return view.misses
+        }
         var keys: [[UInt8]] = []
         for case .batch(let items) in operations { keys += items.map(\.key) }
         view.ignoresValues = keys.isEmpty
@@ -123,6 +134,7 @@ package final class CrossSlotRun {
     }
 
     private func compute(_ operation: Operation, with runner: any ProcedureRunner) -> WriteAnswer {
+        if let transfer { return transfer.run(on: view) }
         var batch: Batch = Batch(draft: view.draft)
         guard case .procedure(let procedure) = operation else {
             guard case .batch(let items) = operation, items.allSatisfy({ Self.isFetchable($0.key) && $0.write.source == nil })

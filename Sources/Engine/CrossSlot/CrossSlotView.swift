@@ -16,6 +16,7 @@ package final class CrossSlotView: SlotView {
     private let policy: EvictionPolicy
     /// True if the commands only ask whether keys exist.
     var ignoresValues: Bool = false
+    var effectBytesMax: Int = Limits.effectBytesMax
 
     private(set) var misses: [Slot: SlotFetch] = [:]
     private(set) var readSlots: Set<Slot> = []
@@ -43,7 +44,7 @@ package final class CrossSlotView: SlotView {
         let name: [UInt8] = Array(entry.name)
         guard Space(of: name, in: draft.slot) == nil else { return read(page: entry, name) }
         guard let item = fetched[name], !item.isElided || ignoresValues else { return miss(key: name, withValue: !ignoresValues) }
-        readSlots.insert(Slot(key: name))
+        readSlots.insert(fetched.slot(of: name))
         if let found = item.entry { draft.fill(entry, with: found) }
     }
 
@@ -59,8 +60,8 @@ package final class CrossSlotView: SlotView {
     }
 
     func miss(key: [UInt8], withValue: Bool) {
-        miss(in: Slot(key: key)) {
-            $0.names.append(key)
+        miss(in: fetched.slot(of: key)) {
+            $0.names.append(fetched.name(of: key))
             if withValue { $0.wantsLongValues = true }
         }
     }
@@ -103,7 +104,7 @@ package final class CrossSlotView: SlotView {
         guard let id = head.head?.id else { return head }
         var batch: Batch = Batch(draft: draft)
         batch.names = { _ in self.pageNames(of: id) }
-        batch.bytesMax = Limits.effectBytesMax
+        batch.bytesMax = effectBytesMax
         return batch.withOwnPages(head)
     }
 

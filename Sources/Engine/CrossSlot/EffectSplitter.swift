@@ -37,12 +37,12 @@ struct EffectSplitter {
 
     /// The collection under `key`, if it has come from another slot.
     private func moved(to key: DraftEntry) -> FetchedSlots.Collection? {
-        key.head?.id.flatMap(fetched.collection).flatMap { $0.location.slot == Slot(key: key.name) ? nil : $0 }
+        key.head?.id.flatMap(fetched.collection).flatMap { $0.location.slot == fetched.slot(of: key.name) ? nil : $0 }
     }
 
     var fitsLimits: Bool {
         let movedBytes: Double = keys.reduce(0) { moved(to: $1) == nil ? $0 : $0 + Double($1.head?.pageBytes ?? 0) }
-        return Double(draft.changedBytes) + movedBytes <= Double(Limits.effectBytesMax)
+        return Double(draft.changedBytes) + movedBytes <= Double(view.effectBytesMax)
     }
 
     /// Notes what has to be fetched first: keys that were replaced unread, and the pages of collections that change their slot.
@@ -56,11 +56,13 @@ struct EffectSplitter {
     mutating func split() -> [Slot: [SlotEffects]] {
         for key in keys { add(key) }
         for event in draft.events ?? [] {
-            effects[Slot(key: event.name)]?.events.append(KeyEvent(event.kind, database: .zero, key: event.name))
+            let (slot, name): (Slot, [UInt8]) = (fetched.slot(of: event.name), fetched.name(of: event.name))
+            effects[slot]?.events.append(NameEvent(kind: event.kind, name: name))
         }
         var pieces: [Slot: [SlotEffects]] = [:]
         for (slot, var whole) in effects {
             whole.needsRoom = view.needsRoom || growth[slot] ?? 0 > 0
+            if effects.count > 1 { whole.cut = fetched.cut }
             let fits: Bool = whole.changes.count <= changesMax && whole.changes.reduce(0) { $0 + $1.bytes } <= Self.intentBytesMax
             pieces[slot] = fits ? [whole] : staged(whole, in: slot)
         }
@@ -70,14 +72,17 @@ struct EffectSplitter {
     // MARK: Keys and their pages
 
     private mutating func add(_ key: DraftEntry) {
-        let slot: Slot = Slot(key: key.name)
+        let (slot, keyName): (Slot, [UInt8]) = (fetched.slot(of: key.name), fetched.name(of: Array(key.name)))
         growth[slot, default: 0] -= size(of: key)
-        guard let alias = key.head?.id else { return add(draft.change(of: key), to: slot) }
+        guard let alias = key.head?.id else {
+            return add(
+                .init(key: keyName, change: key.isThere ? .set(draft.content(of: key), expiry: key.expiry) : .delete), to: slot)
+        }
         let collection: FetchedSlots.Collection? = fetched.collection(alias)
         let keptID: CollectionID? = collection.flatMap { $0.location.slot == slot ? $0.location.id : nil }
         let id: CollectionID = keptID ?? CollectionID(version: fetched.tickets[slot] ?? .zero, number: newIDs)
         if keptID == nil { newIDs += 1 }
-        add(.init(key: Array(key.name), change: .set(draft.content(of: key).renumbered(id), expiry: key.expiry)), to: slot)
+        add(.init(key: keyName, change: .set(draft.content(of: key).renumbered(id), expiry: key.expiry)), to: slot)
 
         func name(of page: DraftEntry) -> [UInt8] { id.name(ofPage: Array(page.name), in: slot) }
         let changed: [DraftEntry] = pages[alias] ?? []
@@ -89,7 +94,7 @@ struct EffectSplitter {
         }
         let created: [DraftEntry] = changed.filter { !$0.cell.pointee.wasRead }
         let hot: [DraftEntry] = ((view.usedPages[alias] ?? []) + created).filter { $0.isThere && $0.bytes.count < 8 << 10 }
-        hotPages.append((Array(key.name), hot.prefix(Self.hotPagesMax).map(name)))
+        hotPages.append((keyName, hot.prefix(Self.hotPagesMax).map(name)))
     }
 
     private mutating func add(_ change: LogEntry.KeyedChange, to slot: Slot) {
@@ -105,7 +110,7 @@ struct EffectSplitter {
     /// A leader applies staged effects piece by piece, so it cannot find their timers and garbage itself.
     private func staged(_ whole: SlotEffects, in slot: Slot) -> [SlotEffects] {
         let local: Draft = Draft { [fetched] entry, draft in
-            if let found = fetched.stored(Array(entry.name)) { draft.fill(entry, with: found) }
+            if let found = fetched.stored(Array(entry.name), in: slot) { draft.fill(entry, with: found) }
         }
         local.begin(.zero, in: slot, at: draft.now)
         defer { local.end() }
@@ -114,7 +119,7 @@ struct EffectSplitter {
         local.noteGarbage()
 
         var empty: SlotEffects = SlotEffects()
-        (empty.isStaged, empty.needsRoom) = (true, whole.needsRoom)
+        (empty.isStaged, empty.needsRoom, empty.cut) = (true, whole.needsRoom, whole.cut)
         var (pieces, bytes): ([SlotEffects], Int) = ([empty], 0)
         pieces[0].events = whole.events
         local.forEachChanged { entry in

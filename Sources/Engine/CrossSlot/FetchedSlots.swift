@@ -28,6 +28,8 @@ final class FetchedSlots {
         var completeSlots: Set<Slot> = []
     }
 
+    /// Empty for a transaction of database 0, whose keys have their own names in the draft. See `KeyTransfer`.
+    private let places: [Relocation.Place]
     private(set) var listings: [[UInt8]: Listing] = [:]
     private var items: [[UInt8]: FetchAnswer.Item] = [:]
     private var collections: [Collection] = []
@@ -36,6 +38,18 @@ final class FetchedSlots {
     private(set) var bytes: Int = 0
     private(set) var shortage: String?
     private(set) var isWatchBroken: Bool = false
+    private(set) var cut: UInt64 = 0
+
+    init(places: [Relocation.Place]) { self.places = places }
+
+    /// Where a key of the draft is stored.
+    func slot(of key: UnsafeRawBufferPointer) -> Slot { places.isEmpty ? Slot(key: key) : places[Int(key[0])].slot }
+    func slot(of key: [UInt8]) -> Slot { key.withUnsafeBytes(slot) }
+    func name(of key: [UInt8]) -> [UInt8] { places.isEmpty ? key : places[Int(key[0])].name }
+
+    private func key(named name: [UInt8], in slot: Slot) -> [UInt8]? {
+        places.isEmpty ? name : places.firstIndex { $0.slot == slot && $0.name == name }.map { [UInt8($0)] }
+    }
 
     subscript(name: [UInt8]) -> FetchAnswer.Item? { items[name] }
 
@@ -45,14 +59,15 @@ final class FetchedSlots {
     }
 
     /// The entry of a key as its slot has it.
-    func stored(_ key: [UInt8]) -> Entry? {
-        guard let entry = items[key]?.entry else { return nil }
+    func stored(_ name: [UInt8], in slot: Slot) -> Entry? {
+        guard let key = key(named: name, in: slot), let entry = items[key]?.entry else { return nil }
         guard let id = entry.content.head?.id.flatMap(collection)?.location.id else { return entry }
         return Entry(entry.content.renumbered(id), version: entry.version, timestamp: entry.timestamp, expiry: entry.expiry)
     }
 
     func add(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) {
         tickets[slot] = answer.ticket
+        cut = max(cut, answer.cut)
         shortage = shortage ?? answer.shortage
         isWatchBroken = isWatchBroken || answer.isWatchBroken
         for item in answer.items {
@@ -71,13 +86,14 @@ final class FetchedSlots {
     }
 
     private func add(key item: FetchAnswer.Item, _ slot: Slot, _ time: Timestamp) {
+        guard let key = key(named: item.name, in: slot) else { return }
         let entry: Entry? = item.entry.map { entry in
             let content: Content? = entry.content.head?.id.map { entry.content.renumbered(alias(number(of: $0, in: slot))) }
             // What has expired at its leader stays expired, whatever time the transaction goes by.
             let expiry: Timestamp? = entry.isExpired(at: time) ? Timestamp(milliseconds: 1) : entry.expiry
             return Entry(content ?? entry.content, version: entry.version, timestamp: entry.timestamp, expiry: expiry)
         }
-        keep(FetchAnswer.Item(name: item.name, entry: entry, isElided: item.isElided))
+        keep(FetchAnswer.Item(name: key, entry: entry, isElided: item.isElided))
     }
 
     private func add(page item: FetchAnswer.Item, from slot: Slot) {

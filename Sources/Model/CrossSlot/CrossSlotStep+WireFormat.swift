@@ -55,10 +55,11 @@ extension SlotEffects: WireFormat {
         writer.write(UInt32(events.count))
         for event in events {
             writer.write(event.kind.rawValue)
-            writer.write(event.key)
+            writer.write(event.name)
         }
         writer.write(isStaged)
         writer.write(needsRoom)
+        writer.write(cut)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -66,9 +67,9 @@ extension SlotEffects: WireFormat {
         changes = try reader.readArray(elementBytesMin: 5)
         for _ in 0..<(try reader.readCount(elementBytesMin: 6)) {
             guard let kind = KeyEvent.Kind(rawValue: try reader.readString(max: 64)) else { throw .invalid("event") }
-            events.append(KeyEvent(kind, database: .zero, key: try reader.readBytes(max: Limits.keyBytesMax)))
+            events.append(NameEvent(kind: kind, name: try reader.readBytes(max: Limits.nameBytesMax)))
         }
-        (isStaged, needsRoom) = try (reader.readBool(), reader.readBool())
+        (isStaged, needsRoom, cut) = try (reader.readBool(), reader.readBool(), reader.readUInt64())
     }
 }
 
@@ -131,6 +132,7 @@ extension FetchAnswer: WireFormat {
         writer.write(position)
         writer.write(time)
         writer.write(ticket)
+        writer.write(cut)
         writer.write(shortage.map { Array($0.utf8) })
         writer.write(isWatchBroken)
         writer.write(items)
@@ -140,7 +142,7 @@ extension FetchAnswer: WireFormat {
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         try self.init(position: reader.read(), time: reader.read())
-        ticket = try reader.read()
+        (ticket, cut) = try (reader.read(), reader.readUInt64())
         shortage = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
         isWatchBroken = try reader.readBool()
         items = try reader.readArray(elementBytesMin: 6)

@@ -16,6 +16,8 @@ package struct FetchAnswer: Equatable, Sendable {
     package let position: Version
     /// The leader's time. Its clients may have seen keys expire up to then.
     package let time: Timestamp
+    /// A transaction that uses the slot comes after every `Cut` up to this number.
+    package var cut: UInt64 = 0
     /// Why the slot takes no more data, or nil.
     package var shortage: String?
     /// True if a watched key came and went.

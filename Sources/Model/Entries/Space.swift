@@ -30,6 +30,8 @@ package enum Space: UInt8, Sendable {
     case flush = 10
     /// The `FieldTimer` of each hash that has fields with an expiry.
     case timers = 11
+    /// The slot's `CutMark`, if it has one.
+    case cutMark = 12
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -100,7 +102,7 @@ extension Slot {
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
         case .replies, .pages, .garbage: true
-        case .flush, .lock, .staged, .decisions, .timers: false
+        case .flush, .lock, .staged, .decisions, .timers, .cutMark: false
         }
     }
 }

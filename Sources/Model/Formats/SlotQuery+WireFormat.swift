@@ -26,14 +26,16 @@ extension SlotQuery: WireFormat {
             writer.write(UInt32(keys.count))
             for key in keys { writer.write(key) }
             writer.write(version)
-        case .page(let after, let known, let takesLarge):
-            writer.write(UInt8(7))
+        case .page(let after, let known, let takesLarge, let cut):
+            if let cut { writer.write(kind: 21, cut) } else { writer.write(UInt8(7)) }
             writer.write(after)
             writer.write(known)
             writer.write(takesLarge)
-        case .changes(let version):
-            writer.write(UInt8(8))
+        case .changes(let version, let cut):
+            if let cut { writer.write(kind: 22, cut) } else { writer.write(UInt8(8)) }
             writer.write(version)
+        case .openCut: writer.write(UInt8(23))
+        case .closeCut(let number): writer.write(kind: 24, number)
         case .names(let space, let after, let countMax, let withExpired):
             writer.write(UInt8(9))
             writer.write(space.rawValue)
@@ -43,7 +45,9 @@ extension SlotQuery: WireFormat {
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        switch try reader.readUInt8() {
+        let kind: UInt8 = try reader.readUInt8()
+        let cut: Cut? = kind == 21 || kind == 22 ? try reader.read() as Cut : nil
+        switch kind {
         case 1: self = .entries(try reader.readKeys())
         case 2:
             let after = try reader.readOptionalKey()
@@ -56,11 +60,13 @@ extension SlotQuery: WireFormat {
         case 5: self = .randomKey
         case 20: self = .emptySlots
         case 6: self = .entriesSince(try reader.readKeys(), try reader.read())
-        case 7:
+        case 7, 21:
             let after = try reader.readOptionalKey()
             let known: Version? = try reader.readOptional()
-            self = .page(after: after, known: known, takesLarge: try reader.readBool())
-        case 8: self = .changes(since: try reader.read())
+            self = .page(after: after, known: known, takesLarge: try reader.readBool(), cut: cut)
+        case 8, 22: self = .changes(since: try reader.read(), cut: cut)
+        case 23: self = .openCut
+        case 24: self = .closeCut(try reader.readUInt64())
         case 9:
             guard let space = Space(rawValue: try reader.readUInt8()) else { throw .invalid("space") }
             self = try .names(

@@ -63,9 +63,9 @@ package struct OperationSizes {
         switch query {
         case .entries(let keys), .entriesSince(let keys, _): for key in keys { add(key, in: slot) }
         // A walk may go on behind any name.
-        case .keys(let after, _, _), .place(_, let after), .page(let after, _, _), .names(_, let after, _, _):
+        case .keys(let after, _, _), .place(_, let after), .page(let after, _, _, _), .names(_, let after, _, _):
             hasLongName = hasLongName || after?.count ?? 0 > Limits.formerNameBytesMax
-        case .holders, .randomKey, .changes, .emptySlots: break
+        case .holders, .randomKey, .changes, .emptySlots, .openCut, .closeCut: break
         }
     }
 }

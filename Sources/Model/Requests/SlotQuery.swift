@@ -24,9 +24,13 @@ package enum SlotQuery: Equatable, Sendable {
     ///   - after: nil: from the first on.
     ///   - known: who asks has the slot as it was at this version.
     ///   - takesLarge: also an entry of more than `Limits.piecePayloadMax`. Else there is none in the page, and it is not the last.
-    case page(after: [UInt8]?, known: Version? = nil, takesLarge: Bool = true)
+    ///   - cut: leave out what comes after it.
+    case page(after: [UInt8]?, known: Version? = nil, takesLarge: Bool = true, cut: Cut? = nil)
     /// What was written since this version, for who has taken pages meanwhile.
-    case changes(since: Version)
+    case changes(since: Version, cut: Cut? = nil)
+    /// Begins a backup. The answer is a `count`: the number of its `Cut`, or 0 if the ring needs none.
+    case openCut
+    case closeCut(UInt64)
     /// As `keys`, and so is its answer: the names of a space.
     case names(Space, after: [UInt8]?, countMax: UInt32, withExpired: Bool = false)
     /// Which slots without any key the slot's leader leads. The answer is `slots`; it may leave some out.
@@ -38,9 +42,18 @@ package enum SlotQuery: Equatable, Sendable {
         case .entries, .keys, .holders: []
         case .place, .randomKey: .keyPlaces
         case .entriesSince: .seenVersions
-        case .page, .changes: .slotPieces
+        case .page, .changes: cut == nil ? .slotPieces : .largeJobsAndCaches
         case .names: .procedures
-        case .emptySlots: .largeJobsAndCaches
+        case .emptySlots, .openCut, .closeCut: .largeJobsAndCaches
+        }
+    }
+
+    /// What it says about a running backup.
+    package var cut: Cut? {
+        switch self {
+        case .page(_, _, _, let cut), .changes(_, let cut): cut
+        case .closeCut(let number): Cut(number: number, slotsDone: Slot.count)
+        case .entries, .keys, .holders, .place, .randomKey, .entriesSince, .names, .emptySlots, .openCut: nil
         }
     }
 }
@@ -57,6 +70,7 @@ package enum SlotAnswer: Equatable, Sendable {
     /// As `entries`, and the version up to which the copy had all writes of the slot.
     case entriesAt([Entry?], Version)
     /// Nil: what was written since is forgotten, or what is known was undone: only from the first page on is there a copy of the slot.
+    /// For a first page it means that the slot cannot be read at the cut any more.
     case piece(SlotPiece?)
     /// Of a procedure that only reads (`ProcedureReply`).
     case reply([UInt8])

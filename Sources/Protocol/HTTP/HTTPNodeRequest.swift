@@ -21,6 +21,8 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     case departure(NodeID)
     /// What is in some slots, for a copy of them outside of the ring.
     case slots(HTTPSlotsRequest)
+    /// Opens the cut at which a backup reads the slots, or closes the one with that number.
+    case cut(closing: UInt64?)
     /// Writes entries as they are in a backup.
     /// - Parameter slot: whose names they have; nil: they are keys of database 0, of any slots.
     case entries(EntryRun, slot: Slot? = nil)
@@ -38,7 +40,7 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     package var isChange: Bool {
         switch self {
         case .purge, .settings, .administration, .entries, .pages: true
-        case .life, .health, .status, .metrics, .ring, .events, .explain, .plan, .inquiry, .departure, .slots: false
+        case .life, .health, .status, .metrics, .ring, .events, .explain, .plan, .inquiry, .departure, .slots, .cut: false
         }
     }
 }
@@ -98,6 +100,10 @@ extension HTTPNodeRequest {
         case "/cluster/repair":
             try message.mustPost()
             self = .administration(try Self.repair(try HTTPQuery(target, known: ["accept", "take"])))
+        case HTTPSlotsRequest.cutsPath:
+            try message.mustPost()
+            let number: UInt64 = try HTTPQuery(target, known: ["close"]).integer("close", or: 0)
+            self = .cut(closing: number == 0 ? nil : number)
         case HTTPPagesRequest.path, HTTPPagesRequest.idsPath:
             try message.mustPost()
             self = .pages(try HTTPPagesRequest(message, path: path, target))

@@ -5,6 +5,7 @@ import TorcModel
 /// much. Of one slot alone, `GET /cluster/slots/N`, also what is behind a key, or was written since a version.
 package struct HTTPSlotsRequest: Equatable, Sendable {
     package static let path = "/cluster/slots/"
+    package static let cutsPath: String = "/cluster/cuts"
     /// With `known` no more can be asked for at a time: the head of a request has no room for more.
     package static let knownMax = 1_024
 
@@ -15,8 +16,12 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
     package let since: Version?
     /// Of each slot the version at which who asks has it; empty: all of them are wanted whole.
     package let known: [Version]
+    /// The number of the `Cut` to read at. The request also says that the slots before its first are done.
+    package let cut: UInt64?
 
-    package init(slots: ClosedRange<Int>, after: [UInt8]? = nil, since: Version? = nil, known: [Version] = []) {
+    package init(slots: ClosedRange<Int>, after: [UInt8]? = nil, since: Version? = nil, known: [Version] = [], cut: UInt64? = nil)
+    {
+        self.cut = cut
         self.slots = slots
         self.after = after
         self.since = since
@@ -25,9 +30,11 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
 
     /// What is asked of one of them.
     package func query(of slot: Int) -> SlotQuery {
-        if let since { return .changes(since: since) }
+        let cut: Cut? = cut.map { Cut(number: $0, slotsDone: slots.lowerBound) }
+        if let since { return .changes(since: since, cut: cut) }
         // Of many at a time each is small: so neither a node nor its client ever has much of a ring in its memory.
-        return .page(after: after, known: known.isEmpty ? nil : known[slot - slots.lowerBound], takesLarge: slots.count == 1)
+        return .page(
+            after: after, known: known.isEmpty ? nil : known[slot - slots.lowerBound], takesLarge: slots.count == 1, cut: cut)
     }
 
     /// - Parameter names: what stands behind `path`.
@@ -38,7 +45,7 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
         guard let first = ends[0], let last = ends[ends.count - 1], first <= last else {
             throw HTTPFault(.badRequest, "slots are two numbers from 0 to \(Slot.count - 1), as in \(Self.path)0-99, or one")
         }
-        let query = try HTTPQuery(target, known: ["after", "since", "known"])
+        let query = try HTTPQuery(target, known: ["after", "since", "known", "cut"])
         let after = query["after"]
         guard after.map({ $0.count <= Limits.nameBytesMax }) ?? true else {
             throw HTTPFault(.badRequest, "after must be a key")
@@ -52,7 +59,8 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
             throw HTTPFault(
                 .badRequest, "known is a version for each slot, at most \(Self.knownMax), with commas; it does not go with since")
         }
-        self.init(slots: first...last, after: after, since: since, known: known)
+        let cut: UInt64 = try query.integer("cut", or: 0)
+        self.init(slots: first...last, after: after, since: since, known: known, cut: cut == 0 ? nil : cut)
     }
 
     private static func version(_ text: String) throws(HTTPFault) -> Version {
@@ -86,6 +94,10 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
         if !known.isEmpty {
             add("known")
             target += known.map(\.description).joined(separator: ",").utf8
+        }
+        if let cut {
+            add("cut")
+            target += String(cut).utf8
         }
         return String(decoding: target, as: UTF8.self)
     }

@@ -56,7 +56,7 @@ package enum Demand: Equatable, Sendable {
         case .metrics: [Demand("info")]
         case .status, .ring, .events, .inquiry: [.status]
         case .explain(let key, let database): all(in: database) + [.status, Demand("get", key)]
-        case .slots: [.backup] + ofAllDatabases
+        case .slots, .cut: [.backup] + ofAllDatabases
         case .entries, .pages: [.restoration] + ofAllDatabases
         case .plan, .departure, .purge, .settings, .administration: [.administration]
         }

@@ -11,6 +11,7 @@ extension HTTPConversation {
         case .events: begin(HTTPWatchJob(exchange))
         case .explain(let key, let database): begin(HTTPExplainJob(key, in: database, exchange))
         case .slots(let request): begin(HTTPSlotsJob(request, exchange))
+        case .cut(let closed): begin(HTTPCutJob(closing: closed, exchange))
         case .entries(let entries, let slot): begin(HTTPEntriesJob(entries, in: slot, clients.layout, exchange))
         case .pages(let request):
             switch request.step {

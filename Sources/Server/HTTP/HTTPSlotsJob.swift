@@ -56,6 +56,8 @@ final class HTTPSlotsJob: HTTPJob {
         case .answer(.piece(let piece?)):
             pieces[tag - request.slots.lowerBound] = piece
             bytes += piece.size
+        case .answer(.piece(nil)) where request.after == nil && request.since == nil:
+            failure = HTTPResponse(HTTPFault(.gone, "slot \(tag) cannot be read at that cut any more; begin again at a new one"))
         case .answer(.piece(nil)):
             failure = HTTPResponse(HTTPFault(.gone, "the slot's log does not reach back so far; begin with its first page"))
         default: failure = failure ?? HTTPResponse(HTTPFault(outcome))

@@ -59,6 +59,19 @@ package struct AppendHistory {
         }
     }
 
+    /// - Parameter lists: what each key holds in a backup that began at `start`.
+    /// - Returns: what is wrong, or nil.
+    package func problem(ofBackup lists: [[Int]], since start: Instant) -> String? {
+        let found: [Int: [Int]] = Dictionary(grouping: lists.joined()) { $0 }
+        for (index, transaction) in transactions.enumerated() {
+            let appends: Int = found[index + 1]?.count ?? 0
+            let isDue: Bool = if case .done(let time, _) = transaction.end { time < start } else { false }
+            guard appends != transaction.appends, appends > 0 || isDue else { continue }
+            return "has \(appends) of the \(transaction.appends) appends of transaction \(index + 1)"
+        }
+        return nil
+    }
+
     private static func problem(of transaction: Transaction, appends: Int, _ lists: [[Int]]) -> String? {
         let allowed: [Int] =
             switch transaction.end {

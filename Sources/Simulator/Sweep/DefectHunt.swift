@@ -9,10 +9,11 @@ package struct DefectHunt: Sendable {
     package static let recordPath = "Tests/Seeds/defects.txt"
     /// Within so many seeds each defect must show.
     package static let seedsMax: UInt64 = 1_000
-    /// These have tests of their own, in `DefectTests`, `SentReadsTests`, `ReachTests` and `GatewayTests`.
+    /// These have tests of their own, in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests` and `GatewayTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
-        .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink,
+        .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
+        .keepCutsSecret,
     ]
 
     package let defect: Defect

@@ -193,13 +193,22 @@ final class CrossSlotWorkload {
     }
 
     func checkHistory() {
-        let lists: [[Int]] = (0..<Self.keyCount).map { index in
-            let model: SlotModel? = world.checks.model(of: Self.slots[index % 4])
-            let value: [UInt8] = model.flatMap { $0.entry(of: Array(Self.key(index).utf8), at: $0.committedEnd) }?.value ?? []
+        let lists: [[Int]] = appendedNumbers { name, slot in
+            world.checks.model(of: slot).flatMap { $0.entry(of: name, at: $0.committedEnd) }
+        }
+        if let problem = history.problem(with: lists) { fail(problem) }
+    }
+
+    func problem(ofBackup content: BackupWorkload.Content, since start: Instant) -> String? {
+        history.problem(ofBackup: appendedNumbers { content[$1]?[$0] }, since: start)
+    }
+
+    private func appendedNumbers(_ entry: ([UInt8], Slot) -> Entry?) -> [[Int]] {
+        (0..<Self.keyCount).map { index in
+            let value: [UInt8] = entry(Array(Self.key(index).utf8), Self.slots[index % 4])?.value ?? []
             return stride(from: 0, to: value.count, by: Self.digits).map {
                 Int(String(decoding: value[$0...].prefix(Self.digits), as: UTF8.self)) ?? 0
             }
         }
-        if let problem = history.problem(with: lists) { fail(problem) }
     }
 }

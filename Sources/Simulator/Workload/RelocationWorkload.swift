@@ -25,6 +25,8 @@ final class RelocationWorkload {
         places = (Self.databases + [third]).map { Relocation.Place(third.key(of: world.keys[0]) + Array("ball".utf8), in: $0) }
     }
 
+    var slots: [Slot] { places.map(\.slot) }
+
     /// Before anything goes wrong.
     func start() {
         for database in Self.databases {
@@ -142,18 +144,28 @@ final class RelocationWorkload {
         return clients.pendingCount == 0 ? nil : "a client of relocations still waits"
     }
 
+    private func numbers(_ key: String, _ entry: (Relocation.Place) -> Entry?) -> [Int] {
+        Self.databases.compactMap {
+            entry(.init(Array(key.utf8), in: $0)).flatMap { Int(String(decoding: $0.value, as: UTF8.self)) }
+        }
+    }
+
+    private func problem(_ entry: (Relocation.Place) -> Entry?) -> String? {
+        if case let balls = places.compactMap(entry).count, balls != 1 { return "has \(balls) balls" }
+        let colours: [Int] = numbers("colour", entry)
+        return colours.sorted() == [2, 3] ? nil : "has the colours \(colours)"
+    }
+
+    func problem(ofBackup content: BackupWorkload.Content) -> String? {
+        filled == Self.databases.count ? problem { content[$0.slot]?[$0.name] } : nil
+    }
+
     func checkWhatIsLeft() {
         func entry(_ place: Relocation.Place) -> Entry? {
             world.checks.model(of: place.slot).flatMap { $0.entry(of: place.name, at: $0.committedEnd) }
         }
-        func numbers(_ key: String) -> [Int] {
-            Self.databases.compactMap {
-                entry(.init(Array(key.utf8), in: $0)).flatMap { Int(String(decoding: $0.value, as: UTF8.self)) }
-            }
-        }
-        if case let balls = places.compactMap(entry).count, balls != 1 { fail("there are \(balls) balls") }
-        if numbers("colour").sorted() != [2, 3] { fail("the colours are \(numbers("colour"))") }
-        if case let sum = numbers("count").reduce(0, +), !(increments.acknowledged...increments.sent).contains(sum) {
+        if let problem = problem(entry) { fail("the ring \(problem)") }
+        if case let sum = numbers("count", entry).reduce(0, +), !(increments.acknowledged...increments.sent).contains(sum) {
             fail("\(sum) increments are counted, of \(increments.acknowledged) to \(increments.sent)")
         }
     }

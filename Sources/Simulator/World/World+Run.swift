@@ -22,6 +22,7 @@ extension World {
         cache?.start()
         tracking?.start()
         crossSlot?.start()
+        backups?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {
             schedule(after: step.at) { [unowned self] in perform(step.fault) }
@@ -45,7 +46,7 @@ extension World {
     }
 
     /// The first node makes the ring, the other members join it.
-    private func begin() {
+    func begin() {
         guard !settings.isFoundedFromList else { return foundFromList() }
         guard let first = nodes.first else { return }
         first.start(founding: slots)

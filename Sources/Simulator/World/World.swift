@@ -31,10 +31,13 @@ package final class World {
     private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
     private(set) lazy var tracking: TrackingWorkload? = settings.hasTracking ? TrackingWorkload(self) : nil
     private(set) lazy var crossSlot: CrossSlotWorkload? = settings.hasCrossSlot ? CrossSlotWorkload(self) : nil
+    private(set) lazy var backups: BackupWorkload? = settings.hasCrossSlot || settings.hasRelocations ? BackupWorkload(self) : nil
+    /// Those of `TransactionCosts`.
+    var measuringClients: SideClients?
     var sideClients: [SideClients] {
         [
             collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients, cache?.clients,
-            tracking?.clients, crossSlot?.clients,
+            tracking?.clients, crossSlot?.clients, backups?.clients, measuringClients,
         ].compactMap { $0 }
     }
     let targets = TargetTables()

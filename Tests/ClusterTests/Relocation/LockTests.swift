@@ -114,6 +114,17 @@ final class LockTests: XCTestCase {
         XCTAssertEqual(values, [[0], [1]])
     }
 
+    func test_move_isATransaction_exceptDuringARollingUpgrade() throws {
+        let node = try XCTUnwrap(nodes.hosts[0].node)
+        ask(.delete, 1)
+        XCTAssertEqual(ask(.relocation(.whole(.move(places[0], to: places[1]))), 0)?.mayHaveWritten, true)
+        XCTAssertEqual(values, [nil, [0]])
+        node.replicator.obstacle = { $0 == .five ? "upgrade n2" : nil }
+        XCTAssertEqual(ask(.relocation(.whole(.move(places[1], to: places[0]))), 0)?.mayHaveWritten, true)
+        XCTAssertEqual(values, [[0], nil])
+        XCTAssertEqual(node.coordinator.crossSlot.counts.completed, 1)
+    }
+
     func test_move_ofTooMuch_isRefused() {
         let head = CollectionHead(
             .list, id: CollectionID(version: .zero, number: 1), pageBytes: UInt64(Limits.relocationBytesMax) + 1)

@@ -79,7 +79,7 @@ final class HTTPNodeTests: ClientsTestCase {
             value: value, version: Version(epoch: 1, sequence: 1), timestamp: Timestamp(milliseconds: 1), expiry: nil)
         var isAlone = false
         sink.answerAtOnce = { submission in
-            guard case .query(.page(_, _, let takesLarge)) = submission.operation else { return .answer(.piece(nil)) }
+            guard case .query(.page(_, _, let takesLarge, _)) = submission.operation else { return .answer(.piece(nil)) }
             XCTAssertEqual(
                 takesLarge, submission.slot.index == 7 && isAlone, "several large values at a time take too much memory")
             // The first hundred are empty.

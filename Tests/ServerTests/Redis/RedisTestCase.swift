@@ -57,7 +57,8 @@ class RedisTestCase: ClientsTestCase {
             for (slot, keys) in table where !keys.isEmpty { filled.insert(slot) }
             return .answer(.slots(filled.complement.words))
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
-        case .query(.page), .query(.changes), .transaction, .relocation, .crossSlot: return .unsupported(clients.node)
+        case .query(.page), .query(.changes), .query(.openCut), .query(.closeCut), .transaction, .relocation, .crossSlot:
+            return .unsupported(clients.node)
         case .procedure(let procedure):
             if procedure.isWrite { sequence += 1 }
             return view.run(procedure, in: slot, as: version, at: Timestamp(milliseconds: 1)) { [unowned self] in

@@ -135,7 +135,9 @@ extension Replicator {
     /// Whether the copy that is to go adds up to something else than this one did at the same place.
     private func isUnlike(_ copy: Vouch, _ replica: Replica, _ leadership: Leadership) -> Bool {
         guard !replica.isUnsound else { return false }
-        let known = [leadership.opened, leadership.proven ?? replica.votes?.own, integrity.ownVouch(of: replica)].compactMap { $0 }
+        let known = [leadership.opened, leadership.proven ?? replica.votes?.own, integrity.ownVouch(of: replica)].compactMap {
+            $0
+        }
         guard known.contains(where: { $0.position == copy.position && $0.digest != copy.digest }) else { return false }
         if !leadership.hasDoubted {
             leadership.hasDoubted = true

@@ -69,7 +69,8 @@ extension Replicator {
     /// Takes everything up to `version` into the table.
     /// - Parameter isSettled: all have it, and the log is about to be trimmed through `version`.
     func advanceCommit(of replica: Replica, to version: Version, isSettled: Bool = false) {
-        guard version > replica.log.commit else { return }
+        var previous: Version = replica.log.commit
+        guard version > previous else { return }
         let committed = replica.log.advanceCommit(to: version)
         guard !committed.isEmpty else { return }
         // Where nobody else has a part in the slot it is trimmed at once, too.
@@ -79,6 +80,9 @@ extension Replicator {
                 prefetchFirstKeys(ofEntries: committed[index...].prefix(Self.aheadMax), in: replica)
             }
             let entry = replica.log[index]
+            if cuts.isAnyOpen {
+                keepOriginals(changedBy: entry, after: Swift.exchange(&previous, with: entry.version), in: replica)
+            }
             apply(entry, to: replica)
             if isKept { backlog.add(entry, of: replica.slot) }
         }

@@ -111,9 +111,14 @@ extension Replicator {
         case .randomKey: return randomKey()
         // Without confirmations no slot is known to be empty.
         case .emptySlots: return .slots(SlotSet().words)
-        case .page(let after, let known, let takesLarge):
-            return page(after: after, known: known, takesLarge: takesLarge, of: replica)
-        case .changes(let version): return changes(since: version, of: replica)
+        case .page(let after, let known, let takesLarge, let cut):
+            guard let state = state(of: replica, at: cut) else { return .piece(nil) }
+            return page(after: after, known: known, takesLarge: takesLarge, of: replica, state)
+        case .changes(let version, let cut):
+            guard let state = state(of: replica, at: cut) else { return .piece(nil) }
+            return changes(since: version, of: replica, state)
+        case .openCut: return .count(openCut())
+        case .closeCut(let number): return .count(number)
         }
     }
 
@@ -136,7 +141,8 @@ extension Replicator {
         case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
         // It may have read anything.
         case .procedure, .relocation, .crossSlot: replica.log.position
-        case .query(.holders), .query(.place), .query(.randomKey), .query(.emptySlots): .zero
+        case .query(.holders), .query(.place), .query(.randomKey), .query(.emptySlots), .query(.openCut), .query(.closeCut):
+            .zero
         default: max(pendingFlush(of: replica), replica.log.lastPending(of: request.key)?.version ?? .zero)
         }
     }
@@ -151,6 +157,8 @@ extension Replicator {
         if case .crossSlot(let step) = request.operation {
             return serve(step, request, from: origin, replica, leadership, isAttempt: isAttempt)
         }
+        // Not only when it is answered: a transaction may reserve the slot before then.
+        if case .query(let query) = request.operation, let cut = query.cut { note(cut) }
         let isEarly: Bool = mayAnswerEarly(request, in: replica)
         guard reads.single.bytes < Limits.heldReadBytesMax else {
             return respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)

@@ -17,6 +17,7 @@ extension Replicator {
         suspicions.end(member)
         if isStopping { send(.stopping, to: member.node) }
         if shortages[me.node] != nil { tellOfShortage(to: member.node) }
+        exchangeCuts(with: member.node)
         sendDigests(to: member.node)
         repeatOperatorsWord(to: member.node)
         for replica in configuredReplicas where concerns(replica, member) {
@@ -144,6 +145,7 @@ extension Replicator {
         case .stopping: peers[node]?.isStopping = true
         case .shortage(let shortage): note(shortage, of: node)
         case .cache(let message): onCacheMessage(message, from: node)
+        case .cuts(let latest, let list): onCuts(latest: latest, list)
         case .acknowledge(let list): onAcknowledgements(list, from: member)
         case .confirmRequest(let round): send(.confirmation(round: round), to: node)
         case .leaseRequest(let round): onLeaseRequest(round, from: node)

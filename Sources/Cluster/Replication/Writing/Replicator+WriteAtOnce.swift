@@ -14,7 +14,7 @@ extension Replicator {
     /// it without asking anybody or waiting for anything.
     func isSole(_ replica: Replica) -> Bool {
         replica.isTrusted && decidesAlone(replica) && replica.leadership?.flows.isEmpty == true && replica.log.isEmpty
-            && !replica.keepsLog(at: now)
+            && !replica.keepsLog(at: now) && !cuts.hasSnapshot(of: replica.slot)
     }
 
     /// The same, mostly without a look at the slot, whose parts are seldom in the processor's cache.

@@ -1,7 +1,5 @@
-import TorcModel
-
 /// What a write does to an entry of its slot, once it is committed.
-package struct NameEvent {
+package struct NameEvent: Equatable, Sendable {
     package let kind: KeyEvent.Kind
     package let name: [UInt8]
 

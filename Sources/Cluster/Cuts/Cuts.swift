@@ -1,0 +1,63 @@
+import TorcModel
+
+/// What a node knows of the backups that are running, and the snapshots that it keeps for them. All of it is in memory.
+struct Cuts {
+    final class Known {
+        var cut: Cut
+        var heardAt: Instant
+        var toldAt: Instant
+        var snapshots: [Slot: SlotSnapshot] = [:]
+
+        init(_ cut: Cut, now: Instant) { (self.cut, heardAt, toldAt) = (cut, now, now) }
+    }
+
+    private static let countMax: Int = 16
+    /// A backup that has not asked for this long is taken to have died.
+    private static let lifetime: Duration = .seconds(300)
+
+    /// Transactions that reserve a slot here come after every cut up to this number.
+    var latest: UInt64 = 0
+    /// When the latest link opened or the node started, unless `latest` has been raised to that time already.
+    var uncountedSince: Instant?
+    /// Closed ones stay for their lifetime, so that a late message does not open them again.
+    private(set) var known: [Known] = []
+    private(set) var isAnyOpen: Bool = false
+    /// Of all snapshots.
+    var bytes: Int = 0
+
+    init(now: Instant) { uncountedSince = now }
+
+    subscript(number: UInt64) -> Known? { known.first { $0.cut.number == number } }
+
+    /// - Returns: whether the cut is new, or has just been closed.
+    mutating func note(_ cut: Cut, now: Instant) -> Bool {
+        defer { isAnyOpen = known.contains { !$0.cut.isClosed } }
+        latest = max(latest, cut.number)
+        guard let item = self[cut.number] else {
+            if known.count >= Self.countMax { known.remove(at: known.firstIndex(where: \.cut.isClosed) ?? 0) }
+            known.append(Known(cut, now: now))
+            return true
+        }
+        guard !item.cut.isClosed else { return false }
+        (item.cut.slotsDone, item.heardAt) = (max(item.cut.slotsDone, cut.slotsDone), now)
+        return cut.isClosed
+    }
+
+    /// Drops what no backup will ask for, and snapshots that fail the test.
+    mutating func prune(now: Instant, isSound: (Slot, SlotSnapshot) -> Bool) {
+        known.removeAll { now.since($0.heardAt) > Self.lifetime }
+        isAnyOpen = known.contains { !$0.cut.isClosed }
+        bytes = 0
+        for item in known {
+            for (slot, snapshot) in item.snapshots {
+                if slot.index >= item.cut.slotsDone, isSound(slot, snapshot) {
+                    bytes += snapshot.bytes
+                } else {
+                    item.snapshots[slot] = nil
+                }
+            }
+        }
+    }
+
+    func hasSnapshot(of slot: Slot) -> Bool { isAnyOpen && known.contains { $0.snapshots[slot] != nil } }
+}

@@ -1,0 +1,104 @@
+import TorcModel
+
+/// A slot as it was at `version`, kept as the difference from its table: the original of every entry that has changed since.
+///
+/// Invariant: it is right only if it has seen every write up to the table's, that is while `through` is the log's commit position.
+final class SlotSnapshot {
+    private struct Original {
+        let name: [UInt8]
+        /// Nil if there was none.
+        let entry: Entry?
+    }
+
+    private struct Position {
+        var leaf: Int
+        var index: Int
+    }
+
+    private static let leafCountMax: Int = 256
+    /// About what an original takes beside its name and value.
+    private static let overheadBytes: Int = 160
+
+    let version: Version
+    let flush: FlushMarker?
+    var through: Version
+    private(set) var bytes: Int = 0
+    /// Sorted by name, in leaves so that an insertion moves little. Only a sole leaf can be empty.
+    private var leaves: [[Original]] = [[]]
+
+    init(at version: Version, flush: FlushMarker?) { (self.version, self.flush, through) = (version, flush, version) }
+
+    /// To be called before the table's entry changes.
+    func keep(_ name: [UInt8], original read: () -> Entry?) {
+        let position: Position = position(of: name)
+        guard self[position]?.name != name else { return }
+        let original: Original = Original(name: name, entry: read())
+        bytes += Self.overheadBytes + name.count + (original.entry?.value.count ?? 0)
+        leaves[position.leaf].insert(original, at: position.index)
+        guard leaves[position.leaf].count > Self.leafCountMax else { return }
+        leaves.insert(Array(leaves[position.leaf].suffix(Self.leafCountMax / 2)), at: position.leaf + 1)
+        leaves[position.leaf].removeLast(Self.leafCountMax / 2)
+    }
+
+    func entry(_ name: [UInt8], orElse readTable: () -> Entry?) -> Entry? {
+        guard let original = self[position(of: name)], original.name == name else { return readTable() }
+        return original.entry
+    }
+
+    /// As `Store.run`, which `readTable` does for the table.
+    func run(
+        after name: [UInt8]?, bytesMax: Int, readTable: ([UInt8]?) throws(StoreError) -> (entries: EntryRun, isLast: Bool)
+    ) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
+        var (result, after): (EntryRun, [UInt8]?) = (EntryRun(), name)
+        var position: Position = position(of: name ?? [])
+        if let name, self[position]?.name == name { advance(&position) }
+        while result.isEmpty {
+            let table: (entries: EntryRun, isLast: Bool) = try readTable(after)
+            var current: ArraySlice<KeyedEntry> = table.entries.entries[...]
+            while result.isEmpty || result.payloadBytes < bytesMax {
+                if let original = self[position],
+                    current.first.map({ !$0.key.lexicographicallyPrecedes(original.name) }) ?? table.isLast
+                {
+                    if current.first?.key == original.name { current.removeFirst() }
+                    if let entry = original.entry { result.append(KeyedEntry(key: original.name, entry: entry)) }
+                    advance(&position)
+                } else if let item = current.popFirst() {
+                    result.append(item)
+                } else {
+                    break
+                }
+            }
+            if table.isLast, current.isEmpty, self[position] == nil { return (result, true) }
+            after = table.entries.lastKey
+        }
+        return (result, false)
+    }
+
+    // MARK: The sorted list
+
+    /// Of the first original that is not before `name`, or the end of the last leaf.
+    private func position(of name: [UInt8]) -> Position {
+        let leaf: Int = Self.firstIndex(below: leaves.count - 1) { leaves[$0].last?.name.lexicographicallyPrecedes(name) != true }
+        let index: Int = Self.firstIndex(below: leaves[leaf].count) { !leaves[leaf][$0].name.lexicographicallyPrecedes(name) }
+        return Position(leaf: leaf, index: index)
+    }
+
+    private subscript(position: Position) -> Original? {
+        position.index < leaves[position.leaf].count ? leaves[position.leaf][position.index] : nil
+    }
+
+    private func advance(_ position: inout Position) {
+        position.index += 1
+        if self[position] == nil, position.leaf + 1 < leaves.count { position = Position(leaf: position.leaf + 1, index: 0) }
+    }
+
+    /// Binary search. Returns `count` if no index matches.
+    private static func firstIndex(below count: Int, where matches: (Int) -> Bool) -> Int {
+        var (low, high): (Int, Int) = (0, count)
+        while low < high {
+            let middle: Int = (low + high) / 2
+            if matches(middle) { high = middle } else { low = middle + 1 }
+        }
+        return low
+    }
+}

@@ -1,0 +1,27 @@
+import TorcBase
+
+/// The entry that says which cuts a slot has passed: it has changes that come after every `Cut` up to `number`. The number only grows.
+///
+/// Its value is on disk, do not change it: the number (8), then `forbidsSnapshot` (1).
+package struct CutMark: Equatable, Sendable {
+    package let number: UInt64
+    /// True if the other slots of the same change may lie before the cuts that this mark passes.
+    package let forbidsSnapshot: Bool
+
+    package init(number: UInt64, forbidsSnapshot: Bool = false) {
+        (self.number, self.forbidsSnapshot) = (number, forbidsSnapshot)
+    }
+
+    package init?(_ value: some Collection<UInt8>) {
+        var reader: ByteReader = ByteReader(Array(value))
+        guard let number = try? reader.readUInt64(), let forbidsSnapshot = try? reader.readBool() else { return nil }
+        self.init(number: number, forbidsSnapshot: forbidsSnapshot)
+    }
+
+    package static func name(in slot: Slot) -> [UInt8] { Space.cutMark.name(of: [], in: slot) }
+
+    package func write(to writer: inout ByteWriter) {
+        writer.write(number)
+        writer.write(forbidsSnapshot)
+    }
+}

@@ -1,0 +1,180 @@
+import TorcModel
+import XCTest
+
+@testable import TorcCluster
+
+/// What a backup reads of two slots while transactions change both.
+final class CutTests: XCTestCase {
+    private var ring = DatabaseRing()
+    private let slots = [DatabaseRing.one, DatabaseRing.two].map { $0.slot(of: []) }
+
+    private func set(_ value: String) {
+        guard case .procedure(var procedure) = ring.commands("mset {db1}a \(value) {db2}b \(value)", in: .zero) else { return }
+        procedure.spansSlots = true
+        XCTAssertEqual(DatabaseRing.text(of: ring.ask(.procedure(procedure))), "+OK")
+    }
+
+    private func openCut() -> Cut {
+        ring.nodes.run(for: .milliseconds(100))
+        guard case .answer(.count(let number)) = ring.ask(.query(.openCut)) else { return Cut(number: 0) }
+        return Cut(number: number)
+    }
+
+    /// Nil if the cut is lost.
+    private func values(_ index: Int, at cut: Cut) -> [String]? {
+        guard case .answer(.piece(let piece)) = ring.ask(.query(.page(after: nil, cut: cut)), in: slots[index]) else {
+            return ["no answer"]
+        }
+        return piece?.entries.entries.map { String(decoding: $0.entry.value, as: UTF8.self) }
+    }
+
+    private var keptBytes: Int { ring.nodes.hosts.reduce(0) { $0 + ($1.node?.replicator.cuts.bytes ?? 0) } }
+
+    func test_transaction_duringABackup_isLeftOutWithAllThatFollowsIt() {
+        set("old")
+        let cut = openCut()
+        XCTAssertEqual(values(1, at: cut), ["old"])
+        set("new")
+        ring.run("set later 1")
+        XCTAssertEqual(values(0, at: cut), ["old"])
+        XCTAssertEqual(values(0, at: openCut()), ["new", "1"])
+    }
+
+    func test_backup_withoutTransactions_keepsNothingAndReadsTheTable() {
+        let cut = openCut()
+        ring.run("set later 1")
+        XCTAssertEqual(values(0, at: cut), ["1"])
+        XCTAssertEqual(keptBytes, 0)
+    }
+
+    func test_snapshot_ofADatabaseThatIsFlushedAfterwards_hasItsKeys() {
+        ring.run("set kept 1")
+        let cut = openCut()
+        set("new")
+        ring.run("flushdb")
+        ring.nodes.run(for: .seconds(2))
+        XCTAssertEqual(values(0, at: cut), ["1"])
+    }
+
+    func test_snapshot_survivesItsLeader() {
+        set("old")
+        let cut = openCut()
+        set("new")
+        ring.nodes.kill(ring.leader)
+        ring.nodes.run(for: .seconds(3))
+        XCTAssertEqual(values(0, at: cut), ["old"])
+    }
+
+    private func valuesAfterAllHaveRestarted(_ change: (inout ReplicatorSettings) -> Void) throws -> [String]? {
+        ring = DatabaseRing(change)
+        set("old")
+        let cut = openCut()
+        XCTAssertEqual(values(1, at: cut), ["old"])
+        let hosts = ring.nodes.hosts
+        for host in hosts { ring.nodes.kill(host) }
+        for host in hosts { try ring.nodes.restart(host).node?.replicator.procedures.olderNode = { nil } }
+        ring.nodes.run(for: .seconds(5))
+        set("new")
+        return values(0, at: cut)
+    }
+
+    func test_transaction_afterAllNodesHaveForgottenTheCut_stillComesAfterIt() throws {
+        XCTAssertNil(try valuesAfterAllHaveRestarted { _ in })
+        #if DEFECTS
+            XCTAssertEqual(try valuesAfterAllHaveRestarted { $0.defect = .forgetCutsAtRestart }, ["new"])
+        #endif
+    }
+
+    /// Only the leader of the first slot has been asked before it dies.
+    private func valuesAfterTheFirstLeaderHasDied(_ change: (inout ReplicatorSettings) -> Void) -> [String]? {
+        ring = DatabaseRing(change)
+        set("old")
+        let cut = openCut()
+        XCTAssertEqual(values(0, at: cut), ["old"])
+        ring.nodes.kill(ring.leader)
+        ring.nodes.run(for: .seconds(3))
+        set("new")
+        return values(1, at: cut)
+    }
+
+    func test_transaction_atTheNextLeaderOfASlotThatWasRead_comesAfterTheCut() {
+        XCTAssertEqual(valuesAfterTheFirstLeaderHasDied { _ in }, ["old"])
+        #if DEFECTS
+            XCTAssertEqual(valuesAfterTheFirstLeaderHasDied { $0.defect = .keepCutsSecret }, ["new"])
+        #endif
+    }
+
+    func test_snapshots_areFreedWhenTheCutIsClosedOrItsBackupFallsSilent() {
+        for closes in [true, false] {
+            let cut = openCut()
+            set("new")
+            XCTAssertGreaterThan(keptBytes, 0)
+            if closes { _ = ring.ask(.query(.closeCut(cut.number))) }
+            ring.nodes.run(for: .seconds(closes ? 1 : 301))
+            XCTAssertEqual(keptBytes, 0)
+            XCTAssertNil(values(0, at: cut))
+        }
+    }
+
+    func test_snapshot_beyondItsMemory_losesTheCutAndNoWrite() {
+        ring = DatabaseRing { $0.snapshotBytesMax = 10 }
+        let cut = openCut()
+        set("new")
+        XCTAssertNil(values(0, at: cut))
+        XCTAssertEqual(values(0, at: openCut()), ["new"])
+    }
+
+    func test_move_duringABackup_leavesTheKeyInOneDatabase() {
+        ring.run("set ball 1")
+        let (cut, places) = (
+            openCut(), [DatabaseRing.one, DatabaseRing.two].map { Relocation.Place(Array("ball".utf8), in: $0) }
+        )
+        XCTAssertEqual(values(1, at: cut), [])
+        XCTAssertEqual(ring.ask(.relocation(.whole(.move(places[0], to: places[1]))))?.mayHaveWritten, true)
+        XCTAssertEqual(values(0, at: cut), ["1"])
+    }
+
+    func test_swap_duringABackup_isLeftOut() {
+        ring.run("set ball 1")
+        let cut = openCut()
+        XCTAssertEqual(values(1, at: cut), [])
+        XCTAssertEqual(ring.ask(.relocation(.whole(.swap(DatabaseRing.one, DatabaseRing.two))))?.mayHaveWritten, true)
+        XCTAssertEqual(values(0, at: cut), ["1"])
+        XCTAssertEqual(values(1, at: openCut()), ["1"])
+    }
+
+    func test_swap_thatWasLockedBeforeTheCutAndCommitsAfterIt_losesTheCut() {
+        let swap = Relocation.swap(DatabaseRing.one, DatabaseRing.two)
+        guard case .written(let version, _, _) = ring.ask(.relocation(.lock(swap, home: nil)), in: slots[1]) else {
+            return XCTFail("no lock")
+        }
+        let cut = openCut()
+        XCTAssertEqual(ring.ask(.relocation(.commit(version)), in: slots[1])?.mayHaveWritten, true)
+        XCTAssertNil(values(1, at: cut))
+    }
+
+    func test_preparation_thatIsRefused_doesNotLoseTheCut() {
+        var effects = SlotEffects()
+        let (cut, ticket) = (openCut(), Version.ticket(99, in: 1))
+        (effects.isStaged, effects.cut) = (true, cut.number)
+        let home = SlotLock.ID(slot: slots[1], version: ticket)
+        XCTAssertEqual(ring.ask(.crossSlot(.prepare(ticket, home: home, effects))), .refused(.interrupted))
+        XCTAssertEqual(values(0, at: cut), [])
+    }
+
+    func test_cut_fromFarInTheFuture_isRefusedAndRaisesNoLaterOne() {
+        let before = openCut()
+        XCTAssertNil(values(0, at: Cut(number: .max)))
+        XCTAssertLessThan(openCut().number, before.number + 10_000)
+    }
+
+    func test_cut_doesNotKeepTheEarlierReleaseOut() {
+        XCTAssertGreaterThan(openCut().number, 0)
+        XCTAssertFalse(ring.nodes.hosts.contains { $0.node?.usedLevel.level == .five })
+    }
+
+    func test_ring_withAMemberOfAnEarlierRelease_opensNoCut() {
+        ring.leader.node?.replicator.hasLevel = { $0 < .five }
+        XCTAssertEqual(ring.ask(.query(.openCut)), .answer(.count(0)))
+    }
+}
