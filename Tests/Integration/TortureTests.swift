@@ -7,7 +7,7 @@ final class TortureTests: IntegrationTestCase {
         let process = try torture(["-time", "30s"])
         XCTAssertEqual(process.exitCode, 0, process.output + process.errors)
         XCTAssertEqual(process.outputLines.last, "verdict: every law was kept", process.output)
-        for idle in ["scripts: 0 ", "collections: 0 ", "relocations: 0 swaps", ", 0 moves"] {
+        for idle in ["scripts: 0 ", "collections: 0 ", "relocations: 0 swaps", ", 0 moves", "transactions: 0 ", ", 0 audits"] {
             XCTAssertFalse(process.output.contains(idle), process.output)
         }
     }

@@ -17,6 +17,7 @@ final class Workload {
     private var maker: OperationMaker
     private var collectionMaker: OperationMaker
     private var relocator: Relocator?
+    private var tellers: [Teller] = []
     /// The latest key that was worked on among those that the relocator may move.
     private(set) var movableKey: String?
     private let seed: UInt64
@@ -52,18 +53,21 @@ final class Workload {
     func start(clients: Int) {
         mode = .writing
         sessions = (1...clients).map { Session($0, self, loop) }
+        if !isPlain { tellers = (10..<13).map { Teller(loop, self, seed: seed &+ $0) } }
         goOn()
     }
 
     func stop() {
         mode = .stopped
         relocator?.end()
+        for teller in tellers { teller.end() }
     }
 
     /// Reads every key, for the record's end.
     func readAll() {
         record.write(Record.final, at: loop.now)
         mode = .reading(strings: maker.pool.all, collections: collectionMaker.pool.all)
+        tellers.first?.auditForTheLastTime()
         goOn()
     }
 
@@ -76,7 +80,7 @@ final class Workload {
     /// Whether there is nothing to do and nothing under way.
     var isIdle: Bool {
         if case .reading(let strings, let collections) = mode, !(strings.isEmpty && collections.isEmpty) { return false }
-        return sessions.allSatisfy(\.isIdle)
+        return sessions.allSatisfy(\.isIdle) && tellers.allSatisfy(\.isIdle)
     }
 
     private func goOn() { for session in sessions { session.goOn() } }
@@ -93,6 +97,8 @@ final class Workload {
 
     func noteSwap() { counters.swaps += 1 }
     func noteMove() { counters.moves += 1 }
+    func noteTransfer() { counters.transfers += 1 }
+    func noteAudit() { counters.audits += 1 }
 
     func next(for client: Int) -> Pending? {
         let role: ClientRole = role(of: client)

@@ -9,6 +9,8 @@ struct WorkloadCounters {
     var onCollections: Int = 0
     var swaps: Int = 0
     var moves: Int = 0
+    var transfers: Int = 0
+    var audits: Int = 0
     var refused = 0
     var unknown = 0
     /// Sent again after an answer did not come.

@@ -14,6 +14,7 @@ struct TortureReport {
             "scripts: \(counters.scripts) of those answered",
             "collections: \(counters.onCollections) of those answered",
             "relocations: \(counters.swaps) swaps, \(counters.moves) moves",
+            "transactions: \(counters.transfers) transfers, \(counters.audits) audits",
             "faults: \(kinds.isEmpty ? "none" : kinds.joined(separator: ", "))"
                 + (upgrades == 0 ? "" : "; \(upgrades) nodes were upgraded")
                 + (refusals == 0 ? "" : "; \(refusals) starts or leaves were refused by the ring"),
