@@ -82,6 +82,9 @@ extension Coordinator {
 
     /// - Parameter positions: how far each slot was.
     func conclude(_ request: CrossSlotRequest, with outcome: Outcome, positions: [Slot: Version] = [:]) {
+        if case .relocation(.whole(let relocation)) = request.operation, outcome == .refused(.relocationTooLarge) {
+            return relocate(relocation, token: request.token)
+        }
         conclude(
             request.token, request.operation, in: request.slot, request.consistency, with: request.told(outcome),
             servedBy: replicator.me.node, positions: positions)

@@ -62,8 +62,6 @@ package final class CrossSlotRun {
         transfer = operations.first.flatMap(KeyTransfer.init)
         fetched = FetchedSlots(places: transfer?.places ?? [])
         view = CrossSlotView(of: fetched, for: owner, seed: seed, policy: settings.policy)
-        // It has a limit of its own.
-        if transfer != nil { view.effectBytesMax = Self.fetchedBytesMax }
     }
 
     package var isLarge: Bool {

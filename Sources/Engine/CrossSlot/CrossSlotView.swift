@@ -16,7 +16,6 @@ package final class CrossSlotView: SlotView {
     private let policy: EvictionPolicy
     /// True if the commands only ask whether keys exist.
     var ignoresValues: Bool = false
-    var effectBytesMax: Int = Limits.effectBytesMax
 
     private(set) var misses: [Slot: SlotFetch] = [:]
     private(set) var readSlots: Set<Slot> = []
@@ -104,7 +103,7 @@ package final class CrossSlotView: SlotView {
         guard let id = head.head?.id else { return head }
         var batch: Batch = Batch(draft: draft)
         batch.names = { _ in self.pageNames(of: id) }
-        batch.bytesMax = effectBytesMax
+        batch.bytesMax = Limits.effectBytesMax
         return batch.withOwnPages(head)
     }
 

@@ -42,7 +42,7 @@ struct EffectSplitter {
 
     var fitsLimits: Bool {
         let movedBytes: Double = keys.reduce(0) { moved(to: $1) == nil ? $0 : $0 + Double($1.head?.pageBytes ?? 0) }
-        return Double(draft.changedBytes) + movedBytes <= Double(view.effectBytesMax)
+        return Double(draft.changedBytes) + movedBytes <= Double(Limits.effectBytesMax)
     }
 
     /// Notes what has to be fetched first: keys that were replaced unread, and the pages of collections that change their slot.

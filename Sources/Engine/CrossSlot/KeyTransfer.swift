@@ -22,11 +22,12 @@ struct KeyTransfer {
         }
     }
 
+    /// A collection of more than one piece is refused as too large. Its coordinator then streams it, as it does for SWAPDB.
     func run(on view: CrossSlotView) -> WriteAnswer {
         let draft: Draft = view.draft
         let (source, target): (DraftEntry, DraftEntry) = (draft.entry(Self.sourceKey), draft.entry(Self.targetKey))
         guard let original = draft.copy(of: source), replaces || !target.isThere else { return .conflict(.nothing) }
-        guard original.content.head?.pageBytes ?? 0 <= Limits.relocationBytesMax,
+        guard original.content.head?.pageBytes ?? 0 <= Limits.piecePayloadMax,
             let content = keepsSource ? view.duplicate(original.content) : original.content
         else { return .refused(.relocationTooLarge) }
         draft.put(content, expiry: original.expiry, at: target)
