@@ -15,6 +15,7 @@ extension CrossSlotDriver {
         // A COPY is decided in the slot whose version its client gets, which WAIT goes by.
         home = name != nil || requests[0].isRelocation && !plan.effects.isEmpty ? requests[0].slot : plan.effects.keys.min()
         let homeLock: SlotLock.ID? = home.flatMap(lock)
+        if home != nil { coordinator.lockWatch.forgetFinished() }
         let steps: StepSender = StepSender(coordinator)
         for (slot, item) in held.sorted(by: { $0.key > $1.key }) {
             if let pieces = plan.effects[slot], let homeLock, slot != home || pieces[0].isStaged {

@@ -18,12 +18,24 @@ final class LockWatch {
     /// Homes that are being asked, and those whose decisions are being announced.
     private var asked = Set<SlotLock.ID>()
     private var announced = Set<SlotLock.ID>()
+    /// Decisions that all their slots have heard of.
+    private var finished: [SlotLock.ID] = []
 
     init(at coordinator: Coordinator) { self.coordinator = coordinator }
 
     private var replicator: Replicator { coordinator.replicator }
 
+    /// Nobody waits for that, so it shares the syncs of this node's next transaction, or waits for the tick.
+    func forgetSoon(_ home: SlotLock.ID) { finished.append(home) }
+
+    func forgetFinished() {
+        for home in exchange(&finished, with: []) {
+            coordinator.ask(.relocation(.forget(home.version)), of: [], in: home.slot) { _ in }
+        }
+    }
+
     func onTick() {
+        forgetFinished()
         guard replicator.hasLocks, replicator.now >= nextLookAt else { return }
         nextLookAt = replicator.now + Self.interval
         var inDoubt: [SlotLock.ID: [SlotLock.ID]] = [:]

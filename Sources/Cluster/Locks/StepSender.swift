@@ -64,9 +64,7 @@ final class StepSender {
             }
         }
         run { [unowned self] in
-            if haveAllHeard, !others.isEmpty || !home.version.isTicket {
-                coordinator.ask(.relocation(.forget(home.version)), of: [], in: home.slot) { _ in }
-            }
+            if haveAllHeard, !others.isEmpty || !home.version.isTicket { coordinator.lockWatch.forgetSoon(home) }
             goOn(ending)
         }
     }
