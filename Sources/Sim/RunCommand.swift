@@ -10,7 +10,7 @@ enum RunCommand {
     static var flags: FlagSet<RunOptions> {
         FlagSet(
             program: SimulatorCommand.program,
-            summary: "a whole ring in one thread; also: torc-sim explain|hunt|membership -help",
+            summary: "a whole ring in one thread; also: torc-sim explain|hunt|membership|transactions -help",
             operands: nil,
             flags: [
                 .value("seed", "N", \.seed, .seed, "one run; the seed decides everything (default: drawn)"),
