@@ -17,7 +17,8 @@ struct CrossSlotRequest {
     /// Whether it may be committed together with other clients' requests.
     var mayShare: Bool {
         guard case .procedure(let procedure) = operation, name == nil, consistency != .all else { return false }
-        return procedure.expectations.isEmpty && procedure.size <= Self.sharedBytesMax
+        // The text of a script does not count: it stays at this node, and those of job queues are long.
+        return procedure.expectations.isEmpty && procedure.commands.reduce(0) { $0 + $1.size } <= Self.sharedBytesMax
     }
 
     /// That this sending did nothing says nothing of an earlier one.

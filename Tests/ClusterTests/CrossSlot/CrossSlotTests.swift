@@ -97,6 +97,19 @@ final class CrossSlotTests: XCTestCase {
         XCTAssertLessThanOrEqual(try XCTUnwrap(ring.replica(at: ring.leader)).log.position.sequence - before, 4)
     }
 
+    func test_calls_ofALongScript_shareATransactionToo() {
+        let sha = String(repeating: "c", count: Script.shaBytes)
+        guard case .procedure(var procedure) = transaction("evalsha \(sha) 2 {db1}a {db2}b") else {
+            return XCTFail("no procedure")
+        }
+        let text = "redis.call('incr', KEYS[1]) return redis.call('incr', KEYS[2])" + String(repeating: " ", count: 40_000)
+        procedure.scripts = [Script(sha: Array(sha.utf8), text: Array(text.utf8), isReadOnly: false)]
+        let call = TorcModel.Operation.procedure(procedure)
+        let answers = ring.send(call, call, call, call, call).map { DatabaseRing.text(of: ring.wait(for: $0)) }
+        XCTAssertEqual(answers, (1...5).map { ":\($0)" })
+        XCTAssertEqual(ring.leader.node?.coordinator.crossSlot.counts.runs, 2)
+    }
+
     func test_transaction_thatChangesNothing_isInNoLog() {
         let before = ring.replica(at: ring.leader)?.log.position
         XCTAssertEqual(run("del {db1}a {db2}b"), ":0")
