@@ -122,7 +122,8 @@ struct PlanMaker {
     /// Where the other clients use database 1, database 0 is the async one, and they have no key in it.
     private func prepareAsyncDatabase(_ settings: inout WorldSettings) {
         settings.replication.alwaysAsync = settings.hasScripts ? .zero : AsyncWorkload.oneSlotDatabase
-        if settings.hasScripts { settings.slots = 1 }
+        // Cross-slot clients have their keys in database 0, and count on every acknowledged write.
+        if settings.hasScripts { (settings.slots, settings.hasCrossSlot) = (1, false) }
     }
 
     /// Mostly longer than a failover waits, or no vote would ever meet a lease.
