@@ -21,6 +21,8 @@ struct Cuts {
     var uncountedSince: Instant?
     /// Closed ones stay for their lifetime, so that a late message does not open them again.
     private(set) var known: [Known] = []
+    /// The highest number that has left `known`. No cut up to it is news again, or nodes would pass old ones around for ever.
+    private var forgotten: UInt64 = 0
     private(set) var isAnyOpen: Bool = false
     /// Of all snapshots.
     var bytes: Int = 0
@@ -34,7 +36,10 @@ struct Cuts {
         defer { isAnyOpen = known.contains { !$0.cut.isClosed } }
         latest = max(latest, cut.number)
         guard let item = self[cut.number] else {
-            if known.count >= Self.countMax { known.remove(at: known.firstIndex(where: \.cut.isClosed) ?? 0) }
+            guard cut.number > forgotten else { return false }
+            if known.count >= Self.countMax {
+                forgotten = max(forgotten, known.remove(at: known.firstIndex(where: \.cut.isClosed) ?? 0).cut.number)
+            }
             known.append(Known(cut, now: now))
             return true
         }
@@ -45,6 +50,7 @@ struct Cuts {
 
     /// Drops what no backup will ask for, and snapshots that fail the test.
     mutating func prune(now: Instant, isSound: (Slot, SlotSnapshot) -> Bool) {
+        for item in known where now.since(item.heardAt) > Self.lifetime { forgotten = max(forgotten, item.cut.number) }
         known.removeAll { now.since($0.heardAt) > Self.lifetime }
         isAnyOpen = known.contains { !$0.cut.isClosed }
         bytes = 0

@@ -81,7 +81,9 @@ extension Replicator {
     /// A relocation agrees on no number, so each slot marks itself, at the lock and again at the commit. A cut that one leader knows at the
     /// lock is known to all at the commit, so the relocation comes after it. Of a cut that came in between, that cannot be said.
     func markRelocation(in draft: Draft, isCommit: Bool) {
-        if obstacle(.five) == nil { raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft) }
+        // A node that has restarted may not know the release of a member that is away, but only an upgraded ring opens cuts.
+        guard obstacle(.five) == nil || cuts.isAnyOpen else { return }
+        raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft)
     }
 
     /// Nil if it is corrupt.

@@ -162,6 +162,23 @@ final class CutTests: XCTestCase {
         XCTAssertEqual(values(0, at: cut), [])
     }
 
+    func test_cut_thatWasForgotten_isNeverNewsAgain() {
+        var cuts = Cuts(now: .zero)
+        let all = (1...40).map { Cut(number: $0) }
+        XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, all)
+        XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, [])
+        cuts.prune(now: .zero + .seconds(301)) { _, _ in true }
+        XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, [])
+    }
+
+    func test_swap_atNodesThatCannotTellTheRingsRelease_isStillLeftOut() {
+        ring.run("set ball 1")
+        let cut = openCut()
+        for host in ring.nodes.hosts { host.node?.replicator.obstacle = { $0 == .five ? "n2 is away" : nil } }
+        XCTAssertEqual(ring.ask(.relocation(.whole(.swap(DatabaseRing.one, DatabaseRing.two))))?.mayHaveWritten, true)
+        XCTAssertEqual([values(0, at: cut), values(1, at: cut)], [["1"], []])
+    }
+
     func test_cut_fromFarInTheFuture_isRefusedAndRaisesNoLaterOne() {
         let before = openCut()
         XCTAssertNil(values(0, at: Cut(number: .max)))
