@@ -126,7 +126,7 @@ final class CrossSlotDriver {
     /// Fetches in as many steps as it takes.
     private func send(_ whole: SlotFetch, skipping done: Int = 0, to slot: Slot, by steps: StepSender) {
         var fetch: SlotFetch = whole
-        fetch.ticket = held[slot]?.ticket
+        (fetch.ticket, fetch.isBrief) = (held[slot]?.ticket, requests.first?.isRelocation == true)
         fetch.names = Array(whole.names.dropFirst(done).prefix(Self.namesPerFetchMax))
         steps.add(.crossSlot(.fetch(fetch)), to: slot) { [self, fetch] outcome in
             guard case .answer(.fetched(let answer)) = outcome else { return note(failure: outcome, of: steps) }

@@ -43,7 +43,7 @@ extension Replicator {
         guard failure == nil else { return .unavailable(failureReason) }
         guard !integrity.stopIfCorrupt(replica) else { return .refused(.interrupted) }
         let held: Reservation = known ?? reserve(replica, for: fetch.owner, from: origin)
-        (held.heardAt, answer.ticket) = (now, held.ticket)
+        (held.heardAt, held.isBrief, answer.ticket) = (now, fetch.isBrief, held.ticket)
         return .answer(.fetched(answer))
     }
 

@@ -14,6 +14,7 @@ final class Reservation {
     let since: Instant
     var heardAt: Instant
     var isPrepared: Bool = false
+    var isBrief: Bool = false
     /// Told when the lock is committed. A new leader does not know them.
     var events: [NameEvent] = []
 

@@ -80,6 +80,7 @@ extension SlotFetch: WireFormat {
         writer.write(UInt32(names.count))
         for name in names { writer.write(name) }
         writer.write(wantsLongValues)
+        writer.write(isBrief)
         writer.write(UInt32(watches.count))
         for watch in watches {
             writer.write(watch.key)
@@ -101,7 +102,7 @@ extension SlotFetch: WireFormat {
         self.init(for: try reader.read())
         ticket = try reader.readOptional()
         for _ in 0..<(try reader.readCount(elementBytesMin: 4)) { names.append(try reader.readBytes(max: Limits.nameBytesMax)) }
-        wantsLongValues = try reader.readBool()
+        (wantsLongValues, isBrief) = try (reader.readBool(), reader.readBool())
         for _ in 0..<(try reader.readCount(elementBytesMin: 12)) {
             watches.append(try Watch(key: reader.readBytes(max: Limits.keyBytesMax), position: reader.read()))
         }

@@ -22,6 +22,8 @@ package struct SlotFetch: Equatable, Sendable {
     package var names: [[UInt8]] = []
     /// If false, long strings are elided. Most are only replaced or deleted.
     package var wantsLongValues: Bool = false
+    /// True if requests that wait for the slot keep their deadlines, since the transaction has no long work to do.
+    package var isBrief: Bool = false
     package var watches: [Watch] = []
     package var walk: Walk?
     /// Where the walk has stopped before.

@@ -135,6 +135,18 @@ final class CrossSlotTests: XCTestCase {
         XCTAssertNotNil(submit(.procedure(.inquiry), token: 2)?.unavailability)
     }
 
+    func test_request_behindABriefTransactionThatIsStuck_isRefusedByItsDeadline() {
+        var fetch = SlotFetch(for: TransactionID(startedAt: Timestamp(milliseconds: 5), request: RequestID(origin: 9, number: 1)))
+        fetch.isBrief = true
+        _ = ask(.fetch(fetch), 0)
+        let read = ring.send(.get, key: keys[0], in: slots[0], to: ring.followers[0])[0]
+        for _ in 0..<6 {
+            _ = ask(.renew(fetch.owner), 0)
+            ring.nodes.run(for: .milliseconds(300))
+        }
+        guard case .busy = read() else { return XCTFail("\(String(describing: read()))") }
+    }
+
     func test_status_namesWhoWaitsForASlotThatIsHeldLong() {
         let owner = TransactionID(startedAt: Timestamp(milliseconds: 5), request: RequestID(origin: 9, number: 1))
         _ = reserve(0)

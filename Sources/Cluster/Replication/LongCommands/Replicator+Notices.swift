@@ -36,7 +36,7 @@ extension Replicator {
     /// True if the slot works on a long command or transaction, its own or one that an earlier primary has left, and is getting on with it.
     private func isBusy(_ replica: Replica, _ leadership: Leadership) -> Bool {
         guard
-            leadership.longCommand != nil || isReservedActively(leadership)
+            leadership.longCommand != nil || isReservedActively(leadership) && leadership.reservation?.isBrief == false
                 || lock(of: replica).map({ $0.isOfLongCommand || $0.intent != nil && $0.state != .open }) == true,
             !leadership.isOpening,
             replica.isTrusted, !replica.isSealed, !replica.isDisputed, replica.configuration.map(reachesMajority) == true
