@@ -85,7 +85,8 @@ extension Replicator {
                 if Space(of: name, in: replica.slot) == .database { pending.updateValue(new, forKey: name) }
             }
         }
-        for (name, new) in pending {
+        // Cold keys are fetched in this order, which must be the same in every run of the simulator.
+        for (name, new) in pending.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             for case (let entry?, let sign) in [(tableEntry(name, of: replica), -1), (new, 1)] {
                 keys += sign
                 expiring += entry.expiry == nil ? 0 : sign

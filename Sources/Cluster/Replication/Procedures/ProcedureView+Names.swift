@@ -127,7 +127,8 @@ extension ProcedureView {
         var changed: Set<[UInt8]> = []
         draft.forEachChanged { changed.insert(Array($0.name)) }
         for entry in replica.log.entries(after: replica.log.commit) { entry.forEachChange { name, _ in changed.insert(name) } }
-        return committedKeyCount() + keysGained(among: changed)
+        // Cold keys are fetched in the order in which they are missed, which must be the same in every run of the simulator.
+        return committedKeyCount() + keysGained(among: changed.sorted { $0.lexicographicallyPrecedes($1) })
     }
 
     func committedKeyCount() -> Int { isTableFlushed ? 0 : Int(replicator.keyCounts(of: replica, at: draft.now).database.keys) }
