@@ -57,7 +57,8 @@ struct StuckWatch {
             }
         }
         let stand = Stand(life: node.life, epoch: 0, holding: .nothing, keys: 0)
-        for record in process.ring.records where record.status < .down && process.phase == .ready {
+        // A read replica evicts nobody, so no eviction is pending there.
+        for record in process.ring.records where record.status < .down && process.phase == .ready && !node.isReader {
             guard let since = process.membership?.deadSince(record.node),
                 process.replicator.now.since(since) > evictAfter
             else { continue }
