@@ -1,5 +1,4 @@
 import TorcCluster
-import TorcProtocol
 import TorcUV
 
 /// A client that moves money between accounts in many slots, by MULTI and by script, and audits them.
@@ -12,7 +11,6 @@ final class Teller {
         case finalAudit
     }
 
-    private static let patience: Duration = .seconds(4)
     private static let accounts: [String] = (0..<24).map { "account\($0)" }
     /// The second account is undeclared. It is read first, so that a node that refuses it has not written anything.
     private static let script: String = """
@@ -21,46 +19,29 @@ final class Teller {
         return redis.call('INCRBY', ARGV[1], ARGV[2])
         """
 
-    private let loop: Loop
     private let workload: Workload
-    private var random: Random
-    private var line: Line?
-    private var timer: Timer?
+    private var client: CommandClient?
     private var task: Task = .transfer
-    /// The command under way, then those that follow it.
-    private var commands: [[String]] = []
 
     init(_ loop: Loop, _ workload: Workload, seed: UInt64) {
-        (self.loop, self.workload, random) = (loop, workload, Random(seed: seed))
-        goOn()
+        self.workload = workload
+        client = CommandClient(
+            loop, workload, seed: seed, pauseMilliseconds: 1...40, draw: { [unowned self] in draw(using: &$0) },
+            hear: { [unowned self] in onReply($1, to: $0, isLast: $2) })
+        client?.start()
     }
 
-    var isIdle: Bool { timer == nil }
+    var isIdle: Bool { client?.isRunning != true }
+    private var node: String { client?.node ?? "a node" }
 
-    func end() {
-        line?.drop()
-        timer?.close()
-        (line, timer, commands) = (nil, nil, [])
-    }
+    func end() { client?.stop() }
 
     func auditForTheLastTime() {
         task = .finalAudit
-        goOn()
+        client?.start()
     }
 
-    private func goOn() {
-        timer = Timer(loop) { [unowned self] in commands.isEmpty ? begin() : hangUp() }
-        timer?.start(after: .zero)
-    }
-
-    private func begin() {
-        guard let node = workload.node() else { return hangUp() }
-        commands = draw()
-        line = Line(loop, to: node, speaksRedis: true) { [unowned self] in onEvent($0) }
-        timer?.start(after: Self.patience)
-    }
-
-    private func draw() -> [[String]] {
+    private func draw(using random: inout Random) -> [[String]] {
         guard task != .finalAudit else { return [["MGET"] + Self.accounts] }
         let (ends, amount): ([String], String) = (
             Self.accounts.shuffled(using: &random), String(Int.random(in: 1...1_000, using: &random))
@@ -74,26 +55,17 @@ final class Teller {
         }
     }
 
-    private func onEvent(_ event: Line.Event) {
-        switch event {
-        case .connected: sendNext()
-        case .reply(let reply): onReply(reply)
-        case .lost, .answer: hangUp()
-        }
-    }
-
-    private func onReply(_ reply: RedisReply) {
-        guard let name = commands.first?.first else { return }
+    private func onReply(_ reply: RedisReply, to name: String, isLast: Bool) -> Bool {
         if case .line(let text) = reply, text.hasPrefix("-") {
             if !text.contains("CROSSSLOT"), case .wrong = TalkStep(unexpected: reply, mayHaveWritten: true) {
-                workload.fail("\(line?.node.id ?? "a node") answered \(name) with: \(text)")
+                workload.fail("\(node) answered \(name) with: \(text)")
             }
-            return hangUp()
+            return false
         }
-        commands.removeFirst()
-        guard commands.isEmpty else { return sendNext() }
+        guard isLast else { return true }
         if task == .transfer { workload.noteTransfer() } else { audit(reply) }
-        if task == .finalAudit { end() } else { hangUp() }
+        if task == .finalAudit { end() }
+        return false
     }
 
     private func audit(_ reply: RedisReply) {
@@ -102,21 +74,8 @@ final class Teller {
             $0 == .line("$-1") ? 0 : $0.bytes.flatMap { Int(String(decoding: $0, as: UTF8.self)) }
         }
         guard balances.count == Self.accounts.count, balances.reduce(0, +) == 0 else {
-            return workload.fail("the accounts at \(line?.node.id ?? "a node") do not add up to 0: \(reply.excerpt)")
+            return workload.fail("the accounts at \(node) do not add up to 0: \(reply.excerpt)")
         }
         if task == .audit { workload.noteAudit() }
-    }
-
-    private func sendNext() {
-        guard let command = commands.first else { return hangUp() }
-        var writer: RESPWriter = RESPWriter(.two)
-        writer.bulks(command)
-        line?.send(writer.output.bytes)
-    }
-
-    private func hangUp() {
-        line?.drop()
-        (line, commands) = (nil, [])
-        timer?.start(after: .milliseconds(Int.random(in: 1...40, using: &random)))
     }
 }
