@@ -34,9 +34,11 @@ struct AccessRecord: Equatable {
     var counter: UInt8 { UInt8(truncatingIfNeeded: bits) }
     private var time: UInt64 { bits >> 8 & Self.timeMask }
 
+    /// The access counts as made at the end of its unit. Otherwise a key that was just read could look older than one that was
+    /// written 60 ms ago, whose time is exact.
     func idleMilliseconds(at now: Timestamp) -> UInt64 {
         let units: UInt64 = (now.milliseconds >> 6 &- time) & Self.timeMask
-        return units > Self.timeMask - Self.aheadMax ? 0 : units << 6
+        return units > Self.timeMask - Self.aheadMax ? 0 : (units << 6 | now.milliseconds & 63).less(63)
     }
 
     /// Whether the other members should hear of this record, which replaces `old`: about once a second, and when the counter moves.

@@ -40,10 +40,19 @@ final class AccessTableTests: XCTestCase {
         XCTAssertTrue((4_900..<5_000).allSatisfy { table[id($0)] != nil })
     }
 
+    func test_idleTime_isNeverTooLong_andAtMostOneUnitTooShort() {
+        for readAt in 0..<64 {
+            let record = AccessRecord(tag: 1, at: time(readAt), counter: 5)
+            for idle in 0..<200 {
+                XCTAssertTrue((idle - 63...idle).contains(Int(record.idleMilliseconds(at: time(readAt + idle)))))
+            }
+        }
+    }
+
     func test_use_isByTheLaterOfReadAndWrite_andTheCounterDecaysByTheMinute() {
         let record = AccessRecord(tag: 1, at: now, counter: 20)
         let late = AccessRecord.use(record, writtenAt: time(-9_000), at: time(192_000), Parameters())
-        XCTAssertEqual([late.idleMilliseconds, UInt64(late.frequency)], [192_000, 17])
+        XCTAssertEqual([late.idleMilliseconds, UInt64(late.frequency)], [191_937, 17])
         XCTAssertEqual(AccessRecord.use(record, writtenAt: time(5_000), at: time(6_000), Parameters()).idleMilliseconds, 1_000)
         XCTAssertEqual(record.idleMilliseconds(at: time(-5_000)), 0)
     }
