@@ -22,8 +22,8 @@ class BackupTests(unittest.TestCase):
         self.addCleanup(ring.close)
         return ring
 
-    def torc(self, node, *words):
-        process = subprocess.Popen([os.path.join(settings.binaries, 'torc'), '-server', f'127.0.0.1:{node.port}', *words])
+    def torc(self, node, *words, **options):
+        process = subprocess.Popen([os.path.join(settings.binaries, 'torc'), '-server', f'127.0.0.1:{node.port}', *words], **options)
         self.addCleanup(process.kill)
         return process
 
@@ -82,6 +82,21 @@ class BackupTests(unittest.TestCase):
             self.assertEqual(sum(balances), 100 * len(accounts), names)
             self.assertEqual(sorted(client.llen('ball') for client in restored), [0, 3000], names)
         self.assertGreater(len(set(balances)), 1)
+
+    def test_a_backup_starts_over_when_its_snapshots_outgrow_their_memory(self):
+        ring = Ring(settings.binaries, 1, '-memory', '4MiB', storage='rocksdb')
+        self.addCleanup(ring.close)
+        source, target, path = ring.nodes[0], self.ring(1).nodes[0], os.path.join(processes.folder('backup'), 'whole')
+        # The backup reads the slot of {b} first, and takes seconds for it.
+        client, late = redis.Redis(*source.address), [f'{{{tag}}}{number}' for tag in 'ad' for number in range(100)]
+        client.mset({f'{{b}}{number}': os.urandom(10_000) for number in range(400)} | dict.fromkeys(late, b'o' * 10_000))
+        backup = self.torc(source, 'backup', path, '-rate', '1MB', stderr=subprocess.PIPE)
+        until(lambda: os.path.exists(path + '.partial') and os.path.getsize(path + '.partial') > 100_000, 60, 'it has begun')
+        client.mset(dict.fromkeys(late, 'new'))
+        self.assertEqual(backup.communicate(timeout=120)[1].count(b'starting over'), 1)
+        self.assertEqual(self.torc(target, 'restore', path).wait(120), 0)
+        restored = redis.Redis(*target.address)
+        self.assertEqual((restored.dbsize(), set(restored.mget(late))), (600, {b'new'}))
 
     def test_collections_are_of_one_moment_and_appear_whole(self):
         if settings.short: self.skipTest('it takes a minute')

@@ -31,6 +31,20 @@ final class LeaseTests: XCTestCase {
         XCTAssertFalse(isReadInItsTurn(at: leader))
     }
 
+    /// The slot's next leader must know of the cut.
+    func test_firstReadAtACut_underALease_waitsForAMember() throws {
+        let leader = try makeRing(leases: true)
+        _ = isReadInItsTurn(at: leader)
+        nodes.run(for: .milliseconds(30))
+        let cut = Cut(number: try XCTUnwrap(leader.node?.replicator.wallTime.milliseconds))
+        func isAnsweredInItsTurn() -> Bool {
+            defer { nodes.run(for: .milliseconds(10)) }
+            let token = nodes.submit(leader, .query(.page(after: nil, cut: cut)), key)
+            return leader.answers[token] != nil
+        }
+        XCTAssertEqual([isAnsweredInItsTurn(), isAnsweredInItsTurn()], [false, true])
+    }
+
     func test_reads_underALease_needNoMessageButItsRenewals() throws {
         let leader = try makeRing(leases: true)
         XCTAssertFalse(isReadInItsTurn(at: leader), "an idle leader has no lease")
