@@ -135,6 +135,17 @@ class Behaviour(OnSharedRing):
 
     def await_blocked(self, count): until(lambda: self.client().info('clients')['blocked_clients'] >= count, 10, 'they wait')
 
+    def test_clients_that_wait_on_several_slots_are_served_in_their_order(self):
+        client = self.client()
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            waiters = []
+            for count in range(1, 7):
+                waiters.append(pool.submit(self.client().blpop, ['a', 'b'], 30))
+                self.await_blocked(count)
+            for number, waiter in enumerate(waiters):
+                client.rpush('ab'[number // 3], number)
+                self.assertEqual(waiter.result()[1], b'%d' % number)
+
     def test_a_blocking_pop_takes_the_first_key_and_is_woken_by_any(self):
         client, queues = self.client(), [f'queue{n}' for n in range(6)]
         client.rpush('queue4', 'late'), client.rpush('queue2', 'early')

@@ -34,7 +34,7 @@ extension Coordinator {
         switch sequel {
         case .wait(let wait):
             (item.procedure.commands, item.procedure.manner, item.lines) = ([wait.command], .woken, wait.lines)
-            if item.isOver { endWaiting(token) } else { leaveWithPrimary(item) }
+            if item.isOver { endWaiting(token) } else { leaveWithPrimary(item, afterTry: true) }
         case .rest(let rest):
             let piece = outcome.resp ?? []
             switch replies.take(piece, ofReplyTo: token) {
@@ -74,6 +74,11 @@ extension Coordinator {
     func sendDueSequels() {
         for _ in 0..<min(sequels.woken.count, Self.sendsPerTurnMax) {
             guard let item = sequels.woken.popFirst() else { break }
+            // A try across slots takes several steps, so the command keeps its places until that has ended.
+            if item.procedure.spansSlots, !item.isOver {
+                send(item)
+                continue
+            }
             // It leaves behind its try: else the next in line could be woken, and be quicker.
             let places: [Sequels.Place?] = item.posts.map { $0.place.take() }
             if item.isOver { endWithNothing(item) } else { send(item) }
@@ -141,11 +146,12 @@ extension Coordinator {
         return members.count(where: replicator.isReachable) > members.count / 2
     }
 
-    private func leaveWithPrimary(_ item: Sequels.Item) {
+    /// - Parameter afterTry: places that were kept during the try are renewed, so that they can be woken again.
+    private func leaveWithPrimary(_ item: Sequels.Item, afterTry: Bool = false) {
         guard let lines = item.lines else { return }
         for post in item.posts {
-            guard case let place = place(for: post.slot), place != post.place else { continue }
-            withdraw(post)
+            guard case let place = place(for: post.slot), place != post.place || afterTry else { continue }
+            if place != post.place { withdraw(post) }
             post.place = place
             guard let place else { continue }
             let own: [Wait.Line] = item.posts.count == 1 ? lines : lines.filter { Slot(key: $0.name) == post.slot }

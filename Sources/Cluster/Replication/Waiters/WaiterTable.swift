@@ -18,6 +18,8 @@ final class WaiterTable {
         let lines: [Wait.Line]
         let procedure: Procedure
         var isWoken = false
+        /// Orders waiters with the same `since`. The tries of commands across slots log nothing, so they often have.
+        fileprivate var arrival: UInt64 = 0
 
         init(_ id: ID, in slot: Slot, since: Version, _ lines: [Wait.Line], _ procedure: Procedure) {
             var seen = Set<Wait.Line>()
@@ -39,6 +41,7 @@ final class WaiterTable {
     private var waiters: [ID: Waiter] = [:]
     private var names: [Slot: [[UInt8]: Lines]] = [:]
     private var slots = SlotSet()
+    private var arrivals: UInt64 = 0
     private var due: [Lines] = []
     /// Due, where this node does not lead yet, or had no time.
     private var putOff: [Lines] = []
@@ -57,6 +60,8 @@ final class WaiterTable {
 
     /// - Parameter isLookedAt: false only for a defect.
     func add(_ waiter: Waiter, isLookedAt: Bool) {
+        arrivals += 1
+        waiter.arrival = waiters[waiter.id]?.arrival ?? arrivals
         remove(waiter.id)
         waiters[waiter.id] = waiter
         for line in waiter.lines {
@@ -65,7 +70,8 @@ final class WaiterTable {
             slots.insert(waiter.slot)
             let index = lines.all.firstIndex { $0.purpose == line.purpose } ?? lines.all.count
             if index == lines.all.count { lines.all.append((line.purpose, [])) }
-            let place = lines.all[index].waiters.lastIndex { $0.since <= waiter.since }.map { $0 + 1 } ?? 0
+            let last: Int? = lines.all[index].waiters.lastIndex { ($0.since, $0.arrival) < (waiter.since, waiter.arrival) }
+            let place: Int = last.map { $0 + 1 } ?? 0
             lines.all[index].waiters.insert(waiter, at: place)
             if place == 0, isLookedAt { markDue(lines) }
         }
