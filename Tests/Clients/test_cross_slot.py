@@ -133,6 +133,24 @@ class Behaviour(OnSharedRing):
             heard = {(message['channel'].split(b':')[1], message['data']) for message in [listener.get_message(timeout=10) for _ in range(3)]}
         self.assertEqual(heard, {(b'rename_from', b'a'), (b'rename_to', b'b'), (b'set', b'c')})
 
+    def test_a_write_over_an_expired_key_publishes_the_expiry_first(self):
+        client = self.client()
+        client.config_set('notify-keyspace-events', 'Exn')
+        self.addCleanup(client.config_set, 'notify-keyspace-events', '')
+        writes = [('set', '@', 2), ('set', '@', 2, 'nx'), ('incr', '@'), ('rpush', '@', 1), ('mset', '@', 1, 'other', 1), ('copy', 'other', '@')]
+        client.set('other', 1)
+        with client.pubsub() as listener:
+            listener.psubscribe('__keyevent*'), listener.get_message(timeout=10)
+            for number, write in enumerate(writes * 3):
+                key, heard = f'brief{number}'.encode(), []
+                client.set(key, 1, px=1)
+                until(lambda key=key: client.pttl(key) == -2, 10, 'it has expired')
+                client.execute_command(*[key if word == '@' else word for word in write])
+                while heard.count(b'new') < 2:
+                    message = listener.get_message(timeout=10)
+                    if message['data'] == key: heard.append(message['channel'].split(b':')[1])
+                self.assertEqual(heard, [b'new', b'expired', b'new'], write)
+
     def await_blocked(self, count): until(lambda: self.client().info('clients')['blocked_clients'] >= count, 10, 'they wait')
 
     def test_clients_that_wait_on_several_slots_are_served_in_their_order(self):

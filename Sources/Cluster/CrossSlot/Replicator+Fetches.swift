@@ -75,7 +75,7 @@ extension Replicator {
         // It is not left out, since whoever replaces it has to free its pages.
         if let flushed = entry, verifiedFlush(of: replica)?.hides(name, flushed, in: replica.slot) == true {
             let longAgo: Timestamp = Timestamp(milliseconds: 1)
-            entry = Entry(flushed.content, version: flushed.version, timestamp: flushed.timestamp, expiry: longAgo)
+            entry = Entry(flushed.content, version: .zero, timestamp: flushed.timestamp, expiry: longAgo)
         }
         let isLive: Bool = entry?.isExpired(at: wallTime) == false
         _ = noteRead(name, in: replica.slot, found: isLive ? entry : nil)

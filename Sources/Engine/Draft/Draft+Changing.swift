@@ -54,6 +54,9 @@ extension Draft {
     }
 
     package func note(_ kind: KeyEvent.Kind, of entry: DraftEntry) {
+        guard events != nil else { return }
+        // The new key replaces an expired one, which the expirer will never find.
+        if kind == .new, exchange(&entry.cell.pointee.owesExpiredEvent, with: false) { note(.expired, of: entry) }
         events?.append(NameEvent(kind: kind, name: Array(entry.name)))
     }
 

@@ -178,7 +178,11 @@ package final class Draft {
         entry.cell.pointee.timestamp = timestamp
         entry.cell.pointee.pagesBefore = entry.head?.id
         if let time = entry.fieldExpiry { entry.cell.pointee.timerBefore = time.milliseconds }
-        if let expiry = entry.expiry, expiry <= now { entry.cell.pointee.state = DraftEntry.State(kind: .nothing) }
+        if let expiry = entry.expiry, expiry <= now {
+            entry.cell.pointee.state = DraftEntry.State(kind: .nothing)
+            // A key that was flushed did not expire. One that a cross-slot transaction has fetched has version zero then.
+            entry.cell.pointee.owesExpiredEvent = version != .zero && version >= flushVersion
+        }
         if version < flushVersion { hideIfKey(entry) }
     }
 

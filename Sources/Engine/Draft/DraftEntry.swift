@@ -39,6 +39,8 @@ package struct DraftEntry: Equatable {
         /// Also of what has expired.
         var pagesBefore: CollectionID?
         var wasRead = false
+        /// True if the slot's entry has expired, and no event has said so yet.
+        var owesExpiredEvent: Bool = false
         /// Also of what has expired: the time of its `FieldTimer` in milliseconds, or 0 if it has none.
         var timerBefore: UInt64 = 0
     }

@@ -24,7 +24,11 @@ extension Replicator {
     /// The events of a bare SET that is about to be done.
     func eventsOfSet(_ key: UnsafeRawBufferPointer, in replica: Replica) -> [NameEvent] {
         let set: NameEvent = NameEvent(kind: .set, name: Array(key))
-        return latestEntry(set.name, of: replica) == nil ? [NameEvent(kind: .new, name: set.name), set] : [set]
+        let new: NameEvent = NameEvent(kind: .new, name: set.name)
+        guard let old = latestEntryOrExpired(set.name, of: replica),
+            latestFlush(of: replica)?.hides(set.name, old, in: replica.slot) != true
+        else { return [new, set] }
+        return old.isExpired(at: wallTime) ? [NameEvent(kind: .expired, name: set.name), new, set] : [set]
     }
 
     func noteExpiry(of name: [UInt8], _ version: Version, in replica: Replica) {
