@@ -4,6 +4,15 @@ import TorcModel
 
 /// The two-phase commit of a run that has missed nothing.
 extension CrossSlotDriver {
+    /// What the steps after the vote need of a plan. The effects of the other slots are freed one by one, as they are prepared.
+    private struct Decision {
+        let answers: [WriteAnswer]
+        var effectsOfHome: SlotEffects = SlotEffects()
+        /// The prepared slots beside the home, in their order.
+        var others: [SlotLock.ID] = []
+        var stagedSlots: [Slot] = []
+    }
+
     /// A longer answer is not kept for a client that sends its request again.
     private static let keptAnswerBytesMax: Int = 1 << 20
 
@@ -17,9 +26,13 @@ extension CrossSlotDriver {
         let homeLock: SlotLock.ID? = home.flatMap(lock)
         if home != nil { coordinator.lockWatch.forgetFinished() }
         let steps: StepSender = StepSender(coordinator)
+        var decision: Decision = Decision(answers: plan.answers)
+        if let effects = home.flatMap({ plan.effects[$0]?.first }) { decision.effectsOfHome = effects }
         for (slot, item) in held.sorted(by: { $0.key > $1.key }) {
             if let pieces = plan.effects[slot], let homeLock, slot != home || pieces[0].isStaged {
                 held[slot]?.mayBePrepared = true
+                if slot != home { decision.others.append(SlotLock.ID(slot: slot, version: item.ticket)) }
+                if pieces[0].isStaged { decision.stagedSlots.append(slot) }
                 for piece in pieces {
                     let bytes: Int = piece.changes.reduce(0) { $0 + $1.bytes }
                     steps.add(.crossSlot(.prepare(item.ticket, home: homeLock, piece)), to: slot, bytes: bytes) { [self] in
@@ -33,22 +46,23 @@ extension CrossSlotDriver {
                 }
             }
         }
-        steps.run { [self] in
+        decision.others.reverse()
+        steps.run { [self, decision] in
             guard failure == nil else { return abandonAttempt() }
-            guard let homeLock else { return succeed(with: plan.answers, at: replicator.wallTime) }
-            decide(plan, at: homeLock)
+            guard let homeLock else { return succeed(with: decision.answers, at: replicator.wallTime) }
+            decide(decision, at: homeLock)
         }
     }
 
     private func lock(in slot: Slot) -> SlotLock.ID? { held[slot].map { SlotLock.ID(slot: slot, version: $0.ticket) } }
 
-    private func decide(_ plan: CrossSlotRun.Plan, at home: SlotLock.ID) {
-        var effects: SlotEffects = plan.effects[home.slot]?.first ?? SlotEffects()
+    private func decide(_ decision: Decision, at home: SlotLock.ID) {
+        var effects: SlotEffects = decision.effectsOfHome
         if effects.isStaged { (effects.changes, effects.events, effects.needsRoom) = ([], [], false) }
-        let others: [SlotLock.ID] = plan.effects.keys.sorted().filter { $0 != home.slot }.compactMap(lock)
-        let record: [UInt8]? = name.map { _ in Self.record(of: plan.answers[0], ticket: home.version) }
+        let record: [UInt8]? = name.map { _ in Self.record(of: decision.answers[0], ticket: home.version) }
         coordinator.ask(
-            .crossSlot(.decide(home.version, effects, others: others, reply: record)), of: [], in: home.slot, consistency: level,
+            .crossSlot(.decide(home.version, effects, others: decision.others, reply: record)), of: [], in: home.slot,
+            consistency: level,
             as: name.map(Self.nameOfDecision)
         ) { [self] outcome in
             switch outcome {
@@ -56,7 +70,7 @@ extension CrossSlotDriver {
                 endAsBefore(kept, version, timestamp, home: home)
             case .written(let version, let timestamp, _):
                 positions[home.slot] = version
-                announce(home, decidedAt: timestamp, to: others, plan)
+                announce(decision, of: home, decidedAt: timestamp)
                 releaseFollowers()
             case .unknown: leaveToHome(home, with: outcome)
             default:
@@ -68,24 +82,23 @@ extension CrossSlotDriver {
 
     /// The client is answered once the other slots have their effects, so that copies and counts of keys show them too. If one cannot
     /// be reached, its lock keeps readers out until it can.
-    private func announce(_ home: SlotLock.ID, decidedAt time: Timestamp, to others: [SlotLock.ID], _ plan: CrossSlotRun.Plan) {
-        for lock in others + [home] { held[lock.slot] = nil }
+    private func announce(_ decision: Decision, of home: SlotLock.ID, decidedAt time: Timestamp) {
+        for lock in decision.others { held[lock.slot] = nil }
+        held[home.slot] = nil
         var doubt: String?
-        StepSender(coordinator, consistency: level).announce(home, to: others) { [self] slot, outcome in
+        StepSender(coordinator, consistency: level).announce(home, to: decision.others) { [self] slot, outcome in
             if case .written(let version, _, _) = outcome { positions[slot] = version }
             if level == .all, outcome.unavailability != nil { doubt = "not every member of slot \(slot) has the transaction" }
         } then: { [self] _ in
             if let doubt { return end(with: .unknown(doubt)) }
-            awaitStaged((others + [home]).filter { plan.effects[$0.slot]?.first?.isStaged == true }) {
-                self.succeed(with: plan.answers, at: time)
-            }
+            awaitStaged(decision.stagedSlots) { self.succeed(with: decision.answers, at: time) }
         }
     }
 
     /// A read of the slot is held until its staged effects are applied.
-    private func awaitStaged(_ locks: [SlotLock.ID], then goOn: @escaping () -> Void) {
+    private func awaitStaged(_ slots: [Slot], then goOn: @escaping () -> Void) {
         let steps: StepSender = StepSender(coordinator)
-        for lock in locks { steps.add(.query(.entries([])), to: lock.slot) }
+        for slot in slots { steps.add(.query(.entries([])), to: slot) }
         steps.run(then: goOn)
     }
 

@@ -63,6 +63,7 @@ final class CrossSlotDriver {
             changesMax: replicator.settings.stagedChangesMax)
         settings.trustsGuesses = replicator.has(.commitOnMisses)
         id.attempt += 1
+        dropRun()
         run = CrossSlotRun(
             requests.map(\.operation), firstSlots: requests.map(\.slot), for: id, seed: replicator.random.next(), settings)
         (held, positions, home, failure, attemptedAt) = ([:], [:], nil, nil, replicator.now)
@@ -83,6 +84,10 @@ final class CrossSlotDriver {
         coordinator.crossSlot.isAnyComputing = true
         replicator.locks.pollAt = replicator.now
         pollThread()
+    }
+
+    private func dropRun() {
+        if let old = run.take(), needsThread { DetachedThread.release(old) }
     }
 
     private var interruption: OperationFault? {
@@ -113,7 +118,7 @@ final class CrossSlotDriver {
             }
             steps.run { [self] in if failure == nil { compute() } else { abandonAttempt() } }
         case .ready(let plan):
-            run = nil
+            dropRun()
             coordinator.crossSlot.hotPages.note(plan.hotPages)
             vote(on: plan)
         case .overran:
@@ -218,7 +223,8 @@ final class CrossSlotDriver {
     }
 
     private func finish() {
-        (run, thread, isComputing) = (nil, nil, false)
+        (thread, isComputing) = (nil, false)
+        dropRun()
         letGo()
         releaseFollowers()
     }

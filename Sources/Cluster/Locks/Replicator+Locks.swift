@@ -26,16 +26,19 @@ extension Replicator {
     }
 
     /// After all writes in the log. Nil also if it is corrupt (`hasCorruptEntry`).
-    func lock(of replica: Replica) -> SlotLock? {
+    /// - Parameter withChanges: only whoever commits a transaction needs them, and thousands of locks are watched at a time.
+    func lock(of replica: Replica, withChanges: Bool = false) -> SlotLock? {
         guard hasLock(replica), case let name = SlotLock.name(in: replica.slot), let entry = latestEntry(name, of: replica)
         else { return nil }
-        return decodeLock(entry, isFromTable: replica.log.lastPending(of: name) == nil, of: replica)
+        return decodeLock(entry, isFromTable: replica.log.lastPending(of: name) == nil, withChanges: withChanges, of: replica)
     }
 
-    private func decodeLock(_ entry: Entry, isFromTable: Bool, of replica: Replica) -> SlotLock? {
+    private func decodeLock(_ entry: Entry, isFromTable: Bool, withChanges: Bool, of replica: Replica) -> SlotLock? {
         var reader = ByteReader(entry.value)
         let isIntact = !isFromTable || !SlotLock.name(in: replica.slot).withUnsafeBytes { store.isCorrupt($0, in: replica.slot) }
-        if isIntact, let lock = try? SlotLock(from: &reader), lock.id.slot == replica.slot { return lock }
+        if isIntact, let lock = try? SlotLock(from: &reader, withChanges: withChanges), lock.id.slot == replica.slot {
+            return lock
+        }
         if has(.abortCorruptLocks) {
             let id = SlotLock.ID(slot: replica.slot, version: entry.version)
             return SlotLock(id, home: id, for: .swap(.zero, .zero))
@@ -45,7 +48,7 @@ extension Replicator {
     }
 
     func openLock(_ version: Version, of replica: Replica) -> SlotLock? {
-        lock(of: replica).flatMap { $0.id.version == version && $0.state == .open ? $0 : nil }
+        lock(of: replica, withChanges: true).flatMap { $0.id.version == version && $0.state == .open ? $0 : nil }
     }
 
     /// For every slot once in a second, and where somebody waits.
@@ -219,7 +222,7 @@ extension Replicator {
             return .locked
         }
         let entry = tableEntry(SlotLock.name(in: id.slot), of: replica)
-        if let entry, decodeLock(entry, isFromTable: true, of: replica)?.id == id { return .locked }
+        if let entry, decodeLock(entry, isFromTable: true, withChanges: false, of: replica)?.id == id { return .locked }
         return tableEntry(id.nameOfDecision, of: replica) == nil ? .gone : .decided
     }
 

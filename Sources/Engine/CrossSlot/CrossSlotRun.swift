@@ -51,6 +51,8 @@ package final class CrossSlotRun {
     private let transfer: KeyTransfer?
     private let fetched: FetchedSlots
     private let view: CrossSlotView
+    private var arrived: [(answer: FetchAnswer, fetch: SlotFetch, slot: Slot)] = []
+    private var fetchedBytes: Int = 0
     private var runs: Int = 0
     private var now: Timestamp = Timestamp(milliseconds: 0)
 
@@ -66,18 +68,24 @@ package final class CrossSlotRun {
 
     package var isLarge: Bool {
         if case .procedure(let procedure) = operations[0], procedure.size > Self.bytesOnLoopMax / 4 { return true }
-        return fetched.bytes > Self.bytesOnLoopMax
+        return fetchedBytes > Self.bytesOnLoopMax
     }
 
-    package func add(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) { fetched.add(answer, to: fetch, from: slot) }
+    /// The next run indexes the entries, since a large one does that off the loop.
+    package func add(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) {
+        arrived.append((answer, fetch, slot))
+        fetchedBytes += answer.bytes
+        fetched.shortage = fetched.shortage ?? answer.shortage
+    }
 
     package func advance(with runner: any ProcedureRunner, at time: Timestamp) -> Progress {
         if runs < Self.runsWithFreshTime { now = time }
         runs += 1
+        for (answer, fetch, slot) in exchange(&arrived, with: []) { fetched.add(answer, to: fetch, from: slot) }
         view.begin(at: now, notesEvents: settings.notesEvents)
         defer { view.draft.end() }
         guard !fetched.tickets.isEmpty else { return .needs(declaredKeys(by: runner)) }
-        guard fetched.bytes <= Self.fetchedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
+        guard fetchedBytes <= Self.fetchedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
         var answers: [WriteAnswer] = []
         for operation in operations where answers.last?.isApplied != false { answers.append(compute(operation, with: runner)) }
         guard !isGuess else { return .needs(view.misses) }
@@ -144,6 +152,14 @@ package final class CrossSlotRun {
         let unmet: WriteAnswer? = batch.unmet(procedure.expectations)
         if let answer = unmet ?? (fetched.isWatchBroken ? .aborted(at: 0, .conflict(.nothing)) : nil) { return answer }
         do { return .written(.reply(try runner.run(procedure, on: view))) } catch { return .refused(error) }
+    }
+}
+
+extension FetchAnswer {
+    /// About what its entries take in memory.
+    fileprivate var bytes: Int {
+        func add(_ sum: Int, _ item: Item) -> Int { sum + 64 + item.name.count + (item.entry?.value.count ?? 0) }
+        return items.reduce(walked.reduce(0, add), add)
     }
 }
 

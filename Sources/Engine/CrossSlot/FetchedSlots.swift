@@ -35,8 +35,7 @@ final class FetchedSlots {
     private var collections: [Collection] = []
     private var numbers: [Location: Int] = [:]
     private(set) var tickets: [Slot: Version] = [:]
-    private(set) var bytes: Int = 0
-    private(set) var shortage: String?
+    var shortage: String?
     private(set) var isWatchBroken: Bool = false
     private(set) var cut: UInt64 = 0
 
@@ -68,7 +67,6 @@ final class FetchedSlots {
     func add(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) {
         tickets[slot] = answer.ticket
         cut = max(cut, answer.cut)
-        shortage = shortage ?? answer.shortage
         isWatchBroken = isWatchBroken || answer.isWatchBroken
         for item in answer.items {
             if Space(of: item.name, in: slot) == .pages { add(page: item, from: slot) } else { add(key: item, slot, answer.time) }
@@ -80,7 +78,6 @@ final class FetchedSlots {
             if answer.after == nil, case let number = number(of: id, in: slot) { collections[number].hasAllPages = true }
         case .keys(let prefix):
             listings[prefix, default: Listing()].keys += answer.walked.map(\.name)
-            bytes += answer.walked.reduce(0) { $0 + 64 + $1.name.count }
             if answer.after == nil { listings[prefix]?.completeSlots.insert(slot) }
         }
     }
@@ -93,7 +90,7 @@ final class FetchedSlots {
             let expiry: Timestamp? = entry.isExpired(at: time) ? Timestamp(milliseconds: 1) : entry.expiry
             return Entry(content ?? entry.content, version: entry.version, timestamp: entry.timestamp, expiry: expiry)
         }
-        keep(FetchAnswer.Item(name: key, entry: entry, isElided: item.isElided))
+        items[key] = FetchAnswer.Item(name: key, entry: entry, isElided: item.isElided)
     }
 
     private func add(page item: FetchAnswer.Item, from slot: Slot) {
@@ -101,13 +98,8 @@ final class FetchedSlots {
         let number: Int = number(of: id, in: slot)
         let name: [UInt8] = alias(number).name(ofPage: item.name, in: Self.draftSlot)
         guard items[name] == nil else { return }
-        keep(FetchAnswer.Item(name: name, entry: item.entry))
+        items[name] = FetchAnswer.Item(name: name, entry: item.entry)
         if item.entry != nil { collections[number].pageNames.append(name) }
-    }
-
-    private func keep(_ item: FetchAnswer.Item) {
-        items[item.name] = item
-        bytes += 64 + item.name.count + (item.entry?.value.count ?? 0)
     }
 
     private func alias(_ number: Int) -> CollectionID { CollectionID(version: .zero, number: UInt32(number)) }

@@ -1,5 +1,3 @@
-import Glibc
-
 /// A computation on a thread of its own, which reaches the node's state only through a `Gate`. The loop owns this handle; dropping it
 /// abandons the computation, which then ends by itself and frees its memory off the loop.
 package final class SlicedRun<Result> {
@@ -34,31 +32,5 @@ package final class SlicedRun<Result> {
         let (wasUsed, isDone): (Bool, Bool) = gate.open(for: slice)
         if isDone, let result = box.result.take() { return .finished(result) }
         return wasUsed ? .reading : .computing
-    }
-}
-
-private final class DetachedThread {
-    /// Lua's deepest recursion needs 2 MiB.
-    private static let stackBytes: Int = 8 << 20
-
-    private let body: () -> Void
-
-    private init(_ body: @escaping () -> Void) { self.body = body }
-
-    static func start(_ body: @escaping () -> Void) -> Bool {
-        var (thread, attributes): (pthread_t, pthread_attr_t) = (pthread_t(), pthread_attr_t())
-        pthread_attr_init(&attributes)
-        defer { pthread_attr_destroy(&attributes) }
-        pthread_attr_setstacksize(&attributes, stackBytes)
-        pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
-        let argument: Unmanaged<DetachedThread> = Unmanaged.passRetained(DetachedThread(body))
-        let code: Int32 = pthread_create(
-            &thread, &attributes,
-            { argument in
-                if let argument { Unmanaged<DetachedThread>.fromOpaque(argument).takeRetainedValue().body() }
-                return nil
-            }, argument.toOpaque())
-        if code != 0 { argument.release() }
-        return code == 0
     }
 }

@@ -102,14 +102,20 @@ extension SlotLock: WireFormat {
         writer.write(after)
     }
 
-    package init(from reader: inout ByteReader) throws(DecodeError) {
+    package init(from reader: inout ByteReader) throws(DecodeError) { try self.init(from: &reader, withChanges: true) }
+
+    /// - Parameter withChanges: if false, the changes of an intent read as empty. A lock that holds changes is always open.
+    package init(from reader: inout ByteReader, withChanges: Bool) throws(DecodeError) {
         let (id, home): (ID, ID) = try (reader.read(), reader.read())
         var ahead: ByteReader = reader
         let kind: UInt8 = try ahead.readUInt8()
         let isOfEffects: Bool = (Self.effectsKind...Self.stagedIntentKind).contains(kind)
         if isOfEffects { reader = ahead }
         self.init(id, home: home, for: isOfEffects ? nil : try Relocation(from: &reader))
-        if kind == Self.intentKind { intent = .changes(try reader.readArray(elementBytesMin: 5)) }
+        if kind == Self.intentKind {
+            intent = .changes(withChanges ? try reader.readArray(elementBytesMin: 5) : [])
+            guard withChanges else { return }
+        }
         if kind == Self.stagedIntentKind { intent = .staged }
         guard let state = State(rawValue: try reader.readUInt8()) else { throw .invalid("lock") }
         self.state = state
