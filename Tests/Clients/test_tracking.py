@@ -179,6 +179,32 @@ class Invalidations(Case):
                 while reader.read() is None: pass
             self.assert_drops(reader, writer, told)
 
+    def dropped_in_two_slots(self, reader, writer):
+        markers = [f'{{{tag}}}marker{next(NUMBERS)}' for tag in 'xy']
+        for marker in markers: writer.ask(f'SET {marker} 1')
+        while not set(markers) <= set(reader.dropped): reader.read()
+        dropped, reader.dropped = set(reader.dropped), []
+        return dropped - set(markers)
+
+    def test_noloop_leaves_out_own_writes_across_slots(self):
+        writer = self.client(targets.addresses()[0], 0)
+        for address in targets.addresses():
+            reader = self.client(address, 0, 'CLIENT TRACKING on BCAST NOLOOP PREFIX {x} PREFIX {y}')
+            for line in ('MSET {x}a 1 {y}a 1', 'RENAME {x}a {y}b', 'MOVE {y}b 1', 'DEL {x}a {y}a', 'SELECT 1', 'DEL {y}b'): reader.ask(line)
+            self.assertEqual(self.dropped_in_two_slots(reader, writer), set())
+
+    def test_noloop_tells_of_others_writes_that_share_a_commit(self):
+        address = targets.addresses()[0]
+        writer = self.client(address, 0)
+        readers = [self.client(address, 0, 'CLIENT TRACKING on BCAST NOLOOP PREFIX {x} PREFIX {y}') for _ in range(8)]
+        for _ in range(5):
+            keys = [(f'{{x}}{next(NUMBERS)}', f'{{y}}{next(NUMBERS)}') for _ in readers]
+            for reader, (one, other) in zip(readers, keys, strict=True): reader.send(f'MSET {one} 1 {other} 1')
+            for reader in readers:
+                while reader.read() is None: pass
+            for reader, own in zip(readers, keys, strict=True):
+                self.assertGreaterEqual(self.dropped_in_two_slots(reader, writer), set(itertools.chain(*keys)) - set(own))
+
     def test_redirect_reaches_a_resp2_subscriber_and_reports_its_loss(self):
         address, key = targets.addresses()[1], fresh()
         listener, writer = Link(address), self.client(targets.addresses()[0])

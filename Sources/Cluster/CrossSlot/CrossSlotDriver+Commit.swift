@@ -69,7 +69,7 @@ extension CrossSlotDriver {
             case .written(let version, let timestamp, .reply(let kept)) where kept != record:
                 endAsBefore(kept, version, timestamp, home: home)
             case .written(let version, let timestamp, _):
-                positions[home.slot] = version
+                note(version, in: home.slot)
                 announce(decision, of: home, decidedAt: timestamp)
                 releaseFollowers()
             case .unknown: leaveToHome(home, with: outcome)
@@ -87,12 +87,17 @@ extension CrossSlotDriver {
         held[home.slot] = nil
         var doubt: String?
         StepSender(coordinator, consistency: level).announce(home, to: decision.others) { [self] slot, outcome in
-            if case .written(let version, _, _) = outcome { positions[slot] = version }
+            if case .written(let version, _, _) = outcome { note(version, in: slot) }
             if level == .all, outcome.unavailability != nil { doubt = "not every member of slot \(slot) has the transaction" }
         } then: { [self] _ in
             if let doubt { return end(with: .unknown(doubt)) }
             awaitStaged(decision.stagedSlots) { self.succeed(with: decision.answers, at: time) }
         }
+    }
+
+    private func note(_ version: Version, in slot: Slot) {
+        positions[slot] = version
+        if requests.count == 1 { ownWrites.append(KeyChange.Write(slot: slot, version: version)) }
     }
 
     /// A read of the slot is held until its staged effects are applied.
@@ -107,6 +112,10 @@ extension CrossSlotDriver {
         let outcomes: [Outcome] = zip(requests, answers).map { request, answer in
             if !request.operation.isWrite, case .written(.reply(let reply?)) = answer { return .answer(.reply(reply)) }
             return Outcome(answer, version: positions[request.slot] ?? .zero, timestamp: time)
+        }
+        for request in requests {
+            let reported: KeyChange.Write = KeyChange.Write(slot: request.slot, version: positions[request.slot] ?? .zero)
+            coordinator.replies.noteTransaction(request.token, writes: ownWrites, reported: reported)
         }
         end(with: outcomes)
     }

@@ -24,6 +24,12 @@ package protocol Replies: AnyObject {
 
     /// The next piece of a long reply, in RESP; `complete` brings the last.
     func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> PieceReception
+
+    /// Comes before the outcome of a cross-slot transaction.
+    /// - Parameters:
+    ///   - writes: the log entries that hold its changes and nobody else's.
+    ///   - reported: the entry that its outcome names, which may hold other clients' changes.
+    func noteTransaction(_ token: UInt64, writes: [KeyChange.Write], reported: KeyChange.Write)
 }
 
 package enum PieceReception {
@@ -34,6 +40,8 @@ package enum PieceReception {
 }
 
 extension Replies {
+    package func noteTransaction(_ token: UInt64, writes: [KeyChange.Write], reported: KeyChange.Write) {}
+
     package func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> PieceReception { .withTheLast }
 
     package func answer(_ token: UInt64, _ answer: AnswerView, servedBy server: NodeID) {

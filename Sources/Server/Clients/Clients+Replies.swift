@@ -23,6 +23,11 @@ extension Clients: Replies {
         return conversation.take(piece, ofReplyTo: token.sequence) ? .taken : .unwanted
     }
 
+    func noteTransaction(_ token: UInt64, writes: [KeyChange.Write], reported: KeyChange.Write) {
+        let conversation: RedisConversation? = connection(of: ClientToken(rawValue: token))?.conversation as? RedisConversation
+        conversation?.tracker?.noteTransaction(writes: writes, reported: reported)
+    }
+
     func confirm(_ token: UInt64) {
         let token = ClientToken(rawValue: token)
         connection(of: token)?.confirm(token.sequence)

@@ -31,6 +31,8 @@ final class Tracker {
     private var behindJob: [Invalidation] = []
     private var waitingKeys: Int = 0
     private var ownWrites: (newer: Set<KeyChange.Write>, older: Set<KeyChange.Write>) = ([], [])
+    /// What the outcome of the latest cross-slot transaction names. It does not count as the connection's own by that alone.
+    private var reportedWrite: KeyChange.Write?
 
     init(number: TrackedKeys.Reader, _ conversation: RedisConversation) {
         (self.number, self.conversation) = (number, conversation)
@@ -42,9 +44,21 @@ final class Tracker {
 
     @inline(never)
     func noteOwnWrite(_ write: (slot: Slot, version: Version)?) {
-        guard let write, ignoresOwnWrites else { return }
+        guard let write, ignoresOwnWrites, case let own = KeyChange.Write(slot: write.slot, version: write.version),
+            own != reportedWrite
+        else { return }
+        remember(own)
+    }
+
+    func noteTransaction(writes: [KeyChange.Write], reported: KeyChange.Write) {
+        guard ignoresOwnWrites else { return }
+        reportedWrite = reported
+        writes.forEach(remember)
+    }
+
+    private func remember(_ write: KeyChange.Write) {
         if ownWrites.newer.count >= Self.ownWritesMax { ownWrites = ([], ownWrites.newer) }
-        ownWrites.newer.insert(KeyChange.Write(slot: write.slot, version: write.version))
+        ownWrites.newer.insert(write)
     }
 
     func add(_ invalidation: Invalidation) {
