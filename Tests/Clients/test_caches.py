@@ -115,6 +115,18 @@ class CacheTests(unittest.TestCase):
                 self.assertEqual(client.send([('DEL', f'key{key}') for key in range(40)]), [b':1\r\n'] * 40)
                 until(lambda: client.ask('SET', '{a}new', 1) == OK, 10, 'writes are taken again')
 
+    def test_scripts_across_slots_pass_maxmemory_as_in_redis(self):
+        client, push = self.client(0), "return redis.call('rpush', KEYS[2], 9)"
+        client.insist([('RPUSH', 'from', 1, 2)])
+        self.fill(client, 'key', 40)
+        self.configure(**{'db0.maxmemory': 1})
+        until(lambda: client.send([('SET', 'from', 1, 'NX'), ('SET', 'to', 1, 'XX')]) == [OOM] * 2, 10, 'writes are refused')
+        for script in (push, "#!lua\nredis.call('lpop', KEYS[1]) " + push):
+            self.assertIn(b'OOM command', client.ask('EVAL', script, 2, 'from', 'to'))
+        self.assertEqual(client.ask('MSET', 'from', 1, 'to', 1), OOM)
+        self.assertEqual(client.ask('EVAL', "redis.call('lpop', KEYS[1]) " + push, 2, 'from', 'to'), b':1\r\n')
+        self.assertEqual(client.ask('EVAL', '#!lua flags=allow-oom\n' + push, 2, 'from', 'to'), b':2\r\n')
+
     def test_the_bound_of_the_ring_moves_memory_to_where_it_is_used_and_spares_a_queue(self):
         Client(self.ring.nodes).insist([('FLUSHALL',)])
         self.ring.nodes[0].ask('CONFIG', 'RESETSTAT')

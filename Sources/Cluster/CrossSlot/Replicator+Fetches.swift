@@ -50,7 +50,8 @@ extension Replicator {
     private func read(_ fetch: SlotFetch, of replica: Replica) -> FetchAnswer {
         var answer: FetchAnswer = FetchAnswer(position: replica.log.position, time: wallTime)
         if !takesAtOnce || isAnyDatabaseFull {
-            answer.shortage = shortage(in: replica, for: .set(value: [], ttlMilliseconds: nil)) ?? view.memoryRefusal(in: .zero)
+            answer.shortage = shortage(in: replica, for: .set(value: [], ttlMilliseconds: nil))
+            answer.memoryRefusal = memoryRefusal(in: .zero)
         }
         if !has(.ignoreCuts) { answer.cut = latestCut }
         answer.isWatchBroken = fetch.watches.contains { wasThere($0.key, since: $0.position, in: replica) }

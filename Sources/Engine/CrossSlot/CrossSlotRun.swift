@@ -76,6 +76,7 @@ package final class CrossSlotRun {
         arrived.append((answer, fetch, slot))
         fetchedBytes += answer.bytes
         fetched.shortage = fetched.shortage ?? answer.shortage
+        fetched.memoryRefusal = fetched.memoryRefusal ?? answer.memoryRefusal
     }
 
     package func advance(with runner: any ProcedureRunner, at time: Timestamp) -> Progress {
@@ -105,7 +106,9 @@ package final class CrossSlotRun {
     }
 
     /// Why a slot refuses a whole operation for lack of room, or nil.
-    package var shortage: String? { operations.contains(where: Shortage.memory.forbids) ? fetched.shortage : nil }
+    package var shortage: String? {
+        operations.contains(where: Shortage.memory.forbids) ? fetched.shortage ?? fetched.memoryRefusal : nil
+    }
 
     private var isGuess: Bool {
         settings.trustsGuesses ? view.misses.keys.contains { fetched.tickets[$0] == nil } : !view.misses.isEmpty

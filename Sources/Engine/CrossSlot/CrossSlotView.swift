@@ -159,7 +159,7 @@ package final class CrossSlotView: SlotView {
 
     /// False, so that every command that needs room asks for it.
     package var hasRoom: Bool { false }
-    package func memoryRefusal(in database: Database) -> String? { nil }
+    package func memoryRefusal(in database: Database) -> String? { fetched.memoryRefusal }
 
     package func shortage(for write: Write) -> String? {
         guard write.action != .keep else { return nil }

@@ -36,6 +36,7 @@ final class FetchedSlots {
     private var numbers: [Location: Int] = [:]
     private(set) var tickets: [Slot: Version] = [:]
     var shortage: String?
+    var memoryRefusal: String?
     private(set) var isWatchBroken: Bool = false
     private(set) var cut: UInt64 = 0
 

@@ -135,6 +135,7 @@ extension FetchAnswer: WireFormat {
         writer.write(ticket)
         writer.write(cut)
         writer.write(shortage.map { Array($0.utf8) })
+        writer.write(memoryRefusal.map { Array($0.utf8) })
         writer.write(isWatchBroken)
         writer.write(items)
         writer.write(walked)
@@ -145,6 +146,7 @@ extension FetchAnswer: WireFormat {
         try self.init(position: reader.read(), time: reader.read())
         (ticket, cut) = try (reader.read(), reader.readUInt64())
         shortage = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
+        memoryRefusal = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
         isWatchBroken = try reader.readBool()
         items = try reader.readArray(elementBytesMin: 6)
         walked = try reader.readArray(elementBytesMin: 6)

@@ -20,6 +20,8 @@ package struct FetchAnswer: Equatable, Sendable {
     package var cut: UInt64 = 0
     /// Why the slot takes no more data, or nil.
     package var shortage: String?
+    /// Set if database 0 is over its `maxmemory`, which some scripts may ignore.
+    package var memoryRefusal: String?
     /// True if a watched key came and went.
     package var isWatchBroken: Bool = false
     /// One for each of the first names, as far as the answer has room.
