@@ -102,6 +102,16 @@ class Replies(OnSharedRing):
         keys = [f'key:{n}' for n in range(settings.amount(40_000, 200_000))]
         self.agree(('multi',), ('mset', *[word for key in keys for word in (key, key)]), ('exec',), ('dbsize',), ('mget', *keys[::97]))
 
+    def test_no_reader_sees_a_part_of_a_large_mset_or_del(self):
+        keys = [f'key:{n}' for n in range(20_000)]
+        for database in (0, 1):
+            writer, reader = (self.enterContext(redis.Redis(*targets.addresses()[0], db=database, socket_timeout=120)) for _ in range(2))
+            for command in (('mset', *[word for key in keys for word in (key, 1)]), ('del', *keys)):
+                with concurrent.futures.ThreadPoolExecutor(1) as pool:
+                    write = pool.submit(writer.execute_command, *command)
+                    while not write.done(): self.assertIn(reader.pipeline().exists(*keys[::1000]).execute()[0], (0, 20))
+                    self.assertTrue(write.result())
+
 
 class Behaviour(OnSharedRing):
     def test_watch_notices_changes_in_any_slot_and_keys_that_came_and_went(self):

@@ -99,8 +99,13 @@ class PartialOutage(unittest.TestCase):
             self.assertRegex(pipeline(self.node.address, [line])[0], b'^-TRYAGAIN unavailable: ')
             self.assertEqual(self.value(f'{self.live}whole'), b'0')
 
+    def test_a_write_of_100_000_keys_changes_none_if_one_is_down(self):
+        keys = [self.dead, *(f'{self.live}many{number}' for number in range(99_999))]
+        self.assertRegex(pipeline(self.node.address, ['MSET ' + ' '.join(f'{key} 1' for key in keys)])[0], b'^-TRYAGAIN unavailable: ')
+        self.assertEqual(self.node.ask('EXISTS', *keys[1::1000]), (':', b'0'))
+
     def test_partly_done_writes_say_so(self):
-        keys = [self.dead, *(f'{self.live}part{number}' for number in range(4096))]
+        keys = [self.dead, *(f'{self.live}part{number}' for number in range(100_000))]
         for line, value in (('MSET ' + ' '.join(f'{key} 1' for key in keys), b'1'), ('DEL ' + ' '.join(keys), None)):
             self.assertRegex(pipeline(self.node.address, [line])[0], b'^-UNAVAILABLE .*partly done; outcome unknown\r\n$')
             self.assertEqual(self.value(keys[1]), value)

@@ -40,8 +40,7 @@ package struct ProcedureCall: Equatable, Sendable {
         self.transaction = transaction
         if watched.isEmpty, transaction.items.count(where: \.runsInSlot) == 1,
             let only = transaction.items.first(where: \.runsInSlot), only.database == .zero,
-            let split = try? SplitCommand(only.command, only.info, in: .zero),
-            split.parts.contains(where: { $0.slot != split.parts[0].slot })
+            let split = try? SplitCommand(only.command, only.info, in: .zero), split.spansSlots
         {
             self.split = split
         }

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 
 /// MGET, MSET, DEL and the like, cut into one command for each slot. Each of these is atomic; the whole is not. So one that
-/// writes is sent as a cross-slot transaction instead, where that is possible.
+/// writes is sent whole instead, where that is possible.
 package struct SplitCommand: Equatable, Sendable {
     /// How the replies of the parts make one.
     package enum Merge: Sendable {
@@ -51,6 +51,8 @@ package struct SplitCommand: Equatable, Sendable {
     }
 
     package var keyCount: Int { (command.count - 1) / info.keyStep }
+
+    package var spansSlots: Bool { parts.contains { $0.slot != parts[0].slot } }
 
     /// The bytes of a part's arguments.
     package func size(of part: Part) -> Int { arguments(of: part).reduce(0) { $0 + command.slice($1).count } }

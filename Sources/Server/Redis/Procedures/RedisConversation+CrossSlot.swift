@@ -18,12 +18,25 @@ extension RedisConversation {
     /// False for cluster clients, and while a node of an earlier release is in the ring.
     var hasCrossSlotTransactions: Bool { !clients.redis.redirects && clients.redis.obstacleToLevel(.five) == nil }
 
-    /// Whether an MSET or DEL is sent as a transaction. One of very many keys would hold most slots for seconds, so it stays split,
-    /// as it does in a one-slot database.
-    func mustBeAtomic(_ split: SplitCommand) -> Bool {
-        guard split.info.isWrite, split.database == .zero, split.keyCount <= Limits.batchWritesMax else { return false }
-        let isAtomicAnyway: Bool = split.command.size < Limits.largeValueBytes && clients.redis.writesAtOnce(split)
-        return !isAtomicAnyway && hasCrossSlotTransactions
+    /// An MSET or DEL goes whole, so that it is atomic. Reads go in parts, and so do writes that the ring cannot take whole, or that
+    /// would hold their database for longer than clients wait.
+    func sendAtomicallyIfWrite(_ split: SplitCommand) {
+        let slot: Slot = split.parts[0].slot
+        if !split.info.isWrite || split.keyCount > Limits.atomicKeysMax || isAtomicInParts(split) {
+            send(split, in: nil)
+        } else if split.spansSlots, hasCrossSlotTransactions {
+            send(split.command, split.info, acrossSlotsFrom: slot)
+        } else if !split.spansSlots, clients.redis.obstacleToLevel(.five) == nil {
+            send(split.command, split.info, to: slot)
+        } else {
+            send(split, in: nil)
+        }
+    }
+
+    /// A node that is alone applies all parts of a small command before anything else can happen.
+    private func isAtomicInParts(_ split: SplitCommand) -> Bool {
+        split.keyCount <= Limits.batchWritesMax && split.command.size < Limits.largeValueBytes
+            && clients.redis.writesAtOnce(split)
     }
 
     func send(_ command: RESPCommand, _ info: CommandInfo, acrossSlotsFrom slot: Slot) {
