@@ -33,6 +33,9 @@ extension Replicator {
     /// A backup asks this node. The peers hear of its cut before they confirm the read, so the slot's next leader knows of it too.
     func note(_ cut: Cut) {
         guard cut.number <= max(cuts.latest, wallTime.milliseconds + Self.cutLeadMillisecondsMax) else { return }
+        var cut: Cut = cut
+        // The backup is under way, yet no peer has told of it: they have all restarted, and transactions may have passed it since.
+        if cut.slotsDone > 0, cuts[cut.number] == nil, !has(.reopenForgottenCuts) { cut.slotsDone = Slot.count }
         let isNews: Bool = cuts.note(cut, now: now)
         // A lease would confirm the read before any peer has heard.
         if isNews, leases.isOn { for node in connectedPeers { readRounds.wantWord(of: node) } }

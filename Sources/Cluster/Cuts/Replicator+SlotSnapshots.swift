@@ -55,11 +55,11 @@ extension Replicator {
         snapshot.through == replica.log.commit && replica.holding == .whole && !replica.isUnsound
     }
 
-    /// Nil if the slot has passed the cut, and this node has no snapshot of it.
+    /// Nil if the cut is not open, or if the slot has passed it and this node has no snapshot.
     func state(of replica: Replica, at cut: Cut?) -> SlotState? {
         let table: SlotState = SlotState(version: replica.log.commit, flush: committedFlush(in: replica.slot), snapshot: nil)
         guard let cut else { return table }
-        guard cut.number <= cuts.latest, let mark = committedMark(of: replica) else { return nil }
+        guard cuts[cut.number]?.cut.isClosed == false, let mark = committedMark(of: replica) else { return nil }
         guard mark >= cut.number else { return table }
         if let snapshot = cuts[cut.number]?.snapshots[replica.slot], isCurrent(snapshot, of: replica) {
             return SlotState(version: snapshot.version, flush: snapshot.flush, snapshot: snapshot)

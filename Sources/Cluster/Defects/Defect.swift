@@ -147,6 +147,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case readPastCutMarks = "read-past-cut-marks"
     case keepCutsSecret = "keep-cuts-secret"
     case forgetCutsAtRestart = "forget-cuts-at-restart"
+    case reopenForgottenCuts = "reopen-forgotten-cuts"
 
     // Long commands
     case servePastLongCommands = "serve-past-long-commands"

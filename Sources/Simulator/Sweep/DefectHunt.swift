@@ -13,7 +13,7 @@ package struct DefectHunt: Sendable {
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
-        .keepCutsSecret,
+        .keepCutsSecret, .reopenForgottenCuts,
     ]
 
     package let defect: Defect

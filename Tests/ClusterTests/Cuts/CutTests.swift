@@ -65,15 +65,19 @@ final class CutTests: XCTestCase {
         XCTAssertEqual(values(0, at: cut), ["old"])
     }
 
+    private func restartAll() throws {
+        let hosts = ring.nodes.hosts
+        for host in hosts { ring.nodes.kill(host) }
+        for host in hosts { try ring.nodes.restart(host).node?.replicator.procedures.olderNode = { nil } }
+        ring.nodes.run(for: .seconds(5))
+    }
+
     private func valuesAfterAllHaveRestarted(_ change: (inout ReplicatorSettings) -> Void) throws -> [String]? {
         ring = DatabaseRing(change)
         set("old")
         let cut = openCut()
         XCTAssertEqual(values(1, at: cut), ["old"])
-        let hosts = ring.nodes.hosts
-        for host in hosts { ring.nodes.kill(host) }
-        for host in hosts { try ring.nodes.restart(host).node?.replicator.procedures.olderNode = { nil } }
-        ring.nodes.run(for: .seconds(5))
+        try restartAll()
         set("new")
         return values(0, at: cut)
     }
@@ -82,6 +86,24 @@ final class CutTests: XCTestCase {
         XCTAssertNil(try valuesAfterAllHaveRestarted { _ in })
         #if DEFECTS
             XCTAssertEqual(try valuesAfterAllHaveRestarted { $0.defect = .forgetCutsAtRestart }, ["new"])
+        #endif
+    }
+
+    /// The cut's number lies ahead of the ring's time, as after the clocks have gone back.
+    private func valuesAfterARestartWithEarlierClocks(_ change: (inout ReplicatorSettings) -> Void) throws -> [String]? {
+        ring = DatabaseRing(change)
+        set("old")
+        let (number, order) = (openCut().number + 60_000, [0, 1].sorted { slots[$0] < slots[$1] })
+        XCTAssertEqual(values(order[0], at: Cut(number: number)), ["old"])
+        try restartAll()
+        set("new")
+        return values(order[1], at: Cut(number: number, slotsDone: slots[order[1]].index))
+    }
+
+    func test_cut_thatAllNodesHaveForgotten_isLostWhateverTheClocksSay() throws {
+        XCTAssertNil(try valuesAfterARestartWithEarlierClocks { _ in })
+        #if DEFECTS
+            XCTAssertEqual(try valuesAfterARestartWithEarlierClocks { $0.defect = .reopenForgottenCuts }, ["new"])
         #endif
     }
 
