@@ -25,8 +25,8 @@ struct RoomWatch {
         known[node.number] = node.process.map { Set($0.replicator.nodesWithoutRoom) }
     }
 
-    /// A write of a string always counts, since only the cache's clients change a string's expiry alone. Pops, renames and the end
-    /// of a relocation set entries too, so the others count if they leave more bytes than they found. The slot's own records never do.
+    /// A write of a string always counts, unless its workload also changes expiries or renames. Those, pops and the end of a
+    /// relocation set entries too, so the others count if they leave more bytes than they found. The slot's own records never do.
     private func addsData(_ entry: LogEntry, to replica: Replica, of node: SimulatedNode) -> Bool {
         var growth: Int = 0
         var setsString: Bool = false
@@ -39,7 +39,9 @@ struct RoomWatch {
             // A transaction took its room when it was prepared.
             if space == .lock, new == nil, replica.leadership?.unlockedAt == entry.version { unstages = true }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
-            if new?.isCollection == false, space != .pages, Database(of: name, in: replica.slot) != CacheWorkload.database {
+            if new?.isCollection == false, space != .pages, Database(of: name, in: replica.slot) != CacheWorkload.database,
+                new?.value != CollectionWorkload.stringValue
+            {
                 setsString = true
             }
             if new == nil, space == .staged { unstages = true }

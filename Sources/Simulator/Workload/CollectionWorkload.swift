@@ -6,6 +6,8 @@ import TorcModel
 /// Queues: a job is pushed only when the one before it is gone, so a waiter that is not woken stays beside its job to the end. Hashes: all
 /// fields are set to one value in one command, so a reply of two moments shows two values.
 final class CollectionWorkload {
+    /// What replaces a hash now and then. PEXPIRE and RENAME may meet it.
+    static let stringValue: [UInt8] = [1]
     private static let fields = 40
     private static let queues = ["q0", "q1"]
     private static let hashes = ["h0", "h1", "h2"]
@@ -87,7 +89,7 @@ final class CollectionWorkload {
         case 4:
             let name = database.name(of: Array(key.utf8))
             return clients.send(pause: .milliseconds(200)) {
-                _ = $0.take(.set(value: [1], ttlMilliseconds: nil), name, .quorum, token: $1)
+                _ = $0.take(.set(value: Self.stringValue, ttlMilliseconds: nil), name, .quorum, token: $1)
             } hear: {
                 [unowned self] _ in
                 ask(["del", key]) { [unowned self] _ in changeHash() }
