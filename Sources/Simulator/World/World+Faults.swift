@@ -9,11 +9,12 @@ extension World {
         switch fault {
         // Who could tell a node that its disk is old must live to say so.
         case .crash, .power, .powerAll, .wipe: if !isOldDiskOnTrial { performOnProcess(fault) }
+        case .stop: if !isOldDiskOnTrial { performOnRing(fault) }
         case .restart, .restartAll, .renew, .move, .pause: performOnProcess(fault)
         case .backUp, .putBack, .clone: performOnFolder(fault)
         case .clog, .unclog, .isolate, .split, .healAll, .breakConnection, .slowWay: performOnNetwork(fault)
         case .jumpClock, .missetClock, .drift, .stallDisk, .failDisk, .fillDisk, .rot: performOnMachine(fault)
-        case .join, .leave, .stop, .forget, .replicas, .pin: performOnRing(fault)
+        case .join, .leave, .forget, .replicas, .pin: performOnRing(fault)
         case .maim(let slot, let first, let by): maim(slot, from: first, by: by)
         }
     }
