@@ -1,7 +1,9 @@
 """The speed of cross-slot transactions in database 0, beside the same work in database 1: scripts/measure-cross-slot runs this."""
 import argparse
+import concurrent.futures
 import contextlib
 import dataclasses
+import itertools
 import os
 import signal
 import statistics
@@ -9,7 +11,8 @@ import time
 import types
 
 import processes
-from caches.client import reference_ring
+from caches.client import OK, Client, reference_ring
+from wire import Errand, encode, exchange
 
 from . import library
 from .application import Application
@@ -23,6 +26,8 @@ LOADS = [('MSET of 10 random keys', MSET, 1, 1, 600), ('MSET of 10 random keys',
          ('a script on 3 hot keys', HOT, 1, 1, 600), ('a script on 3 hot keys', HOT, 50, 1, 8000),
          ('LPUSH to random lists, pipeline 16', ['LPUSH', 'list:__rand_int__', 'v' * 100], 50, 16, 50_000)]
 QUEUE_SECONDS = 4
+# The last is too large to be atomic.
+KEY_COUNTS = [1_000, 10_000, 100_000, 100_001]
 
 
 def benchmark(ring, entry, database, command, connections, pipeline, count):
@@ -44,6 +49,23 @@ def jobs_per_second(entry, database, item):
         before, began = len(application.ran.events()), time.monotonic()
         time.sleep(QUEUE_SECONDS)
         return [(len(application.ran.events()) - before) / (time.monotonic() - began)]
+
+
+def large_mset(ring, entry, database, count):
+    """Its seconds, and the longest wait of another client that reads random keys of that database meanwhile."""
+    request = encode([b'MSET', *[word for number in range(count) for word in (b'key:%d' % number, b'v' * 100)]])
+    writer, reader = (Client([node], database) for node in (entry, ring.nodes[-1]))
+    writer.insist([('FLUSHDB',)]), reader.insist([('PING',)])
+    with contextlib.closing(writer), contextlib.closing(reader), concurrent.futures.ThreadPoolExecutor(1) as pool:
+        began, longest = time.monotonic(), 0
+        write = pool.submit(lambda: (exchange([Errand(writer.link, [request], 1)], 120)[0], time.monotonic() - began))
+        for number in itertools.takewhile(lambda _: not write.done(), itertools.count()):
+            asked = time.monotonic()
+            reader.insist([('GET', f'other:{number}')])
+            longest = max(longest, time.monotonic() - asked)
+        replies, seconds = write.result()
+    if replies != [OK]: raise RuntimeError(replies)
+    return seconds, longest
 
 
 def medians(runs, measure):
@@ -68,6 +90,10 @@ def main():
         for item in (item for item in library.ALL if item.name in ('Celery', 'RQ', 'BullMQ')):
             (ours,), (theirs,) = medians(options.runs, lambda database, item=item: jobs_per_second(entry, database, item))
             print(f'| {item.name}, jobs that ran | | {ours:,.0f} | | | {theirs:,.0f} | | | {ours / theirs:.2f} |', flush=True)
+        print('\n| keys of one MSET | database 0: time | others wait | database 1: time | others wait |\n' + '|---' * 5 + '|')
+        for count in KEY_COUNTS:
+            sides = medians(options.runs, lambda database, count=count: large_mset(ring, entry, database, count))
+            print('|', ' | '.join([f'{count:,}', *(f'{seconds:.2f} s' for side in sides for seconds in side)]), '|', flush=True)
 
 
 if __name__ == '__main__': main()
