@@ -65,5 +65,6 @@ struct Cuts {
         }
     }
 
-    func hasSnapshot(of slot: Slot) -> Bool { isAnyOpen && known.contains { $0.snapshots[slot] != nil } }
+    /// Those of a closed cut stay until the next tick, but nobody reads them.
+    func hasSnapshot(of slot: Slot) -> Bool { isAnyOpen && known.contains { !$0.cut.isClosed && $0.snapshots[slot] != nil } }
 }
