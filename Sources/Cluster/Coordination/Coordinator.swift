@@ -399,7 +399,9 @@ package final class Coordinator {
         let numbers = inFlight.numbers { $0.target == node }
         for number in numbers {
             inFlight[number]?.noteLoss()
-            if replicator.has(.interruptUnasked), inFlight[number]?.operation == .procedure(.inquiry) {
+            if replicator.has(.interruptUnasked), case .procedure(let procedure) = inFlight[number]?.operation,
+                procedure.isInquiry, procedure.isWrite
+            {
                 finish(number, with: .refused(.interrupted), servedBy: node)
             }
         }

@@ -128,8 +128,8 @@ final class RequestInFlight {
     func noteLoss() {
         guard case .submitted(let key, .procedure(var procedure)) = contents, !procedure.isInquiry else { return }
         procedure.lossesMax -= min(procedure.lossesMax, 1)
-        var inquiry = Procedure.inquiry
-        inquiry.isWrite = isWrite
+        // A blocking command that turns out to have found nothing goes on waiting with this database and protocol.
+        let inquiry: Procedure = .inquiry(in: procedure.database, procedure.version, isWrite: isWrite)
         contents = .submitted(key, .procedure(procedure.lossesMax > 0 ? procedure : inquiry))
     }
 

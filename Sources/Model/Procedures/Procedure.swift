@@ -65,7 +65,9 @@ package struct Procedure: Equatable, Sendable {
 
     /// Sent under the request id of one that is run no more. It gets that one's answer, or sees to it that there never is another than
     /// `OperationFault.interrupted`.
-    package static var inquiry: Procedure { Procedure([], in: .zero, .two, isWrite: true) }
+    package static func inquiry(in database: Database = .zero, _ version: RESPVersion = .two, isWrite: Bool = true) -> Procedure {
+        Procedure([], in: database, version, isWrite: isWrite)
+    }
 
     package var isInquiry: Bool { commands.isEmpty }
 

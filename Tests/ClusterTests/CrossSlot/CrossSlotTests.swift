@@ -132,7 +132,7 @@ final class CrossSlotTests: XCTestCase {
             return ring.wait { host.answers[token] }
         }
         XCTAssertEqual(DatabaseRing.text(of: submit(ring.commands("incr {db1}a;incr {db2}b", in: .zero), token: 1)), ":1 :1")
-        XCTAssertNotNil(submit(.procedure(.inquiry), token: 2)?.unavailability)
+        XCTAssertNotNil(submit(.procedure(.inquiry()), token: 2)?.unavailability)
     }
 
     func test_request_behindABriefTransactionThatIsStuck_isRefusedByItsDeadline() {

@@ -35,7 +35,7 @@ final class SweepTests: XCTestCase {
     func test_seedsThatFoundFaults_holdEveryLaw() {
         for seed: UInt64 in [
             207_471, 207_665, 238_347, 243_974, 257_019, 400_007, 402_097, 115_615_077_921, 445_249_537_622, 887_191_907_094,
-            801_914_142_158,
+            801_914_142_158, 700_215, 55_500_000_469, 55_500_000_643,
         ] {
             report(sweep(seed..<(seed + 1)))
         }

@@ -69,8 +69,8 @@ final class ColdReadTests: XCTestCase {
         let epoch = replicator.replica(slot).epoch
         let request = ForwardedRequest(
             number: 0, request: RequestID(origin: 1, number: 1), slot: slot, epoch: epoch, firstEpoch: epoch, isResend: false,
-            consistency: .quorum, key: [], operation: .procedure(.inquiry))
-        leadership.longCommand = LongCommand(.inquiry, for: request, from: .coordinator, now: replicator.now)
+            consistency: .quorum, key: [], operation: .procedure(.inquiry()))
+        leadership.longCommand = LongCommand(.inquiry(), for: request, from: .coordinator, now: replicator.now)
         stallLeader(for: .seconds(3))
         leader.receive { [cold, slot = slot!] in
             $0.coordinator.submit(
