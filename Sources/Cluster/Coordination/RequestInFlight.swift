@@ -128,7 +128,7 @@ final class RequestInFlight {
     func noteLoss() {
         guard case .submitted(let key, .procedure(var procedure)) = contents, !procedure.isInquiry else { return }
         procedure.lossesMax -= min(procedure.lossesMax, 1)
-        // A blocking command that turns out to have found nothing goes on waiting with this database and protocol.
+        // If the answer tells a blocking command to wait, its next tries use the inquiry's database and RESP version.
         let inquiry: Procedure = .inquiry(in: procedure.database, procedure.version, isWrite: isWrite)
         contents = .submitted(key, .procedure(procedure.lossesMax > 0 ? procedure : inquiry))
     }

@@ -40,7 +40,7 @@ final class CrossSlotDriver {
     var held: [Slot: HeldSlot] = [:]
     var positions: [Slot: Version] = [:]
     var home: Slot?
-    /// The entries that have applied its effects, unless several clients share them.
+    /// The log entries that applied the transaction, for NOLOOP. Empty if several clients share them.
     var ownWrites: [KeyChange.Write] = []
     /// Why the attempt will not be committed.
     private(set) var failure: Outcome?

@@ -65,6 +65,6 @@ struct Cuts {
         }
     }
 
-    /// Those of a closed cut stay until the next tick, but nobody reads them.
+    /// Ignores the snapshots of closed cuts, which the next tick frees.
     func hasSnapshot(of slot: Slot) -> Bool { isAnyOpen && known.contains { !$0.cut.isClosed && $0.snapshots[slot] != nil } }
 }

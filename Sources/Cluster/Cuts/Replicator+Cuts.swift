@@ -34,7 +34,7 @@ extension Replicator {
     func note(_ cut: Cut) {
         guard cut.number <= max(cuts.latest, wallTime.milliseconds + Self.cutLeadMillisecondsMax) else { return }
         var cut: Cut = cut
-        // The backup is under way, yet no peer has told of it: they have all restarted, and transactions may have passed it since.
+        // An unknown cut in mid-backup means that all peers have restarted. Transactions may have ignored it since, so close it.
         if cut.slotsDone > 0, cuts[cut.number] == nil, !has(.reopenForgottenCuts) { cut.slotsDone = Slot.count }
         let isNews: Bool = cuts.note(cut, now: now)
         // A lease would confirm the read before any peer has heard.

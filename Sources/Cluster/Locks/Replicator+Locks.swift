@@ -26,7 +26,7 @@ extension Replicator {
     }
 
     /// After all writes in the log. Nil also if it is corrupt (`hasCorruptEntry`).
-    /// - Parameter withChanges: only whoever commits a transaction needs them, and thousands of locks are watched at a time.
+    /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
     func lock(of replica: Replica, withChanges: Bool = false) -> SlotLock? {
         guard hasLock(replica), case let name = SlotLock.name(in: replica.slot), let entry = latestEntry(name, of: replica)
         else { return nil }

@@ -71,7 +71,7 @@ package final class CrossSlotRun {
         return fetchedBytes > Self.bytesOnLoopMax
     }
 
-    /// The next run indexes the entries, since a large one does that off the loop.
+    /// Only queues the answer. `advance` indexes its entries, which a large transaction does off the loop.
     package func add(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) {
         arrived.append((answer, fetch, slot))
         fetchedBytes += answer.bytes

@@ -180,7 +180,7 @@ package final class Draft {
         if let time = entry.fieldExpiry { entry.cell.pointee.timerBefore = time.milliseconds }
         if let expiry = entry.expiry, expiry <= now {
             entry.cell.pointee.state = DraftEntry.State(kind: .nothing)
-            // A key that was flushed did not expire. One that a cross-slot transaction has fetched has version zero then.
+            // Flushed keys get no `expired` event. A cross-slot fetch marks them with version zero.
             entry.cell.pointee.owesExpiredEvent = version != .zero && version >= flushVersion
         }
         if version < flushVersion { hideIfKey(entry) }

@@ -74,7 +74,7 @@ extension Coordinator {
     func sendDueSequels() {
         for _ in 0..<min(sequels.woken.count, Self.sendsPerTurnMax) {
             guard let item = sequels.woken.popFirst() else { break }
-            // A try across slots takes several steps, so the command keeps its places until that has ended.
+            // A cross-slot try takes several steps, so the command stays in its wait queues until the try has ended.
             if item.procedure.spansSlots, !item.isOver {
                 send(item)
                 continue
@@ -146,7 +146,7 @@ extension Coordinator {
         return members.count(where: replicator.isReachable) > members.count / 2
     }
 
-    /// - Parameter afterTry: places that were kept during the try are renewed, so that they can be woken again.
+    /// - Parameter afterTry: if true, waiters that stayed queued during the try are sent again, so that they can be woken again.
     private func leaveWithPrimary(_ item: Sequels.Item, afterTry: Bool = false) {
         guard let lines = item.lines else { return }
         for post in item.posts {

@@ -18,7 +18,7 @@ final class WaiterTable {
         let lines: [Wait.Line]
         let procedure: Procedure
         var isWoken = false
-        /// Orders waiters with the same `since`. The tries of commands across slots log nothing, so they often have.
+        /// Breaks ties in `since`. Ties are common, because a cross-slot try that finds nothing writes no log entry.
         fileprivate var arrival: UInt64 = 0
 
         init(_ id: ID, in slot: Slot, since: Version, _ lines: [Wait.Line], _ procedure: Procedure) {

@@ -31,7 +31,7 @@ final class Tracker {
     private var behindJob: [Invalidation] = []
     private var waitingKeys: Int = 0
     private var ownWrites: (newer: Set<KeyChange.Write>, older: Set<KeyChange.Write>) = ([], [])
-    /// What the outcome of the latest cross-slot transaction names. It does not count as the connection's own by that alone.
+    /// The log entry in the latest cross-slot outcome. It may hold other clients' changes, so `noteOwnWrite` skips it.
     private var reportedWrite: KeyChange.Write?
 
     init(number: TrackedKeys.Reader, _ conversation: RedisConversation) {
