@@ -12,6 +12,8 @@ final class ImportCommand {
     let loop: Loop
     let loader: KeyLoader
     var progress: ProgressLine = ProgressLine()
+    /// Runs between the records of a snapshot, to keep a replication stream flowing.
+    var upkeep: () throws(BackupError) -> Void = {}
     private let ring: RingServer
 
     static func run(_ options: ImportOptions, _ place: RingPlace, printer: Printer, printsJSON: Bool) throws(BackupError)
@@ -37,6 +39,7 @@ final class ImportCommand {
             return try options.verifies ? verify(snapshot, tolerance: 0) : load(snapshot)
         case .server(let url):
             let source: SourceServer = try SourceServer(url, options, on: loop)
+            if let warning = source.warning { printer.error(warning) }
             if options.verifies { return try verify(ScannedSnapshot(source: source), tolerance: source.hasExpireTime ? 0 : 20) }
             return try options.scans ? load(ScannedSnapshot(source: source)) : replicate(source)
         }
@@ -51,41 +54,15 @@ final class ImportCommand {
         }
     }
 
-    private func replicate(_ source: SourceServer) throws(BackupError) -> ExitCode {
-        let stream: ReplicationStream = try ReplicationStream(from: source)
-        switch try start(stream) {
-        case .snapshot(let snapshot):
-            if !options.follows { stream.disconnect() }
-            let code: ExitCode = try load(snapshot)
-            return options.follows ? try follow(source, stream, after: snapshot) : code
-        case .continued: throw .refused("\(source.name) sends no snapshot: try -scan")
-        case .denied(let reason):
-            guard !options.follows else {
-                throw .refused(
-                    "\(source.name) denies replication (\(reason)): allow PSYNC and REPLCONF, or stop the writes and import without -follow"
-                )
-            }
-            printer.error("\(source.name) denies replication (\(reason)), so it is scanned. Writes during the scan may be missed")
-            return try load(ScannedSnapshot(source: source))
-        }
-    }
-
-    func start(_ stream: ReplicationStream) throws(BackupError) -> ReplicationStream.Start {
-        progress.show("waiting for the source")
-        defer { progress.end() }
-        return try stream.start { progress.show("receiving the snapshot: \(Amount.bytes(UInt64($0)))") }
-    }
-
-    /// Gives the records of the imported databases to `take`, shows the progress, and lets the loop serve the connections.
+    /// Gives the records of the imported databases to `take`, and shows the progress.
     private func read(_ snapshot: any Snapshot, as step: String, _ take: (RDBRecord) throws(BackupError) -> Void)
         throws(BackupError)
     {
-        var (bytes, count): (UInt64, Int) = (0, 0)
+        var bytes: UInt64 = 0
         progress = ProgressLine(step)
         defer { progress.end() }
         try snapshot.forEach { record, part throws(BackupError) in
-            count += 1
-            if count % 1_024 == 0 { loop.run(atMost: .zero) }
+            try upkeep()
             if case .key(let key) = record {
                 guard loader.databases.includes(key.database) else { return }
                 if case .value(let value) = key.content { bytes += UInt64(key.name.count + value.byteCount) }

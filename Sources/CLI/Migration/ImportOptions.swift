@@ -83,7 +83,8 @@ struct ImportOptions: Equatable {
         }
     }
 
-    func access(to url: SourceURL) throws(TorcError) -> (server: Access, sentinels: Access) {
+    /// - Returns: the logins to try at the server, and that of the Sentinels.
+    func access(to url: SourceURL) throws(TorcError) -> (server: [ClientOptions], sentinels: Access) {
         let tls: TorcTLS? = url.usesTLS ? TorcTLS(caFile: caFile, certificateFile: certificateFile, keyFile: keyFile) : nil
         var password: String? = url.password ?? getenv("TORC_SOURCE_PASSWORD").map { String(cString: $0) }
         var sentinelPassword: String?
@@ -92,7 +93,7 @@ struct ImportOptions: Equatable {
             sentinelPassword = try PasswordSource.file(sentinelPasswordFile, namedBy: "-sentinel-password-file")
         }
         return (
-            try Access(ClientOptions(user: url.user, password: password, tls: tls)),
+            url.logins(password: password).map { ClientOptions(user: $0.user, password: $0.password, tls: tls) },
             try Access(ClientOptions(password: sentinelPassword, tls: tls))
         )
     }

@@ -7,6 +7,36 @@ extension ImportCommand {
     /// How long the source may be away.
     private static let absenceMax: Duration = .seconds(300)
 
+    func replicate(_ source: SourceServer) throws(BackupError) -> ExitCode {
+        let stream: ReplicationStream = try ReplicationStream(from: source)
+        switch try start(stream) {
+        case .snapshot(let snapshot):
+            if !options.follows { stream.disconnect() }
+            var count: Int = 0
+            upkeep = { [loop] in
+                count += 1
+                if count % 1_024 == 0 { loop.run(atMost: .zero) }
+            }
+            let code: ExitCode = try load(snapshot)
+            return options.follows ? try follow(source, stream, after: snapshot) : code
+        case .continued: throw .refused("\(source.name) sends no snapshot: try -scan")
+        case .denied(let reason):
+            guard !options.follows else {
+                throw .refused(
+                    "\(source.name) denies replication (\(reason)): allow PSYNC and REPLCONF, or stop the writes and import without -follow"
+                )
+            }
+            printer.error("\(source.name) denies replication (\(reason)), so it is scanned. Writes during the scan may be missed")
+            return try load(ScannedSnapshot(source: source))
+        }
+    }
+
+    func start(_ stream: ReplicationStream) throws(BackupError) -> ReplicationStream.Start {
+        progress.show("waiting for the source")
+        defer { progress.end() }
+        return try stream.start { progress.show("receiving the snapshot: \(Amount.bytes(UInt64($0)))") }
+    }
+
     func follow(_ source: SourceServer, _ stream: ReplicationStream, after snapshot: FileSnapshot) throws(BackupError) -> ExitCode
     {
         var (follower, lag): (Follower, LagReport) = (Follower(source, stream, loader, after: snapshot), LagReport())

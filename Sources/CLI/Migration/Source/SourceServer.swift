@@ -18,11 +18,14 @@ final class SourceServer: RedisServer {
     private var selected: Int = 0
     /// False before Redis 7.
     private(set) var hasExpireTime: Bool = true
+    /// Why its data may be out of date.
+    private(set) var warning: String?
 
     init(_ url: SourceURL, _ options: ImportOptions, on loop: Loop) throws(BackupError) {
         (self.url, self.loop) = (url, loop)
         do throws(TorcError) {
-            (access, sentinelAccess) = try options.access(to: url)
+            let given: (server: [ClientOptions], sentinels: Access) = try options.access(to: url)
+            (access, sentinelAccess) = (try Access(given.server[given.server.count - 1]), given.sentinels)
         } catch {
             throw .refused(error.message)
         }
@@ -72,6 +75,7 @@ final class SourceServer: RedisServer {
         }
         guard fields["torc_version"] == nil else { throw .refused("\(name) is a node of Torc: use BACKUP and RESTORE") }
         guard fields["loading"] != "1" else { throw .unreachable("\(name) is still loading its data") }
+        if fields["master_link_status"] == "down" { warning = "\(name) has lost its master, so it may lack the latest writes" }
         hasExpireTime = try exchange([RedisRequest("PEXPIRETIME", [])], in: 0).first?.errorText == nil
     }
 

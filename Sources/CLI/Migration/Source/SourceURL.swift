@@ -46,6 +46,12 @@ struct SourceURL: Equatable {
         try takePath(rest.drop { $0 != "/" }.split(separator: "/")[...], hasSentinels: hasSentinels)
     }
 
+    /// The logins to try, in order. In `redis://word@host` the word is a password to redis-cli, and a user name to most libraries.
+    /// - Parameter password: from the URL, a file or the environment.
+    func logins(password: String?) -> [(user: String?, password: String?)] {
+        user != nil && password == nil ? [(nil, user), (user, nil)] : [(user, password)]
+    }
+
     private mutating func takeLogin(_ login: Substring) throws(UsageError) {
         let name: Substring = login.prefix { $0 != ":" }
         if !name.isEmpty { user = try Self.unescaped(name) }
