@@ -25,6 +25,8 @@ package struct PrivateFile: Sendable {
             .map { Array($0.drop(while: isBlank).reversed().drop(while: isBlank).reversed()) }.filter { !$0.isEmpty }
     }
 
+    package func text() throws(Failure) -> String { String(decoding: Self.decode(try content()), as: UTF8.self) }
+
     /// Writes a file that does not exist yet, durably and for its owner alone.
     package func create(_ text: String) throws(Failure) {
         let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -36,6 +38,7 @@ package struct PrivateFile: Sendable {
             defer { unlink(path) }
             throw systemFailure
         }
+        try syncName()
     }
 
     /// After a crash the file has either its old or its new content.
@@ -44,10 +47,20 @@ package struct PrivateFile: Sendable {
         unlink(draft.path)
         try draft.create(text)
         guard rename(draft.path, path) == 0 else { throw systemFailure }
-        let folder = open(path.lastIndex(of: "/").map { String(path[...$0]) } ?? ".", O_RDONLY | O_CLOEXEC)
-        guard folder >= 0 else { throw systemFailure }
-        defer { close(folder) }
-        guard fsync(folder) == 0 else { throw systemFailure }
+        try syncName()
+    }
+
+    /// Syncs the folder that holds the path. Until then, a power failure can undo its creation or a rename to it.
+    package func syncName() throws(Failure) {
+        let parent: String = String(path.reversed().drop { $0 == "/" }.drop { $0 != "/" }.reversed())
+        let folder: Int32 = open(parent.isEmpty ? "." : parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        // A folder may allow writing but not reading.
+        if folder < 0, errno == EACCES { return sync() }
+        defer { if folder >= 0 { close(folder) } }
+        // Some network file systems cannot sync folders, and answer EINVAL.
+        guard folder >= 0, fsync(folder) == 0 || errno == EINVAL else {
+            throw failure("cannot sync its folder: \(String(cString: strerror(errno)))")
+        }
     }
 
     private var systemFailure: Failure { failure(String(cString: strerror(errno)).lowercased()) }

@@ -1,4 +1,5 @@
 import Glibc
+import TorcCrypto
 
 /// The bytes of a backup, in a file or a pipe.
 final class BackupFile {
@@ -67,6 +68,7 @@ final class BackupFile {
     func finish() throws(BackupError) {
         guard descriptor != STDOUT_FILENO else { return }
         guard fsync(descriptor) == 0, rename(Self.partial(name), name) == 0 else { throw Self.failure("cannot write \(name)") }
+        do { try PrivateFile(name).syncName() } catch { throw .refused(error.description) }
     }
 
     func discard() { if descriptor != STDOUT_FILENO { unlink(Self.partial(name)) } }

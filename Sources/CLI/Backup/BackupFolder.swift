@@ -21,11 +21,7 @@ struct BackupFolder {
     }
 
     func removeAll(butLatest count: Int) throws(BackupError) {
-        // The new name must be durable before an older backup goes.
-        let folder: Int32 = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        defer { close(folder) }
-        guard fsync(folder) == 0 else { throw BackupFile.failure("cannot sync \(path)") }
-        for name in try olderNames().sorted().dropLast(count - 1) where unlinkat(folder, name, 0) != 0 && errno != ENOENT {
+        for name in try olderNames().sorted().dropLast(count - 1) where unlink("\(path)/\(name)") != 0 && errno != ENOENT {
             throw BackupFile.failure("the backup is in \(newFile), but \(name) cannot be removed")
         }
     }
