@@ -136,7 +136,8 @@ struct Startup {
     func resolve(_ address: NodeAddress, of flag: String) throws(StartError) -> [SocketAddress] {
         switch lookUp(address.host, port: address.port) {
         case .success(let addresses): return AddressBook.sorted(addresses)
-        case .failure(let error): throw StartError("\(flag) \(address): \(error.text)", code: StartError.badUsage)
+        // Not bad usage, even if the name is unknown: a new machine's DNS record may appear later.
+        case .failure(let error): throw StartError("\(flag) \(address): \(error.text)")
         }
     }
 
