@@ -30,7 +30,7 @@ enum Command: Equatable {
     case restore(BackupQuestion)
     case `import`(ImportOptions)
     case export(ExportOptions)
-    case setUp(RingPlan)
+    case setUp(InitOptions)
     case forget(id: String, evenIfAlive: Bool)
     /// - Parameter how: as it was typed, behind `REPAIR`.
     case repair(how: [String])
@@ -137,6 +137,7 @@ enum Command: Equatable {
         A new ring:
         INIT host[:port] …           writes a secret, a password, certificates and the configuration for each machine; -out names the folder
         INIT host … -db0 single      … with database 0 in one slot; -sentinel-name gives the master that Sentinel clients ask for
+        INIT -add host[:port] …      writes the files of further machines into that folder; -ca-key says where ca.key is, -zone gives their zone
 
         The secret that nodes prove to each other:
         SECRET NEW file              writes a new one, for torc-node -secret-file
@@ -226,7 +227,7 @@ extension Command {
         case "RESTORE": self = try BackupQuestion.restore(rest).map(Command.restore) ?? .help(about: "RESTORE")
         case "IMPORT": self = try ImportOptions.read(rest).map(Command.import) ?? .help(about: "IMPORT")
         case "EXPORT": self = try ExportOptions.read(rest).map(Command.export) ?? .help(about: "EXPORT")
-        case "INIT": self = try RingPlan.read(rest).map(Command.setUp) ?? .help(about: "INIT")
+        case "INIT": self = try InitOptions.read(rest).map(Command.setUp) ?? .help(about: "INIT")
         case "SECRET": self = try SecretQuestion.read(rest).map(Command.secret) ?? .help(about: "SECRET")
         case "FORGET": self = try Command.forget(rest)
         case "REPAIR": self = try Command.repair(rest)

@@ -52,7 +52,7 @@ struct Executor {
         case .backup(let question): return transfer { place throws(BackupError) in try BackupCommand.run(question, place) }
         case .restore(let question):
             return transfer { place throws(BackupError) in try RestoreCommand(question, place, only: database).run() }
-        case .setUp(let plan): return InitCommand(plan: plan, printsJSON: printsJSON, printer: printer).run()
+        case .setUp(let options): return InitCommand(options: options, printsJSON: printsJSON, printer: printer).run()
         case .import(let options): return run(options)
         case .export(let options):
             return transfer { place throws(BackupError) in try ExportCommand.run(options, place, only: database) }

@@ -1,9 +1,16 @@
 import CTorcOpenSSL
 
-/// A new certificate and its private key, both in PEM.
+/// A certificate and its private key, both in PEM.
 package struct Certificate {
     package let text: String
     package let key: String
+
+    package init(reading file: PrivateFile, key keyFile: PrivateFile) throws(PrivateFile.Failure) {
+        (text, key) = (try file.text() + "\n", try keyFile.text())
+        guard torc_is_key_of_certificate(key, text) else {
+            throw keyFile.failure("not the private key of \(file.path); both must be in PEM, and not encrypted")
+        }
+    }
 
     package static func authority(named name: String, days: Int) throws(CryptoError) -> Certificate {
         try Certificate(name, hosts: "", days: days, authority: nil)

@@ -5,6 +5,7 @@ import re
 import shutil
 import socket
 import subprocess
+import tomllib
 import unittest
 from pathlib import Path
 
@@ -72,6 +73,30 @@ class PackagingTests(GuardedCase):
         self.assertEqual((row['version'], row['commit'] or 'unknown'), (version, commit))
         self.assertRegex(self.torc(node, 'STATUS'), rf'VERSION +COMMIT\n.* {version} +{row["commit"] or "[?]"}\n')
 
+    def test_a_name_that_does_not_resolve_is_no_usage_error(self):
+        # No name server can be reached from a new network namespace.
+        offline = ['unshare', '--net', *['--map-root-user'] * bool(os.geteuid())]
+        for flag in '-addr', '-sentinel-addr':
+            code, _, errors = run([*offline, os.path.join(settings.binaries, 'torc-node'), '-storage', 'memory', flag, 'node.invalid:8081'], 60)
+            self.assertEqual(code, 1, errors)
+            self.assertIn('cannot resolve node.invalid', errors)
+        for words in ['status'], ['backup', Path(self.folder, 'backup')]:
+            self.torc(None, '-server', 'node.invalid:8081', '-timeout', '1s', *words, starter=offline, code=3)
+
+    def test_each_new_name_is_followed_by_a_sync_of_its_folder(self):
+        node, out, trace = self.node().start('-storage', 'memory').await_ready(), Path(self.folder, 'out'), Path(self.folder, 'trace')
+        out.mkdir()
+        for words in (['backup', out / 'backup'], ['backup', out, '-keep', 1], ['export', out / 'dump.rdb'], ['support', out / 'support'],
+                      ['secret', 'new', out / 'secret'], ['init', 'a', '-out', f'{out}/ring/'], ['init', '-add', 'b', '-out', out / 'ring']):
+            with self.subTest(words):
+                before = set(out.rglob('*'))
+                self.torc(node, *words, starter=['strace', '-y', '-o', trace, '-e', 'trace=/^(rename|mkdir|open|fsync)'])
+                calls, made = trace.read_text().replace('//', '/'), set(out.rglob('*')) - before
+                self.assertTrue(made)
+                for path in made:
+                    naming = re.search(rf'"{re.escape(str(path))}/?".* = \d', calls)
+                    self.assertRegex(calls[naming.end():], rf'fsync\(\d+<{re.escape(str(path.parent))}>\) += 0')
+
     def test_the_health_check_asks_where_the_node_listens(self):
         has_ipv6 = Path('/proc/net/if_inet6').exists() and ' lo\n' in Path('/proc/net/if_inet6').read_text()
         for host in [HOST, '127.0.0.2'] + ['[::1]'] * has_ipv6:
@@ -88,31 +113,70 @@ class PackagingTests(GuardedCase):
 class InitTests(unittest.TestCase):
     def torc(self, *words): return run([os.path.join(settings.binaries, 'torc'), *map(str, words)], 90)
 
-    def test_its_files_make_a_protected_ring_whose_nodes_tell_systemd_when_they_listen(self):
-        out, ports = Path(folder('torc-init.'), 'ring'), free_ports(3)
-        self.assertEqual(self.torc('init', *(f'{HOST}:{port}' for port in ports), '-out', out, '-db0', 'single')[0], 0)
-        self.assertEqual({path.stat().st_mode & 0o077 for path in [out, *out.rglob('*')]}, {0})
-        configuration = out / HOST / 'torc.toml'
-        configuration.write_text(configuration.read_text().replace('/etc/torc', str(out / HOST)))
+    def start(self, machine, name, port):
+        """Returns once the node has told systemd that it listens."""
+        place = Path(folder('torc-init.'))
+        (place / 'torc.toml').write_text((machine / 'torc.toml').read_text().replace('/etc/torc', str(machine)))
         manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
-        manager.bind(str(out / 'notify'))
+        manager.bind(str(place / 'notify'))
         manager.settimeout(60)
-        for number, port in enumerate(ports, 1):
-            node = Server(port)
-            node.launch([os.path.join(settings.binaries, 'torc-node'), '-config', configuration, '-id', f'node{number}', '-storage', 'memory',
-                         '-sentinel-addr', f'{HOST}:0'], out / f'node{number}', {'NOTIFY_SOCKET': str(out / 'notify')})
-            self.addCleanup(node.end)
-            self.assertEqual(manager.recv(100), b'READY=1')
-            socket.create_connection(node.address).close()
+        node = Server(port)
+        node.launch([os.path.join(settings.binaries, 'torc-node'), '-config', 'torc.toml', '-id', name, '-transfer-rate', '0',
+                     '-addr', f'{machine.name}:{port}', '-sentinel-addr', f'{HOST}:0'], place,
+                    {'NOTIFY_SOCKET': str(place / 'notify'), 'TORC_READONLY_PORT': 'auto'})
+        self.addCleanup(node.end)
+        self.assertEqual(manager.recv(100), b'READY=1')
+        socket.create_connection((machine.name, port)).close()
+
+    def test_its_files_make_a_protected_ring_that_a_fourth_machine_joins(self):
+        out, ports = Path(folder('torc-init.'), 'ring'), free_ports(4)
+        self.assertEqual(self.torc('init', *(f'{HOST}:{port}' for port in ports[:3]), '-out', out, '-db0', 'single')[0], 0)
+        for number, port in enumerate(ports[:3], 1): self.start(out / HOST, f'node{number}', port)
         server = ['-server', f'localhost:{ports[0]}', '-tls-ca', out / 'ca.crt']
         login = [*server, '-password-file', out / 'password']
         self.assertEqual(self.torc(*login, 'status', '-wait', 'settled', '-nodes', 3)[0], 0)
         self.assertEqual(self.torc(*login, 'mset', 'a', 1, 'b', 2)[0], 0)
         self.assertEqual(self.torc(*server, 'get', 'a')[0], 2)
+        login[1] = f'127.0.0.2:{ports[3]}'
+        self.assertEqual(self.torc('init', '-add', login[1], '-out', out)[0], 0)
+        self.assertEqual({path.stat().st_mode & 0o077 for path in [out, *out.rglob('*')]}, {0})
+        self.start(out / '127.0.0.2', 'node4', ports[3])
+        code, status, errors = self.torc(*login, '-json', 'status', '-wait', 'settled', '-nodes', 4)
+        self.assertEqual(code, 0, errors)
+        self.assertEqual([node['zone'] for node in json.loads(status)['nodes']], ['machine1'] * 3 + ['machine2'])
+        self.assertEqual(self.torc(*login, 'get', 'b')[1], '2\n')
+
+    def test_added_machines_inherit_edits_and_a_refusal_changes_nothing(self):
+        out = Path(folder('torc-init.'), 'ring')
+
+        def contents(): return {path: path.is_file() and path.read_bytes() for path in out.rglob('*')}
+        self.assertIn('systemctl restart torc', self.torc('init', 'm', 'b', 'c', '-out', out, '-sentinel-name', 'shop')[1])
+        key, first = (out / 'ca.key').rename(out.parent / 'safe.key'), out / 'm' / 'torc.toml'
+        first.write_text("advertise='m:1'\n" + first.read_text().replace('# tls-only', 'tls-only') + '[[databases]]\nnumber = 1\n')
+        for name in 'password', 'sentinel-password': (out / 'm' / name).write_text('plums\n')
+        (out / 'taken').mkdir()
+        before, add = contents(), ['init', '-out', out, '-add']
+        for words, reason in ((['d'], '-ca-key'), (['d', '-ca-key', out / 'b' / 'node.key'], 'not the private key'),
+                              (['B:7000', '-ca-key', key], 'as node2'), (['d:1', 'd:2', '-ca-key', key], 'no zones'),
+                              (['d', 'taken', '-ca-key', key], 'it exists'), (['d', '-db0', 'single'], 'leave out')):
+            with self.subTest(words):
+                code, _, errors = self.torc(*add, *words)
+                self.assertEqual((code, errors.count('\n'), contents()), (2, 1, before))
+                self.assertIn(reason, errors)
+        for words in ['a'], ['e', '-zone', 'rack2']: self.assertEqual(self.torc(*add, *words, '-ca-key', key)[0], 0)
+        self.assertIn('-zone', self.torc(*add, 'f', '-ca-key', key)[2])
+        self.assertLessEqual(before.items(), contents().items())
+        expected = tomllib.loads(first.read_text()) | {'id': 'node5'}
+        del expected['advertise']
+        expected['nodes'] += [{'id': 'node4', 'address': 'a:8081'}, {'id': 'node5', 'address': 'e:8081', 'zone': 'rack2'}]
+        self.assertEqual(tomllib.loads((out / 'e' / 'torc.toml').read_text()), expected)
+        for name in 'password', 'sentinel-password', 'ring.secret', 'ca.crt':
+            self.assertEqual((out / 'e' / name).read_bytes(), before[out / 'm' / name])
 
     def test_bad_arguments_and_a_folder_that_exists_get_one_line_and_nothing_is_written(self):
         parent = Path(folder('torc-init.'))
-        for words in [], ['a', 'a:8081'], ['a,b'], ['../a'], ['0.0.0.0'], ['a:0'], ['a', '-sentinel-name', 'a"b'], ['a', '-out', parent]:
+        for words in ([], ['a', 'a:8081'], ['a,b'], ['../a'], ['0.0.0.0'], ['a:0'], ['a', '-sentinel-name', 'a"b'], ['a', '-out', parent],
+                      ['-add'], ['-add', 'a'], ['-add', 'a', '-out', parent], ['a', '-zone', 'b']):
             with self.subTest(words):
                 code, _, errors = self.torc('init', *words, *['-out', parent / 'ring'] * ('-out' not in words))
                 self.assertEqual((code, errors.count('\n'), list(parent.iterdir())), (2, 1, []))

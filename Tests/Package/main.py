@@ -1,4 +1,4 @@
-"""Runs the commands of docs/install.md on three clean machines, moves a Redis with Sentinel in under load, and upgrades and removes the
+"""Runs the commands of docs/install.md on four clean machines, moves a Redis with Sentinel in under load, and upgrades and removes the
 package. scripts/test-package starts it, in a network namespace of its own, with the folder of a Debian system.
 """
 import contextlib
@@ -70,7 +70,7 @@ def install(machines):
         machine(documented('apt install') + ' --yes')
         assert machine('systemctl is-active torc || true').strip() == 'inactive'
     first = machines[0]
-    assert first('systemctl start torc; torc set a b; torc get a; systemctl stop torc').split() == ['OK', 'b']
+    assert first('systemctl start torc; torc set a b; torc get a').split() == ['OK', 'b']
     exposure = float(re.search(r'level for torc.service: ([\d.]+)', first('systemd-analyze security torc'))[1])
     assert exposure < 2, exposure
     step(f'installed; systemd rates the exposure of the unit {exposure} of 10')
@@ -125,7 +125,8 @@ def watch(machines, login):
         with contextlib.suppress(OSError), opener.open(f'http://{OPERATOR}:9090/api/v1/{path}') as answer: return json.load(answer)['data'][field]
         return []
     until(lambda: len(ask('query?query=torc_ready', 'result')) == 3, 60, 'Prometheus reads all nodes')
-    for rule in ask('rules', 'groups')[0]['rules']: machines[0](f"test -f {rule['annotations']['runbook'].split('#')[0]}")
+    for rule in ask('rules', 'groups')[0]['rules']:
+        if rule['type'] == 'alerting': machines[0](f"test -f {rule['annotations']['runbook'].split('#')[0]}")
     report = machines[0](f"{login}; {documented('systemctl start torc-backup')} || true")
     # The three are containers on one host, which the doctor must notice. Their common disk may be slow.
     assert set(re.findall(r'^(?:WARNING|PROBLEM) +(\w+)', report, re.MULTILINE)) - {'disks'} == {'copies', 'memory'}, report
@@ -144,6 +145,28 @@ def upgrade(machines, login, application):
     application.await_writes()
     machines[0](f"{login}; {documented('torc status')}")
     step('upgraded node by node, and a killed node came back')
+
+
+def add_machine(first, new, login):
+    first(documented('torc init -add'))
+    shutil.copytree(first.path(f'/root/torc-ring/{new.host}'), new.path(f'/root/{new.host}'))
+    new(documented(f'install -g torc -m 640 {new.host}'))
+    new(f"{login}; {documented('torc status -wait settled -nodes 4')}")
+    step('a fourth machine has joined')
+
+
+def outlast_failures(machine):
+    def await_state(unit, state): until(lambda: machine(f'systemctl show --value -p SubState {unit}').strip() == state, 120, f'{unit}: {state}')
+    machine('systemctl start --no-block torc-backup')
+    await_state('torc-backup', 'auto-restart')
+    machine('systemctl stop torc-backup')
+    for setting, cure in (('sentinel-addr = "late.invalid:26379"', 'echo 127.0.0.1 late.invalid >>/etc/hosts'),
+                          ('password-file = "/etc/torc/late"', 'echo plums >/etc/torc/late')):
+        machine(f"echo '{setting}' >>/etc/torc/torc.toml; systemctl restart --no-block torc")
+        await_state('torc', 'auto-restart')
+        machine(cure)
+        await_state('torc', 'running')
+    step('the units retry after a missing ring, name and file')
 
 
 def remove(machine):
@@ -172,14 +195,16 @@ def main(base):
     application.connect([OPERATOR])
     application.start()
     with contextlib.ExitStack() as stack:
-        machines = [stack.enter_context(contextlib.closing(Machine(base, number))) for number in (1, 2, 3)]
+        *machines, fourth = [stack.enter_context(contextlib.closing(Machine(base, number))) for number in (1, 2, 3, 4)]
         try:
-            install(machines)
+            install([*machines, fourth])
+            outlast_failures(fourth)
             check_completions(machines[0])
             login = found_ring(machines)
             move_in(machines[0], login, application, [machine.host for machine in machines])
             watch(machines, login)
             upgrade(machines, login, application)
+            add_machine(machines[0], fourth, login)
             application.is_over.set()
             application.join()
             lost = set(application.acknowledged) - set(map(int, application.client.lrange('numbers', 0, -1)))
@@ -188,7 +213,7 @@ def main(base):
             remove(machines[2])
             share_a_machine(machines[2])
         except Exception:
-            for machine in machines: print(machine('journalctl --no-pager -n 15 -t torc-node -t torc'), file=sys.stderr)
+            for machine in *machines, fourth: print(machine('journalctl --no-pager -n 15 -t torc-node -t torc'), file=sys.stderr)
             raise
 
 

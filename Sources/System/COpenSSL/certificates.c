@@ -1,3 +1,4 @@
+#include <openssl/err.h>
 #include <openssl/pem.h>
 
 #include "internal.h"
@@ -69,4 +70,18 @@ bool torc_issue_certificate(const char *name, const char *hosts, int days, const
     EVP_PKEY_free(key);
     EVP_PKEY_free(issuer_key);
     return is_done;
+}
+
+bool torc_is_key_of_certificate(const char *key_text, const char *certificate_text) {
+    BIO *key_bio = BIO_new_mem_buf(key_text, -1), *certificate_bio = BIO_new_mem_buf(certificate_text, -1);
+    // The empty passphrase keeps OpenSSL from prompting for one.
+    EVP_PKEY *key = key_bio ? PEM_read_bio_PrivateKey(key_bio, NULL, NULL, "") : NULL;
+    X509 *certificate = certificate_bio ? PEM_read_bio_X509(certificate_bio, NULL, NULL, NULL) : NULL;
+    bool is_match = key && certificate && X509_check_private_key(certificate, key) == 1;
+    X509_free(certificate);
+    EVP_PKEY_free(key);
+    BIO_free(certificate_bio);
+    BIO_free(key_bio);
+    ERR_clear_error();
+    return is_match;
 }

@@ -28,6 +28,8 @@ enum { torc_pem_bytes_max = 4096 };
 /// Makes a P-256 key and its certificate, and writes both in PEM to buffers of `torc_pem_bytes_max` bytes.
 /// `authority` is the issuer's certificate followed by its key; NULL makes an authority. `hosts` is as "DNS:a,IP:10.0.0.1".
 bool torc_issue_certificate(const char *name, const char *hosts, int days, const char *authority, char *certificate, char *key);
+/// Both are in PEM. False also if one cannot be read.
+bool torc_is_key_of_certificate(const char *key, const char *certificate);
 
 typedef struct torc_tls_context torc_tls_context;
 
