@@ -3,7 +3,6 @@ import argparse
 import glob
 import os
 import random
-import shutil
 import signal
 import sys
 import time
@@ -34,7 +33,9 @@ class Verdicts(unittest.TestResult):
         self.passed += 1
         self.verdict('passed', test)
 
-    def addSkip(self, test, reason): self.verdict('skipped', test, reason)
+    def addSkip(self, test, reason):
+        super().addSkip(test, reason)
+        self.verdict('skipped', test, reason)
 
     def _failed(self, test, error):
         self.failed += 1
@@ -45,19 +46,6 @@ class Verdicts(unittest.TestResult):
 
     def addSubTest(self, test, subtest, error):
         if error: self._failed(subtest, error)
-
-
-def missing():
-    """What is not there of what is needed."""
-    for tool in ('redis-server', 'redis-cli', 'redis-benchmark'):
-        if not shutil.which(tool): return f'{tool} (Debian packages redis-server and redis-tools)'
-    try:
-        import redis  # noqa: F401
-    except ImportError:
-        return 'redis-py in .build/clients-venv'
-    if settings.target == 'torc' and not os.access(os.path.join(settings.binaries, 'torc-node'), os.X_OK):
-        return f'torc-node in {settings.binaries} (swift build, or -bin DIR)'
-    return None
 
 
 def arguments():
@@ -76,16 +64,17 @@ def main():
     asked = arguments()
     settings.short, settings.binaries, settings.target = asked.short, os.path.abspath(asked.bin), asked.target
     settings.seed = asked.seed if asked.seed is not None else random.SystemRandom().randrange(10 ** 9)
-    if what := missing():
-        print(f'test-clients: {what} is missing: run scripts/setup', file=sys.stderr)
+    if settings.target == 'torc' and not os.access(os.path.join(settings.binaries, 'torc-node'), os.X_OK):
+        print(f'test-clients: there is no torc-node in {settings.binaries}: build it, or give -bin DIR', file=sys.stderr)
         return 2
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP): signal.signal(number, processes.end_by_signal)
     print(f'seed {settings.seed}', flush=True)
     names = [name for name in asked.only.split(',') if name] or MODULES
+    processes.install(*(module for module in MODULES if module in {name.split('.')[0] for name in names}))
     result = Verdicts()
     unittest.defaultTestLoader.loadTestsFromNames(names).run(result)
-    print(f'{result.passed} passed, {result.failed} failed')
-    return 1 if result.failed or not result.testsRun else 0
+    print(f'{result.passed} passed, {result.failed} failed, {len(result.skipped)} skipped')
+    return 1 if result.failed or not (result.testsRun or result.skipped) else 0
 
 
 if __name__ == '__main__':

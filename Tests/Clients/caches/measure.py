@@ -40,7 +40,7 @@ def main():
     options = parser.parse_args()
     if options.minutes <= 0 or options.maxmemory <= 0: parser.error('-minutes and -maxmemory must be above 0')
     if not os.access(os.path.join(options.bin, 'torc-node'), os.X_OK): parser.error(f'there is no torc-node in {options.bin}: give -bin DIR')
-    if options.only != 'proof' and not hits.VALKEY: parser.error('valkey-server is missing: run scripts/setup')
+    if options.only != 'proof' and not hits.VALKEY: parser.error('valkey-server is missing: run scripts/setup valkey')
     for number in (signal.SIGINT, signal.SIGTERM): signal.signal(number, processes.end_by_signal)
     problems = []
     for name, measure in (('hits', measure_hits), ('proof', measure_proof)):
