@@ -40,7 +40,7 @@ enum StatusTable {
         } else {
             lines += WaitingSum.sums(of: status.waiting).map(\.text) + ["STATUS -details shows each with its reason"]
         }
-        if status.waiting.isEmpty { lines.append("nothing waits") }
+        if status.waiting.isEmpty, !status.warnings.contains(where: \.reportsWaiting) { lines.append("nothing waits") }
         return lines
     }
 
@@ -74,4 +74,6 @@ enum StatusTable {
 extension TorcStatus.Warning {
     /// True for the warning that copies are missing because nodes are down.
     var repeatsSummary: Bool { node.isEmpty && text.hasSuffix(" down") }
+    /// True for the warning that requests wait for a held slot.
+    fileprivate var reportsWaiting: Bool { text.split(separator: " ").contains("wait") }
 }

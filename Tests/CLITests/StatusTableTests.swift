@@ -76,6 +76,13 @@ final class StatusTableTests: XCTestCase {
         XCTAssertTrue(StatusTable.lines(of: status).contains("warning: a: its clock is an hour ahead"))
     }
 
+    func test_lines_withAWarningOfAHeldSlot_doNotSayThatNothingWaits() throws {
+        let json =
+            #"{"nodes":[],"warnings":[{"node":"a","warning":"2 requests from b wait in slot 7 for a cross-slot transaction"}]}"#
+        let status = try XCTUnwrap(TorcStatus(json: Array(json.utf8)))
+        XCTAssertFalse(StatusTable.lines(of: status).contains("nothing waits"))
+    }
+
     func test_lines_ofAnEmptyRing_sayThatNothingWaits() throws {
         let status = try XCTUnwrap(TorcStatus(json: Array(#"{"nodes":[]}"#.utf8)))
         XCTAssertEqual(StatusTable.lines(of: status).last, "nothing waits")
