@@ -127,8 +127,9 @@ package final class CrossSlotRun {
         for case .procedure(let procedure) in operations {
             keys += runner.declaredNames(of: procedure) + procedure.expectations.map(\.key)
             if !runner.ignoresValues(procedure) { view.ignoresValues = false }
-            for (item, position) in zip(procedure.expectations, procedure.watchedAt) where item.write.condition == .absent {
-                view.miss(in: Slot(key: item.key)) { $0.watches.append(SlotFetch.Watch(key: item.key, position: position)) }
+            for (item, position) in zip(procedure.expectations, procedure.watchedAt) {
+                let since: Version = if case .version(let version) = item.write.condition { version } else { position }
+                view.miss(in: Slot(key: item.key)) { $0.watches.append(SlotFetch.Watch(key: item.key, position: since)) }
             }
         }
         var seen: Set<[UInt8]> = []
@@ -152,7 +153,8 @@ package final class CrossSlotRun {
             return batch.run(items)
         }
         guard procedure.expectations.allSatisfy({ Self.isFetchable($0.key) }) else { return .refused(.otherSlot) }
-        let unmet: WriteAnswer? = batch.unmet(procedure.expectations)
+        // For a stream, `isWatchBroken` decides.
+        let unmet: WriteAnswer? = batch.unmet(procedure.expectations) { view.draft.outdatedStreamVersion(of: $0) != nil }
         if let answer = unmet ?? (fetched.isWatchBroken ? .aborted(at: 0, .conflict(.nothing)) : nil) { return answer }
         do { return .written(.reply(try runner.run(procedure, on: view))) } catch { return .refused(error) }
     }

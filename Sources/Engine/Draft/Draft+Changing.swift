@@ -50,6 +50,7 @@ extension Draft {
     private func willChange(_ entry: DraftEntry, toCount count: Int) {
         if entry.cell.pointee.savedAt != journal.marks { journal.save(entry) }
         changedBytes += count + (entry.cell.pointee.state.isChanged ? -entry.bytes.count : entry.name.count + 32)
+        entry.cell.pointee.state.isQuiet = isQuiet && (entry.cell.pointee.state.isQuiet || !entry.cell.pointee.state.isChanged)
         entry.cell.pointee.state.isChanged = true
     }
 
@@ -58,6 +59,24 @@ extension Draft {
         // The new key replaces an expired one, which the expirer will never find.
         if kind == .new, exchange(&entry.cell.pointee.owesExpiredEvent, with: false) { note(.expired, of: entry) }
         events?.append(NameEvent(kind: kind, name: Array(entry.name)))
+    }
+
+    // MARK: Quiet changes
+
+    /// Until `endQuietChanges`, changes do not count for WATCH and client-side caching. Only streams may change so.
+    package func beginQuietChanges() { (isQuiet, mayHaveQuietChanges) = (true, true) }
+
+    package func endQuietChanges() { isQuiet = false }
+
+    /// The keys that have changed only quietly, each with the version that it had before.
+    package func forEachQuietChange(_ body: (_ name: UnsafeRawBufferPointer, _ before: Version) -> Void) {
+        forEachChanged { if $0.cell.pointee.state.isQuiet, $0.kind == .collection { body($0.name, $0.cell.pointee.version) } }
+    }
+
+    /// The version at which a stream was watched, if it has a later one now. Only its leader knows whether that aborts the WATCH.
+    package func outdatedStreamVersion(of watch: KeyedWrite) -> Version? {
+        guard case .version(let watched) = watch.write.condition, case let entry = entry(watch.key) else { return nil }
+        return entry.cell.pointee.version > watched && entry.head?.kind == .stream ? watched : nil
     }
 
     // MARK: Taking back

@@ -50,6 +50,8 @@ package final class Draft {
     package var scope: Scope = .slot
     /// True once an entry has read as missing only because it has not been fetched (`CrossSlotView`).
     package var isGuess: Bool = false
+    var isQuiet: Bool = false
+    package internal(set) var mayHaveQuietChanges: Bool = false
 
     package init(read: @escaping (DraftEntry, Draft) -> Void) { self.read = read }
 
@@ -57,7 +59,7 @@ package final class Draft {
         end()
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
-        (flushVersion, scope, isGuess) = (.zero, .slot, false)
+        (flushVersion, scope, isGuess, mayHaveQuietChanges) = (.zero, .slot, false, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }

@@ -23,6 +23,8 @@ package struct DraftEntry: Equatable {
         @usableFromInline var expiry: Timestamp?
         @usableFromInline var kind = Kind.unread
         var isChanged = false
+        /// True if it has changed, and only quietly (`Draft.beginQuietChanges`).
+        var isQuiet: Bool = false
     }
 
     @usableFromInline struct Cell {

@@ -43,9 +43,10 @@ package struct Batch {
     }
 
     /// The answer for the first expectation that is not met.
-    package func unmet(_ expectations: [KeyedWrite]) -> WriteAnswer? {
+    /// - Parameter isExcused: is asked about each one that is not met.
+    package func unmet(_ expectations: [KeyedWrite], isExcused: (KeyedWrite) -> Bool = { _ in false }) -> WriteAnswer? {
         for (index, item) in expectations.enumerated() {
-            if let answer = item.write.rejection(by: draft.entry(item.key), in: draft) {
+            if let answer = item.write.rejection(by: draft.entry(item.key), in: draft), !isExcused(item) {
                 return .aborted(at: UInt32(index), answer)
             }
         }

@@ -13,6 +13,7 @@ extension Replicator {
             if Space(of: name, in: slot) == .flush, committedFlush(in: slot)?.version == version { changes.noteFlush() }
             return
         }
+        guard procedures.quiet.lastChange(of: name, in: slot, before: version) == nil else { return }
         let key: UnsafeRawBufferPointer = UnsafeRawBufferPointer(
             rebasing: name.dropFirst(database == .zero ? 0 : Space.prefixBytes))
         changes.note(key, by: KeyChange.Write(slot: slot, version: version))

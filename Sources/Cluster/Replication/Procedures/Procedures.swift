@@ -15,6 +15,7 @@ package struct Procedures: ~Copyable {
     let waiters = WaiterTable()
     let snapshots = Snapshots()
     var removed = RemovedKeys()
+    var quiet: QuietWrites = QuietWrites()
     /// Where it has had waiters, or has made pages, which no tally counts while they are pending.
     var watched = SlotSet()
     /// Of slots in which writes have waited long.

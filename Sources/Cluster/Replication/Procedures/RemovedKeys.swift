@@ -29,9 +29,12 @@ struct RemovedKeys {
 }
 
 extension Replicator {
-    /// Whether a write behind that version is known to have put something under the name.
+    /// Whether a write behind that version is known to have put something under the name. Quiet writes do not count.
     func wasThere(_ name: [UInt8], since version: Version, in replica: Replica) -> Bool {
         let committed = tableEntry(name, of: replica)?.version ?? procedures.removed.version(of: name, in: replica.slot)
+        let latest: Version = replica.log.lastPending(of: name)?.version ?? committed ?? .zero
+        let lastChange: Version? = name.withUnsafeBytes { procedures.quiet.lastChange(of: $0, in: replica.slot, before: latest) }
+        if let lastChange { return lastChange > version }
         if committed ?? .zero > version { return true }
         return replica.log.lastPending(of: name)?.version ?? .zero > version
             && replica.log.entries(after: max(version, replica.log.commit)).contains { $0.entry(of: name) != nil }

@@ -90,7 +90,10 @@ extension Replicator {
     }
 
     private func unmetExpectation(of procedure: Procedure, _ replica: Replica) -> WriteAnswer? {
-        if let answer = view.batch.unmet(procedure.expectations) { return answer }
+        func hasOnlyQuietWrites(_ watch: KeyedWrite) -> Bool {
+            view.draft.outdatedStreamVersion(of: watch).map { !wasThere(watch.key, since: $0, in: replica) } ?? false
+        }
+        if let answer = view.batch.unmet(procedure.expectations, isExcused: hasOnlyQuietWrites) { return answer }
         for (index, (item, since)) in zip(procedure.expectations, procedure.watchedAt).enumerated()
         where item.write.condition == .absent && wasThere(item.key, since: since, in: replica) {
             return .aborted(at: UInt32(index), .conflict(.nothing))

@@ -47,6 +47,9 @@ extension Replicator {
         if procedures.waiters.areAny(in: replica.slot) {
             draft.forEachChanged { procedures.waiters.noteChange(of: $0.name, in: replica.slot) }
         }
+        if draft.mayHaveQuietChanges {
+            draft.forEachQuietChange { procedures.quiet.note($0, in: replica.slot, from: $1, to: draft.version) }
+        }
         if draft.makesPages { procedures.watched.insert(replica.slot) }
         let changesMarker: Bool = draft.flushVersion != .zero && updateFlushMarker(in: draft, of: replica)
         guard mustSeeHeads(replica) else { return changesMarker }
