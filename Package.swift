@@ -22,8 +22,10 @@ func system(_ name: String, _ package: String, pkgConfig: String? = nil) -> Targ
         providers: [.apt([package])])
 }
 
-func face(_ name: String, linker: [LinkerSetting] = []) -> Target {
-    .target(name: name, path: "Sources/System/\(name.prefix(1))\(name.dropFirst(5))", linkerSettings: linker)
+func face(_ name: String, on dependencies: [Target.Dependency] = [], linker: [LinkerSetting] = []) -> Target {
+    .target(
+        name: name, dependencies: dependencies, path: "Sources/System/\(name.prefix(1))\(name.dropFirst(5))",
+        linkerSettings: linker)
 }
 
 /// Its folder has the name without `Torc`: modules share one space of names with those of who uses the library.
@@ -85,7 +87,9 @@ let package = Package(
         face("CTorcDecimal"),
         face("CTorcOpenSSL", linker: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
         // Lua is linked statically, so it needs no package at run time. libcrypto has the SHA-1 of scripts.
-        face("CTorcLua", linker: [":liblua5.1-bitop.a", ":liblua5.1.a", "m", "crypto"].map { .linkedLibrary($0) }),
+        face(
+            "CTorcLua", on: ["CTorcDecimal"],
+            linker: [":liblua5.1-bitop.a", ":liblua5.1.a", "m", "crypto"].map { .linkedLibrary($0) }),
         // The page that a node shows to browsers.
         .target(name: "CTorcBoard", path: "Sources/Board", exclude: ["page"]),
 

@@ -16,6 +16,8 @@ package final class CommandRunner: ProcedureRunner {
     let lua: Lua
     /// What PUBLISH answers in a script; the message leaves later.
     package var subscriberCount: (_ channel: [UInt8], _ isSharded: Bool) -> Int = { _, _ in 0 }
+    /// Answers a script's command about the node, such as INFO. Nil if scripts cannot call it.
+    package var report: (NodeCommand, RESPCommand, RESPVersion) -> [UInt8]? = { _, _, _ in nil }
     /// `redis.log`, with Redis's levels from 0, debug, to 3, warning.
     package var log: (_ line: String, _ level: Int) -> Void = { _, _ in }
 
@@ -39,6 +41,7 @@ package final class CommandRunner: ProcedureRunner {
     package init(like other: CommandRunner, behind gate: Gate) {
         (lua, self.gate, pieceBytes) = (Lua(bytesMax: Lua.memoryBytesMax), gate, other.pieceBytes)
         subscriberCount = { [count = other.subscriberCount] channel, isSharded in gate.pass { count(channel, isSharded) } ?? 0 }
+        report = { [ask = other.report] kind, command, version in gate.pass { ask(kind, command, version) } ?? nil }
         log = { [write = other.log] line, level in gate.pass { write(line, level) } }
     }
 

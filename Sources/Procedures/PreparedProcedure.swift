@@ -53,7 +53,7 @@ package final class PreparedProcedure {
             }
             procedure.lossesMax = untried.isEmpty ? Procedure.lossesOfProvenScriptMax : 1
         }
-        if !procedure.scripts.isEmpty { procedure.rights = rights?.bytes }
+        if !procedure.scripts.isEmpty { procedure.rights = rights?.bytesWithUser }
         guard procedure.size <= Limits.procedureBytesMax else {
             throw RedisFault("ERR a script or transaction may have \(Limits.procedureBytesMax) bytes of words at most")
         }

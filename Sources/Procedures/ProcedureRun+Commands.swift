@@ -19,7 +19,15 @@ extension ProcedureRun {
         case .session(.select):
             guard try context.command.database(1).number == database.number else { throw .otherDatabase }
             context.reply.ok()
-        case .session, .node, .script: throw .notForScripts
+        case .session(.command): try CommandCommand.write(context.command, to: &context.reply)
+        case .session(.wait):
+            _ = try RedisSession.wait(context.command)
+            // No replica has the writes of a script that is still running.
+            context.reply.integer(0)
+        case .node(let kind):
+            guard let report = runner.report(kind, context.command, context.reply.version) else { throw .notForScripts }
+            context.reply.output.bytes += report
+        case .session, .script: throw .notForScripts
         }
         guard !context.isTooLarge else { throw RedisFault(.procedureTooLarge) }
     }

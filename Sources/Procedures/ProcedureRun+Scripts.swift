@@ -74,7 +74,3 @@ extension ProcedureRun {
         context.reply.integer(runner.subscriberCount(command[1], info.name == "spublish"))
     }
 }
-
-extension RedisFault {
-    static let notForScripts = RedisFault("ERR This Redis command is not allowed from script")
-}

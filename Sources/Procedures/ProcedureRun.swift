@@ -259,7 +259,8 @@ final class ProcedureRun {
                 ? info.page(of: RESPCommand(words))?.accepts(count: words.count) : info.accepts(count: words.count)
         else { throw CommandTable.unknownInScript(RESPCommand(words)) }
         guard fits else { throw RedisFault("ERR Wrong number of args calling Redis command from script") }
-        return info
+        // MEMORY STATS has an entry of its own.
+        return info.isContainer ? CommandTable.find(RESPCommand(words)) ?? info : info
     }
 }
 

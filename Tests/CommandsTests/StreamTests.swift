@@ -80,9 +80,9 @@ final class StreamTests: XCTestCase {
         slot.context.attempt = .again
         XCTAssertTrue(slot.run(read).contains("1-0"))
         slot.run("XGROUP DESTROY s g")
-        XCTAssertTrue(slot.run(read).hasPrefix("-NOGROUP the consumer group"))
+        XCTAssertTrue(slot.run(read).hasPrefix("-NOGROUP No such key"))
         slot.entries = [:]
-        XCTAssertTrue(slot.run(read).hasPrefix("-UNBLOCKED"))
+        XCTAssertTrue(slot.run(read).hasPrefix("-NOGROUP No such key"))
     }
 
     func test_readGroup_ofOneKeyManyTimes_waitsInOneLine_withinBounds() {

@@ -15,7 +15,7 @@ enum ObjectCommands {
         guard entry.isThere else { return context.reply.null() }
         if context[1].means("freq") || context[1].means("idletime") { return try showUse(of: entry, context) }
         guard context[1].means("encoding") else { return context.reply.integer(1) }
-        context.reply.bulk(entry.head?.encodingName ?? encoding(of: entry.bytes))
+        context.reply.bulk(try encoding(of: entry, context))
     }
 
     /// As in Redis, the policy decides which of the two may be asked for.
@@ -32,14 +32,29 @@ enum ObjectCommands {
         context.reply.integer(isLFU ? Int(use.frequency) : Int(clamping: use.idleMilliseconds / 1_000))
     }
 
-    /// What Redis would choose for a new string.
-    private static func encoding(of value: Bytes) -> String {
-        value.integer != nil ? "int" : value.count <= 44 ? "embstr" : "raw"
+    /// What Redis would choose with its default settings.
+    private static func encoding(of entry: DraftEntry, _ context: Context) throws(RedisFault) -> String {
+        guard let head = entry.head else {
+            return entry.bytes.integer != nil ? "int" : entry.bytes.count <= 44 ? "embstr" : "raw"
+        }
+        if head.kind == .set, try MemberSet(at: entry, in: context)?.members.order == .inserted { return "listpack" }
+        if head.kind == .list, let list = try List(at: entry, in: context), try fitsListpack(list) { return "listpack" }
+        return head.encodingName
+    }
+
+    /// A listpack holds 8 KiB, with 7 bytes of its own and a length before and after each element.
+    private static func fitsListpack(_ list: List) throws(RedisFault) -> Bool {
+        var room: Int = (8 << 10) - 7
+        try list.walk { item in
+            room -= item.valueCount + (item.valueCount < 64 ? 2 : item.valueCount < 126 ? 3 : 4)
+            return room >= 0
+        }
+        return room >= 0
     }
 
     private static func memory(_ context: Context) throws(RedisFault) {
         guard !context[1].means("help") else { return context.reply.simples(Help.text(of: "MEMORY")) }
-        guard context[1].means("usage") else { throw RedisFault("ERR This Redis command is not allowed from script") }
+        guard context[1].means("usage") else { throw .notForScripts }
         for index in stride(from: 3, to: context.count, by: 2) {
             guard context[index].means("samples"), index + 1 < context.count, try context.integer(index + 1) >= 0 else {
                 throw .syntax

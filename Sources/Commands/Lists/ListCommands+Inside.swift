@@ -79,7 +79,10 @@ extension ListCommands {
         let count = try list.count
         let kept = Range(first: first, last: last, among: count)
         if kept.isEmpty { return list.head.didRemove(.ltrim, leaving: 0) }
-        if list.head.isCheaperAnew(keeping: kept.count, of: count) {
+        if kept.count == count {
+            // Redis counts it as a change.
+            list.head.touch()
+        } else if list.head.isCheaperAnew(keeping: kept.count, of: count) {
             var elements: [Bytes] = []
             try list.walk(skipping: kept.lowerBound) { item throws(RedisFault) in
                 elements.append(context.joined(try list.element(of: item)))
@@ -132,6 +135,9 @@ extension ListCommands {
             guard index + 1 < context.count else { throw .syntax }
             if context[index].means("rank") {
                 rank = try context.integer(index + 1)
+                guard rank != .min else {
+                    throw RedisFault("ERR value is out of range, value must between \(-Int.max) and \(Int.max)")
+                }
                 guard rank != 0 else { throw zeroRank }
             } else if context[index].means("count") {
                 wanted = try context.integer(index + 1, atLeast: 0, or: "ERR COUNT can't be negative")

@@ -1,28 +1,20 @@
+import CTorcDecimal
 import Glibc
 
 extension Context {
-    /// As `%.17g` prints it.
     func text(ofScore score: Double) -> Bytes {
         if score.magnitude < 1e17, case let whole = Int(score), Double(whole).bitPattern == score.bitPattern {
             return decimal(whole)
         }
-        if score.magnitude >= 1, score.magnitude < 1e17 { return text(ofMixed: score) }
-        let start = room(32).assumingMemoryBound(to: CChar.self)
-        return Bytes(start: start, count: Int(withVaList([score]) { vsnprintf(start, 32, "%.17g", $0) }))
+        let start: UnsafeMutablePointer<CChar> = room(Int(TORC_DOUBLE_BYTES_MAX)).assumingMemoryBound(to: CChar.self)
+        return Bytes(start: start, count: Int(torc_double_format(score, start)))
     }
 
-    /// With digits on both sides of the point, as times have them. The arithmetic is exact, and rounds ties to even.
-    private func text(ofMixed score: Double) -> Bytes {
-        let whole = decimal(Int(score))
-        var scale: UInt64 = 1
-        for _ in whole.count..<(score < 0 ? 18 : 17) { scale *= 10 }
-        let (high, low) = (score.significandBitPattern << UInt64(12 + score.exponent)).multipliedFullWidth(by: scale)
-        // 17 digits tell every double from the integers beside it, so this is neither 0 nor `scale`.
-        var digits = scale + high + (low > 1 << 63 || low == 1 << 63 && high & 1 == 1 ? 1 : 0)
-        while digits % 10 == 0 { digits /= 10 }
-        let fraction = decimal(Int(digits))
-        UnsafeMutableRawBufferPointer(mutating: fraction)[0] = UInt8(ascii: ".")
-        return joined(whole, fraction)
+    /// ZSCAN of a large sorted set prints 17 digits, as in Redis.
+    func text(ofScannedScore score: Double) -> Bytes {
+        if score.magnitude < 1e17, score == score.rounded() { return text(ofScore: score) }
+        let start: UnsafeMutablePointer<CChar> = room(32).assumingMemoryBound(to: CChar.self)
+        return Bytes(start: start, count: Int(withVaList([score]) { vsnprintf(start, 32, "%.17g", $0) }))
     }
 
     func reply(score: Double?) {

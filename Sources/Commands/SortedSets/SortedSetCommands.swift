@@ -97,15 +97,12 @@ enum SortedSetCommands {
     private static func scan(_ context: Context) throws(RedisFault) {
         var scan = try Scan(context)
         guard let set = try set(context) else { return scan.reply() }
-        if set.head.isLarge { return try scan.reply(from: set.byMember) { context.text(ofScore: set.score(ofIndexed: $0)) } }
+        if set.head.isLarge {
+            return try scan.reply(from: set.byMember) { context.text(ofScannedScore: set.score(ofIndexed: $0)) }
+        }
         try scan.readOptions()
         try set.forEach(in: 0..<set.count) { member, score throws(RedisFault) in
-
-            // Redis gives the scores of a small one as it keeps them: as integers up to there.
-            try scan.offer(member) {
-                (1e17...0x1p62).contains(abs(score)) ? context.decimal(Int(score)) : context.text(ofScore: score)
-            }
-
+            try scan.offer(member) { context.text(ofScore: score) }
         }
         scan.reply()
     }

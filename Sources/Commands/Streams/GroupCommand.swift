@@ -9,6 +9,7 @@ enum GroupCommand {
         guard c.count >= (action.means("destroy") ? 4 : 5) else { throw unknownForm(c) }
         let (makesStream, read) = try options(c)
         let key = try c.key(2)
+        if !key.isThere { c.draft.endQuietChanges() }
         guard let stream = try Stream(at: key, in: c) ?? (makesStream ? Stream(newAt: key, in: c) : nil) else {
             throw RedisFault(
                 "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM "

@@ -73,6 +73,8 @@ struct MessageRemoval {
     private func run(on stream: Stream, acknowledgingIn own: ConsumerGroup?) throws(RedisFault) {
         let groups: [ConsumerGroup] = policy ?? .keepReferences == .keepReferences ? [] : try groups(of: stream)
         var hasDeleted: Bool = false
+        context.draft.beginQuietChanges()
+        defer { context.draft.endQuietChanges() }
         context.reply.array(ids.count)
         for index in ids {
             try context.spend(8)
@@ -89,7 +91,10 @@ struct MessageRemoval {
             }
             context.reply.integer(verdict.rawValue)
         }
-        if hasDeleted { stream.head.note(.xdel) }
+        guard hasDeleted else { return }
+        context.draft.endQuietChanges()
+        stream.head.touch()
+        stream.head.note(.xdel)
     }
 
     /// Applies the policy to the groups.

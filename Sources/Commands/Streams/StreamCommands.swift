@@ -3,15 +3,26 @@ import TorcRedis
 
 enum StreamCommands {
     static let table: [String: Handler] = [
-        "xadd": add, "xdel": delete, "xtrim": trim, "xsetid": setID, "xgroup": GroupCommand.run, "xinfo": StreamInformation.run,
-        "xack": PendingCommands.acknowledge, "xpending": PendingCommands.list, "xclaim": Claim.named, "xautoclaim": Claim.found,
+        "xadd": add, "xdel": delete, "xtrim": trim, "xsetid": quiet(setID), "xgroup": quiet(GroupCommand.run),
+        "xinfo": StreamInformation.run,
+        "xack": quiet(PendingCommands.acknowledge), "xpending": PendingCommands.list, "xclaim": quiet(Claim.named),
+        "xautoclaim": quiet(Claim.found),
         "xdelex": MessageRemoval.delete, "xackdel": MessageRemoval.acknowledgeAndDelete,
         "xlen": { c throws(RedisFault) in c.reply.integer(try Stream(1, in: c)?.count ?? 0) },
         "xrange": { c throws(RedisFault) in try range(c, reversed: false) },
         "xrevrange": { c throws(RedisFault) in try range(c, reversed: true) },
         "xread": { c throws(RedisFault) in try StreamRead(c, isOfGroup: false).run() },
-        "xreadgroup": { c throws(RedisFault) in try StreamRead(c, isOfGroup: true).run() },
+        "xreadgroup": quiet { c throws(RedisFault) in try StreamRead(c, isOfGroup: true).run() },
     ]
+
+    /// For commands that leave the messages alone. In Redis they neither abort a WATCH nor invalidate a client's cache.
+    private static func quiet(_ handler: @escaping Handler) -> Handler {
+        { c throws(RedisFault) in
+            c.draft.beginQuietChanges()
+            defer { c.draft.endQuietChanges() }
+            try handler(c)
+        }
+    }
 
     /// What XADD is told of the id.
     private enum Wish: Equatable {

@@ -4,9 +4,6 @@ import TorcRedis
 
 /// XREAD and XREADGROUP. Streams are checked and served in one pass: a fault at a later one takes back what the earlier ones gave.
 struct StreamRead {
-    /// Without COUNT, for one who has waited, as in Redis.
-    private static var wokenCountMax: Int { 1_000 }
-
     private let c: Context
     private var reader: (group: Bytes, consumer: Bytes)?
     private var countMax = 0
@@ -23,7 +20,7 @@ struct StreamRead {
             index += try takeOption(at: index, isOfGroup: isOfGroup)
         }
         guard !isOfGroup || reader != nil else { throw RedisFault("ERR Missing GROUP option for XREADGROUP") }
-        if countMax <= 0 { countMax = c.attempt == .again ? Self.wokenCountMax : .max }
+        if countMax <= 0 { countMax = .max }
         if c.attempt == .only { waitMilliseconds = nil }
     }
 
@@ -38,7 +35,7 @@ struct StreamRead {
             return 2
         } else if word.means("block"), left > 0 {
             let time = try c.integer(index + 1, atLeast: .min, or: "ERR timeout is not an integer or out of range")
-            guard time >= 0 else { throw RedisFault("ERR timeout is negative") }
+            try RedisFault.check(timeoutMilliseconds: Int64(time))
             waitMilliseconds = time / 1_000 > Limits.ttlSecondsMax ? 0 : UInt64(time)
             return 2
         } else if word.means("group"), left > 1 {
@@ -125,11 +122,8 @@ struct StreamRead {
     // MARK: In a group
 
     private func group(_ name: Bytes, at key: Int) throws(RedisFault) -> ConsumerGroup {
-        let stream = try stream(key)
-        if let group = try ConsumerGroup(name, of: stream) { return group }
-        guard c.attempt == .again else { throw .noKey(c[key], orGroup: name, " in XREADGROUP with GROUP option") }
-        guard stream != nil else { throw RedisFault("UNBLOCKED the stream key no longer exists") }
-        throw RedisFault("NOGROUP the consumer group this client was blocked on no longer exists")
+        if let group = try ConsumerGroup(name, of: Stream(key, in: c)) { return group }
+        throw .noKey(c[key], orGroup: name, " in XREADGROUP with GROUP option")
     }
 
     private func serve(_ key: Int, to name: Bytes, of group: ConsumerGroup) throws(RedisFault) -> Bool {

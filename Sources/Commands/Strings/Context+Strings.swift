@@ -29,7 +29,8 @@ extension Context {
     }
 
     /// Replaces whatever is under a key with argument `index`, as SET does.
-    func store(argument index: Int, at entry: DraftEntry, expiry: Timestamp?) throws(RedisFault) {
+    /// - Parameter event: is noted once the value is stored.
+    func store(argument index: Int, at entry: DraftEntry, expiry: Timestamp?, event: KeyEvent.Kind = .set) throws(RedisFault) {
         let value: Bytes = words[index]
         try admit(stringOf: value.count)
         if let expiry, expiry <= now { return delete(entry) }
@@ -41,7 +42,7 @@ extension Context {
             draft.edit(entry, as: .plain, count: value.count).copyMemory(from: value)
             if expiry != nil { draft.setExpiry(expiry, of: entry) }
         }
-        draft.note(.set, of: entry)
+        draft.note(event, of: entry)
         try spend(bytes: value.count)
     }
 

@@ -71,8 +71,11 @@ enum StoringCommands {
         }
         for index in keys {
             let entry: DraftEntry = try options.keepsExpiry ? context.key(index) : context.keyToReplace(index)
-            try context.store(argument: index + 1, at: entry, expiry: options.keepsExpiry ? entry.expiry : expiry)
-            if expiry != nil, entry.isThere { context.draft.note(.expire, of: entry) }
+            // Unlike SET, Redis's MSETEX announces the expiry first.
+            try context.store(
+                argument: index + 1, at: entry, expiry: options.keepsExpiry ? entry.expiry : expiry,
+                event: expiry == nil ? .set : .expire)
+            if expiry != nil, entry.isThere { context.draft.note(.set, of: entry) }
         }
         context.reply.integer(1)
     }

@@ -87,6 +87,9 @@ struct Head {
         edit(entry, as: .collection, count: count ?? entry.bytes.count)
     }
 
+    /// Makes the key count as changed, for WATCH and client-side caching.
+    func touch() { _ = edit() }
+
     /// Of the head, or of a page.
     @inline(__always) @discardableResult
     func edit(_ entry: DraftEntry, as kind: DraftEntry.Kind, count: Int) -> UnsafeMutableRawPointer {

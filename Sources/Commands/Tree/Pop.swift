@@ -40,10 +40,8 @@ struct Pop {
         guard word.integer != nil || context.isDecimal(word), let seconds = context.lenientDouble(word) else {
             throw RedisFault("ERR timeout is not a float or out of range")
         }
-        // To Redis what is beyond 64 bits is negative too.
-        guard let milliseconds = Int64(exactly: (seconds * 1_000).rounded(.up)), milliseconds >= 0 else {
-            throw RedisFault("ERR timeout is negative")
-        }
+        let milliseconds: Int64 = Int64(exactly: (seconds * 1_000).rounded(.up)) ?? (seconds < 0 ? .min : .max)
+        try RedisFault.check(timeoutMilliseconds: milliseconds)
         // A hundred years are as good as no end, and no deadline overflows.
         return milliseconds / 1_000 > Limits.ttlSecondsMax ? 0 : UInt64(milliseconds)
     }

@@ -3,9 +3,9 @@ import TorcModel
 import TorcProtocol
 
 /// COMMAND: what commands there are.
-enum CommandCommand {
+package enum CommandCommand {
     /// - Parameter command: of as many words as its page says.
-    static func write(_ command: RESPCommand, to writer: inout RESPWriter) throws(RedisFault) {
+    package static func write(_ command: RESPCommand, to writer: inout RESPWriter) throws(RedisFault) {
         guard command.count > 1 else { return writeAll(to: &writer) }
         let name = command.slice(1)
         let others = (2..<max(command.count, 2)).map { command.slice($0) }

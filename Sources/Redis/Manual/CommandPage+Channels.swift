@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences are Torc's.
 extension CommandPage {
     private static let ofSubscribers = "pubsub noscript loading stale"
     private static let ofChannels = "pubsub loading stale"
@@ -8,7 +8,7 @@ extension CommandPage {
         [
             .init("subscribe", -2, "2.0.0", flags: ofSubscribers, cost: "O(N)", takes: "channel...", "Listens to channels."),
             .init(
-                "psubscribe", -2, "2.0.0", flags: ofSubscribers, cost: "O(N)", takes: "pattern(pattern:pattern)...",
+                "psubscribe", -2, "2.0.0", flags: ofSubscribers, cost: "O(N)", takes: "pattern...",
                 "Listens to all channels that match."),
             .init(
                 "ssubscribe", -2, "7.0.0", flags: ofSubscribers, keys: [.all("not_key")], cost: "O(N)", takes: "shardchannel...",

@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences and costs are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences and costs are Torc's.
 extension CommandPage {
     static let hyperLogLogs: [CommandPage] = pages(
         of: .hyperloglog,
@@ -11,7 +11,7 @@ extension CommandPage {
                 "About how many different elements HyperLogLogs have seen."),
             Self(
                 "pfmerge", -2, "2.8.9", flags: "write denyoom", keys: [.one("RW access insert"), .all("RO access", from: 2)],
-                cost: "O(N)", takes: "destkey:key sourcekey:key...", "Unites HyperLogLogs."),
+                cost: "O(N)", takes: "destkey:key [sourcekey:key...]", "Unites HyperLogLogs."),
         ])
 
     static let bitFields: [CommandPage] = pages(
@@ -19,17 +19,17 @@ extension CommandPage {
         [
             Self(
                 "bitop", -4, "2.6.0", flags: "write denyoom", keys: [.one("OW update", at: 2), .all("RO access", from: 3)],
-                cost: "O(N)", takes: "operation destkey:key key...", "Combines values bit by bit."),
+                cost: "O(N)", takes: "operation(AND|OR|XOR|NOT) destkey:key key...", "Combines values bit by bit."),
             Self(
                 "bitfield", -2, "3.2.0", flags: "write denyoom", keys: [.one("RW access update variable_flags")], cost: "O(N)",
                 takes: """
-                    key [operation(GET encoding_offset(encoding offset:integer)|write([OVERFLOW wrap_sat_fail(WRAP|SAT|FAIL)] \
-                    write_operation(SET encoding_offset_value(encoding offset:integer value:integer)|INCRBY \
-                    encoding_offset_increment(encoding offset:integer increment:integer))))...]
+                    key [operation(GET get-block(encoding offset:integer)|write([OVERFLOW overflow-block(WRAP|SAT|FAIL)] \
+                    write-operation(SET set-block(encoding offset:integer value:integer)|INCRBY incrby-block(encoding \
+                    offset:integer increment:integer))))...]
                     """, "Reads and changes numbers of any width within a value."),
             Self(
                 "bitfield_ro", -2, "6.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(N)",
-                takes: "key [GET encoding_offset(encoding offset:integer)...!]", "Reads numbers of any width within a value."),
+                takes: "key [GET get-block(encoding offset:integer)...!]", "Reads numbers of any width within a value."),
         ])
 
     static let comparing: [CommandPage] = pages(
@@ -37,7 +37,7 @@ extension CommandPage {
         [
             Self(
                 "lcs", -3, "7.0.0", flags: "readonly", keys: [.all("RO access", last: 1)], cost: "O(N M)",
-                takes: "key1:key key2:key#0 [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]",
+                takes: "key1:key key2:key [LEN] [IDX] [MINMATCHLEN min-match-len:integer] [WITHMATCHLEN]",
                 "The longest subsequence that two values share.")
         ])
 
@@ -48,14 +48,14 @@ extension CommandPage {
                 "sort", -2, "1.0.0", flags: "write denyoom movablekeys", categories: "set sortedset list dangerous",
                 keys: [.one("RO access"), .patterns("RO access"), .storedBySort("OW update")], cost: "O(N log N)",
                 takes: """
-                    key [BY pattern#1] [LIMIT offset_count(offset:integer count:integer)] [GET pattern#1...!] \
-                    [order(ASC|DESC)] [sorting=ALPHA] [STORE destination:key#2]
+                    key [BY by-pattern:pattern#1] [LIMIT limit(offset:integer count:integer)] [GET get-pattern:pattern#1...!] \
+                    [order(ASC|DESC)] [sorting=ALPHA] [STORE destination:key]
                     """, "The elements of a list, set or sorted set in order."),
             Self(
                 "sort_ro", -2, "7.0.0", flags: "readonly movablekeys", categories: "set sortedset list dangerous",
                 keys: [.one("RO access"), .patterns("RO access")], cost: "O(N log N)",
                 takes: """
-                    key [BY pattern#1] [LIMIT offset_count(offset:integer count:integer)] [GET pattern#1...!] \
+                    key [BY by-pattern:pattern#1] [LIMIT limit(offset:integer count:integer)] [GET get-pattern:pattern#1...!] \
                     [order(ASC|DESC)] [sorting=ALPHA]
                     """, "SORT that stores nothing."),
         ])

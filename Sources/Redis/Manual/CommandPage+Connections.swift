@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences are Torc's.
 extension CommandPage {
     static let connections: [CommandPage] = pages(
         of: .connection,
@@ -10,12 +10,14 @@ extension CommandPage {
             .init("echo", 2, "1.0.0", flags: "loading stale fast", takes: "message", "Answers what it was given."),
             .init(
                 "hello", -1, "6.0.0", flags: "noscript loading stale fast no_auth allow_busy",
-                takes: "[arguments(protover:integer [AUTH username_password(username password)] [SETNAME clientname])]",
+                takes: "[arguments(protover:integer [AUTH auth(username password)] [SETNAME clientname])]",
                 "Greets, and chooses the form of answers."),
             .init(
                 "auth", -2, "1.0.0", flags: "noscript loading stale fast no_auth allow_busy", cost: "O(N)",
                 takes: "[username] password", "Logs this connection in."),
-            .init("quit", -1, "1.0.0", flags: "noscript loading stale fast no_auth allow_busy", "Closes the connection."),
+            .init(
+                "quit", -1, "1.0.0", flags: "noscript loading stale fast no_auth allow_busy",
+                deprecated: ("7.2.0", "closing the connection"), "Closes the connection."),
             .init(
                 "reset", 1, "6.2.0", flags: "noscript loading stale fast no_auth allow_busy",
                 "Has the connection be as a new one."),
@@ -47,7 +49,7 @@ extension CommandPage {
                     .init(
                         "list", -2, "2.4.0", flags: "admin noscript loading stale", tips: "nondeterministic_output",
                         cost: "O(N)",
-                        takes: "[TYPE normal_master_replica_pubsub(NORMAL|MASTER|REPLICA|PUBSUB)] [ID id(client-id:integer...)]",
+                        takes: "[TYPE client-type(NORMAL|MASTER|REPLICA|PUBSUB)] [ID client-id:integer...]",
                         "How the connections of this node are."),
                     .init(
                         "no-evict", 3, "7.0.0", flags: "admin noscript loading stale", takes: "enabled(ON|OFF)",
@@ -56,16 +58,19 @@ extension CommandPage {
                         "no-touch", 3, "7.2.0", flags: "noscript loading stale", takes: "enabled(ON|OFF)",
                         "Does nothing: reading a key leaves no trace."),
                     .init(
-                        "pause", -3, "2.9.50", flags: "admin noscript loading stale", takes: "timeout:integer [mode(WRITE|ALL)]",
+                        "pause", -3, "3.0.0", flags: "admin noscript loading stale", takes: "timeout:integer [mode(WRITE|ALL)]",
                         "Has the Redis clients of this node wait."),
                     .init(
-                        "reply", 3, "3.2.0", flags: "noscript loading stale", takes: "on_off_skip(ON|OFF|SKIP)",
+                        "reply", 3, "3.2.0", flags: "noscript loading stale", takes: "action(ON|OFF|SKIP)",
                         "Whether commands are answered."),
                     .init(
-                        "setinfo", 4, "7.2.0", flags: "noscript loading stale", takes: "attr(LIB-NAME libname|LIB-VER libver)",
+                        "setinfo", 4, "7.2.0", flags: "noscript loading stale",
+                        tips: "request_policy:all_nodes response_policy:all_succeeded",
+                        takes: "attr(LIB-NAME libname|LIB-VER libver)",
                         "Says which library the client uses."),
                     .init(
-                        "setname", 3, "2.6.9", flags: "noscript loading stale", takes: "connection-name",
+                        "setname", 3, "2.6.9", flags: "noscript loading stale",
+                        tips: "request_policy:all_nodes response_policy:all_succeeded", takes: "connection-name",
                         "Gives this connection a name."),
                     .init(
                         "tracking", -3, "6.0.0", flags: "noscript loading stale",
@@ -76,7 +81,7 @@ extension CommandPage {
                     .init("trackinginfo", 2, "6.2.0", flags: "noscript loading stale", "Shows what this connection tracks."),
                     .init(
                         "unblock", -3, "5.0.0", flags: "admin noscript loading stale",
-                        takes: "client-id:integer [timeout_error(TIMEOUT|ERROR)]", "Ends the wait of a connection of this node."),
+                        takes: "client-id:integer [unblock-type(TIMEOUT|ERROR)]", "Ends the wait of a connection of this node."),
                     .init("unpause", 2, "6.2.0", flags: "admin noscript loading stale", cost: "O(N)", "Ends a CLIENT PAUSE."),
                 ]),
         ])

@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences are Torc's.
 extension CommandPage {
     private static let expiry =
         "EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time"
@@ -20,13 +20,16 @@ extension CommandPage {
                 "incr", 2, "1.0.0", flags: "write denyoom fast", keys: [.one("RW access update")], takes: "key",
                 "Adds one to an integer."),
             .init(
-                "setnx", 3, "1.0.0", flags: "write denyoom fast", keys: [.one("OW insert")], takes: "key value",
+                "setnx", 3, "1.0.0", flags: "write denyoom fast", keys: [.one("OW insert")], deprecated: ("2.6.12", "SET"),
+                takes: "key value",
                 "Sets a value where there is none."),
             .init(
-                "setex", 4, "2.0.0", flags: "write denyoom", keys: [.one("OW update")], takes: "key seconds:integer value",
+                "setex", 4, "2.0.0", flags: "write denyoom", keys: [.one("OW update")], deprecated: ("2.6.12", "SET"),
+                takes: "key seconds:integer value",
                 "Sets a value and its expiry in seconds."),
             .init(
-                "psetex", 4, "2.6.0", flags: "write denyoom", keys: [.one("OW update")], takes: "key milliseconds:integer value",
+                "psetex", 4, "2.6.0", flags: "write denyoom", keys: [.one("OW update")], deprecated: ("2.6.12", "SET"),
+                takes: "key milliseconds:integer value",
                 "Sets a value and its expiry in milliseconds."),
             .init(
                 "getset", 3, "1.0.0", flags: "write denyoom fast", keys: [.one("RW access update")],
@@ -42,11 +45,11 @@ extension CommandPage {
                 cost: "O(N)", takes: "key...", "Gets several values."),
             .init(
                 "mset", -3, "1.0.1", flags: "write denyoom", keys: [.pairs("OW update")],
-                tips: "request_policy:multi_shard response_policy:all_succeeded", cost: "O(N)", takes: "key_value(key value)...",
+                tips: "request_policy:multi_shard response_policy:all_succeeded", cost: "O(N)", takes: "data(key value)...",
                 "Sets several values."),
             .init(
-                "msetnx", -3, "1.0.1", flags: "write denyoom", keys: [.pairs("OW insert")],
-                tips: "request_policy:multi_shard response_policy:agg_min", cost: "O(N)", takes: "key_value(key value)...",
+                "msetnx", -3, "1.0.1", flags: "write denyoom", keys: [.pairs("OW insert")], cost: "O(N)",
+                takes: "data(key value)...",
                 "Sets several values where none of them is there."),
             .init("strlen", 2, "2.2.0", flags: "readonly fast", keys: [.one("RO")], takes: "key", "How long a value is."),
             .init(
@@ -106,11 +109,11 @@ extension CommandPage {
                 "Gets one bit of a value."),
             .init(
                 "bitcount", -2, "2.6.0", flags: "readonly", keys: [.one("RO access")], cost: "O(N)",
-                takes: "key [index(start:integer end:integer [index_unit(BYTE|BIT)])]",
+                takes: "key [range(start:integer end:integer [unit(BYTE|BIT)])]",
                 "Counts the bits of a value that are set."),
             .init(
                 "bitpos", -3, "2.8.7", flags: "readonly", keys: [.one("RO access")], cost: "O(N)",
-                takes: "key bit:integer [index(start:integer [end_index(end:integer [index_unit(BYTE|BIT)])])]",
+                takes: "key bit:integer [range(start:integer [end-unit-block(end:integer [unit(BYTE|BIT)])])]",
                 "Finds the first bit of a value that is set, or clear."),
         ])
 

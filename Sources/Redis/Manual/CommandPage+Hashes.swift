@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences and costs are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences and costs are Torc's.
 extension CommandPage {
     static let hashes: [CommandPage] = pages(
         of: .hash,
@@ -30,7 +30,7 @@ extension CommandPage {
                 takes: "key field...", "The values of some fields."),
             Self(
                 "hmset", -4, "2.0.0", flags: "write denyoom fast", keys: [.one("RW update")], cost: "O(M log N)",
-                deprecated: ("4.0.0", "HSET"), takes: "key field_value(field value)...", "Sets fields, and answers OK."),
+                deprecated: ("4.0.0", "HSET"), takes: "key data(field value)...", "Sets fields, and answers OK."),
             Self(
                 "hrandfield", -2, "6.2.0", flags: "readonly", keys: [.one("RO access")], tips: "nondeterministic_output",
                 cost: "O(M log N)", takes: "key [options(count:integer [WITHVALUES])]", "Fields drawn by chance."),
@@ -40,7 +40,7 @@ extension CommandPage {
                 "The next fields of a walk through a hash."),
             Self(
                 "hset", -4, "2.0.0", flags: "write denyoom fast", keys: [.one("RW update")], cost: "O(M log N)",
-                takes: "key field_value(field value)...", "Sets fields, and counts the new ones."),
+                takes: "key data(field value)...", "Sets fields, and counts the new ones."),
             Self(
                 "hsetnx", 4, "2.0.0", flags: "write denyoom fast", keys: [.one("RW insert")], cost: "O(log N)",
                 takes: "key field value", "Sets a field that is not there."),

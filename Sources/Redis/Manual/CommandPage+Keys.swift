@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences are Torc's.
 extension CommandPage {
     static let keys: [CommandPage] = pages(
         of: .generic,
@@ -77,23 +77,25 @@ extension CommandPage {
                 "When a key expires, in Unix milliseconds."),
             .init("persist", 2, "2.2.0", flags: "write fast", keys: [.one("RW update")], takes: "key", "Has a key not expire."),
             .init(
-                "wait", 3, "3.0.0", flags: "noscript", categories: "connection",
+                "wait", 3, "3.0.0", categories: "connection",
                 tips: "request_policy:all_shards response_policy:agg_min", takes: "numreplicas:integer timeout:integer",
                 "How many replicas have the last write durably."),
             .init(
-                "waitaof", 4, "7.2.0", flags: "blocking", categories: "connection",
+                "waitaof", 4, "7.2.0", flags: "noscript", categories: "connection",
                 tips: "request_policy:all_shards response_policy:agg_min",
                 takes: "numlocal:integer numreplicas:integer timeout:integer",
                 "Whether the last write is synced to disk, and on how many replicas."),
             .init(
-                "scan", -2, "2.8.0", flags: "readonly", tips: "nondeterministic_output request_policy:special",
+                "scan", -2, "2.8.0", flags: "readonly",
+                tips: "nondeterministic_output request_policy:special response_policy:special",
                 takes: "cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type]", "Walks over the keys of the ring."),
             .init(
                 "keys", 2, "1.0.0", flags: "readonly", categories: "dangerous keyspace",
                 tips: "request_policy:all_shards nondeterministic_output_order", cost: "O(N)", takes: "pattern",
                 "All keys that match a pattern."),
             .init(
-                "randomkey", 1, "1.0.0", flags: "readonly", tips: "request_policy:all_shards nondeterministic_output",
+                "randomkey", 1, "1.0.0", flags: "readonly",
+                tips: "request_policy:all_shards response_policy:special nondeterministic_output",
                 "Some key."),
         ])
 }

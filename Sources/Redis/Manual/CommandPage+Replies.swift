@@ -98,8 +98,9 @@ extension RESPWriter {
             var flags = (item.isOptional ? ["optional"] : []) + (item.isMultiple ? ["multiple"] : [])
             if item.repeatsToken { flags.append("multiple_token") }
             let isKey = item.kind == "key" || item.keyPositions != nil
-            map(2 + [isKey, item.token != nil, !flags.isEmpty, !item.parts.isEmpty].count { $0 })
+            map(3 + [isKey, item.token != nil, !flags.isEmpty].count { $0 })
             pairs([("name", item.name), ("type", item.kind)])
+            if item.parts.isEmpty { pairs([("display_text", item.name)]) }
             if isKey {
                 bulk("key_spec_index")
                 integer(item.keyPositions ?? keysBefore)

@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences are Torc's.
 extension CommandPage {
     private static let toAll = "request_policy:all_nodes response_policy:all_succeeded"
     private static let toLeaders: String = "request_policy:all_shards response_policy:all_succeeded"
@@ -27,7 +27,7 @@ extension CommandPage {
                         tips: "request_policy:all_shards response_policy:agg_logical_and", cost: "O(N)", takes: "sha1...",
                         "Whether scripts are known."),
                     .init(
-                        "flush", -2, "2.6.0", flags: "noscript", tips: toAll, cost: "O(N)", takes: "[async(ASYNC|SYNC)]",
+                        "flush", -2, "2.6.0", flags: "noscript", tips: toAll, cost: "O(N)", takes: "[flush-type(ASYNC|SYNC)]",
                         "Forgets all scripts."),
                     .init("help", 2, "5.0.0", flags: "loading stale", "Lists what is beneath it."),
                     .init(
@@ -49,7 +49,7 @@ extension CommandPage {
         .init("delete", 3, "7.0.0", flags: "write noscript", tips: toLeaders, takes: "library-name", "Removes a library."),
         .init("dump", 2, "7.0.0", flags: "noscript", cost: "O(N)", "All libraries, for FUNCTION RESTORE."),
         .init(
-            "flush", -2, "7.0.0", flags: "write noscript", tips: toLeaders, cost: "O(N)", takes: "[async(ASYNC|SYNC)]",
+            "flush", -2, "7.0.0", flags: "write noscript", tips: toLeaders, cost: "O(N)", takes: "[flush-type(ASYNC|SYNC)]",
             "Removes all libraries."),
         .init("help", 2, "7.0.0", flags: "loading stale", "Lists what is beneath it."),
         .init(

@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences are Torc's.
 extension CommandPage {
     static let server: [CommandPage] = pages(
         of: .server,
@@ -49,10 +49,12 @@ extension CommandPage {
                         tips: "nondeterministic_output_order", cost: "O(N)", takes: "[command-name...]",
                         "What commands are for, and what words they take."),
                     .init(
-                        "getkeys", -4, "2.8.13", flags: "loading stale", categories: "connection", cost: "O(N)",
+                        "getkeys", -3, "2.8.13", flags: "loading stale", categories: "connection", cost: "O(N)",
+                        takes: "command [arg...]",
                         "Which words of a command are keys."),
                     .init(
-                        "getkeysandflags", -4, "7.0.0", flags: "loading stale", categories: "connection", cost: "O(N)",
+                        "getkeysandflags", -3, "7.0.0", flags: "loading stale", categories: "connection", cost: "O(N)",
+                        takes: "command [arg...]",
                         "Which words of a command are keys, and what it does to them."),
                     .init("help", 2, "5.0.0", flags: "loading stale", categories: "connection", "Lists what is beneath it."),
                     .init(
@@ -70,15 +72,18 @@ extension CommandPage {
                 beneath: [
                     .init(
                         "get", -3, "2.0.0", flags: "admin noscript loading stale", cost: "O(N)",
-                        takes: "parameter(parameter)...", "Shows settings."),
+                        takes: "parameter...", "Shows settings."),
                     .init("help", 2, "5.0.0", flags: "loading stale", "Lists what is beneath it."),
-                    .init("resetstat", 2, "2.0.0", flags: "admin noscript loading stale", "Has the counters of INFO begin anew."),
                     .init(
-                        "rewrite", 2, "2.8.0", flags: "admin noscript loading stale", "An error: there is no file of settings."),
+                        "resetstat", 2, "2.0.0", flags: "admin noscript loading stale",
+                        tips: "request_policy:all_nodes response_policy:all_succeeded", "Has the counters of INFO begin anew."),
+                    .init(
+                        "rewrite", 2, "2.8.0", flags: "admin noscript loading stale",
+                        tips: "request_policy:all_nodes response_policy:all_succeeded", "An error: there is no file of settings."),
                     .init(
                         "set", -4, "2.0.0", flags: "admin noscript loading stale",
                         tips: "request_policy:all_nodes response_policy:all_succeeded", cost: "O(N)",
-                        takes: "parameter_value(parameter value)...", "Changes settings."),
+                        takes: "data(parameter value)...", "Changes settings."),
                 ]),
             .init(
                 "info", -1, "1.0.0", flags: "loading stale", categories: "dangerous",
@@ -105,7 +110,7 @@ extension CommandPage {
                         "The latest and the worst of each event."),
                     .init(
                         "reset", -2, "2.8.13", flags: "admin noscript loading stale",
-                        tips: "request_policy:all_nodes response_policy:all_succeeded", takes: "[event...]",
+                        tips: "request_policy:all_nodes response_policy:agg_sum", takes: "[event...]",
                         "Forgets events."),
                 ]),
             .init(
@@ -134,11 +139,11 @@ extension CommandPage {
             .init(
                 "flushall", -1, "1.0.0", flags: "write", categories: "dangerous keyspace",
                 tips: "request_policy:all_shards response_policy:all_succeeded", cost: "O(N)",
-                takes: "[async(ASYNC|SYNC)]", "Deletes every key of the ring."),
+                takes: "[flush-type(ASYNC|SYNC)]", "Deletes every key of the ring."),
             .init(
                 "flushdb", -1, "1.0.0", flags: "write", categories: "dangerous keyspace",
                 tips: "request_policy:all_shards response_policy:all_succeeded", cost: "O(N)",
-                takes: "[async(ASYNC|SYNC)]", "Deletes every key of the database."),
+                takes: "[flush-type(ASYNC|SYNC)]", "Deletes every key of the database."),
         ])
 
     static let cluster: [CommandPage] = pages(
@@ -170,10 +175,10 @@ extension CommandPage {
                         "nodes", 2, "3.0.0", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",
                         "The nodes, and what each leads."),
                     .init(
-                        "shards", 2, "7.0.0", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",
+                        "shards", 2, "7.0.0", flags: "loading stale", tips: "nondeterministic_output", cost: "O(N)",
                         "The nodes, and what each leads."),
                     .init(
-                        "slots", 2, "3.0.0", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",
+                        "slots", 2, "3.0.0", flags: "loading stale", tips: "nondeterministic_output", cost: "O(N)",
                         deprecated: ("7.0.0", "CLUSTER SHARDS"), "Ranges of slots, and who leads each."),
                 ]),
         ])

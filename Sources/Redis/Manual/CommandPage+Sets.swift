@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences and costs are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences and costs are Torc's.
 extension CommandPage {
     static let sets: [CommandPage] = pages(
         of: .set,

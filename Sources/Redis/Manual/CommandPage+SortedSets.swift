@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences and costs are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences and costs are Torc's.
 extension CommandPage {
     static let sortedSets: [CommandPage] = pages(
         of: .sortedSet,
@@ -17,10 +17,8 @@ extension CommandPage {
                 "Takes the lowest member of one of some sorted sets, or waits for one."),
             Self(
                 "zadd", -4, "1.2.0", flags: "write denyoom fast", keys: [.one("RW update")], cost: "O(M log N)",
-                takes: """
-                    key [condition(NX|XX)] [comparison(GT|LT)] [change=CH] [increment=INCR] score_member(score:double \
-                    member)...
-                    """, "Adds members, or changes their scores."),
+                takes: "key [condition(NX|XX)] [comparison(GT|LT)] [change=CH] [increment=INCR] data(score:double member)...",
+                "Adds members, or changes their scores."),
             Self("zcard", 2, "1.2.0", flags: "readonly fast", keys: [.one("RO")], takes: "key", "How many members there are."),
             Self(
                 "zcount", 4, "2.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(log N)",
@@ -69,25 +67,22 @@ extension CommandPage {
                 cost: "O(M log N)", takes: "key [options(count:integer [WITHSCORES])]", "Members drawn by chance."),
             Self(
                 "zrange", -4, "1.2.0", flags: "readonly", keys: [.one("RO access")], cost: "O(log N + M)",
-                takes: """
-                    key start stop [sortby(BYSCORE|BYLEX)] [REV] [LIMIT offset_count(offset:integer count:integer)] \
-                    [WITHSCORES]
-                    """, "The members between two ranks, scores or names."),
+                takes: "key start stop [sortby(BYSCORE|BYLEX)] [REV] [LIMIT limit(offset:integer count:integer)] [WITHSCORES]",
+                "The members between two ranks, scores or names."),
             Self(
                 "zrangebylex", -4, "2.8.9", flags: "readonly", keys: [.one("RO access")], cost: "O(log N + M)",
-                deprecated: ("6.2.0", "ZRANGE"), takes: "key min max [LIMIT offset_count(offset:integer count:integer)]",
+                deprecated: ("6.2.0", "ZRANGE"), takes: "key min max [LIMIT limit(offset:integer count:integer)]",
                 "The members between two names."),
             Self(
                 "zrangebyscore", -4, "1.0.5", flags: "readonly", keys: [.one("RO access")], cost: "O(log N + M)",
                 deprecated: ("6.2.0", "ZRANGE"),
-                takes: "key min:double max:double [WITHSCORES] [LIMIT offset_count(offset:integer count:integer)]",
+                takes: "key min:double max:double [WITHSCORES] [LIMIT limit(offset:integer count:integer)]",
                 "The members between two scores."),
             Self(
                 "zrangestore", -5, "6.2.0", flags: "write denyoom", keys: [.one("OW update"), .one("RO access", at: 2)],
                 cost: "O(M log N)",
-                takes: """
-                    dst:key src:key min max [sortby(BYSCORE|BYLEX)] [REV] [LIMIT offset_count(offset:integer count:integer)]
-                    """, "Keeps the result of ZRANGE under a key."),
+                takes: "dst:key src:key min max [sortby(BYSCORE|BYLEX)] [REV] [LIMIT limit(offset:integer count:integer)]",
+                "Keeps the result of ZRANGE under a key."),
             Self(
                 "zrank", -3, "2.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(log N)",
                 takes: "key member [WITHSCORE]",
@@ -110,12 +105,12 @@ extension CommandPage {
                 "The members between two ranks, highest first."),
             Self(
                 "zrevrangebylex", -4, "2.8.9", flags: "readonly", keys: [.one("RO access")], cost: "O(log N + M)",
-                deprecated: ("6.2.0", "ZRANGE"), takes: "key max min [LIMIT offset_count(offset:integer count:integer)]",
+                deprecated: ("6.2.0", "ZRANGE"), takes: "key max min [LIMIT limit(offset:integer count:integer)]",
                 "The members between two names, highest first."),
             Self(
                 "zrevrangebyscore", -4, "2.2.0", flags: "readonly", keys: [.one("RO access")], cost: "O(log N + M)",
                 deprecated: ("6.2.0", "ZRANGE"),
-                takes: "key max:double min:double [WITHSCORES] [LIMIT offset_count(offset:integer count:integer)]",
+                takes: "key max:double min:double [WITHSCORES] [LIMIT limit(offset:integer count:integer)]",
                 "The members between two scores, highest first."),
             Self(
                 "zrevrank", -3, "2.0.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(log N)",

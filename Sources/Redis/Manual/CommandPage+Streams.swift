@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences and costs are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences and costs are Torc's.
 extension CommandPage {
     private static let removalOptions: String = "[condition(KEEPREF|DELREF|ACKED)] IDS ids(numids:integer id...)"
 
@@ -16,7 +16,7 @@ extension CommandPage {
                 cost: "O(log N)",
                 takes: """
                     key [NOMKSTREAM] [trim(strategy(MAXLEN|MINID) [operator(equal==|approximately=~)] threshold [LIMIT \
-                    count:integer])] id_or_auto(auto_id=*|id) field_value(field value)...
+                    count:integer])] id-selector(auto-id=*|id) data(field value)...
                     """, "Appends a message."),
             Self(
                 "xautoclaim", -6, "6.2.0", flags: "write fast", keys: [.one("RW delete")], tips: "nondeterministic_output",
@@ -27,7 +27,7 @@ extension CommandPage {
                 cost: "O(M log N)",
                 takes: """
                     key group consumer min-idle-time id... [IDLE ms:integer] [TIME unix-time-milliseconds:unix-time] \
-                    [RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID id]
+                    [RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID lastid]
                     """, "Gives pending messages to a consumer."),
             Self(
                 "xdel", -3, "5.0.0", flags: "write fast", keys: [.one("RW delete")], cost: "O(M log N)", takes: "key id...",
@@ -40,20 +40,21 @@ extension CommandPage {
                 beneath: [
                     Self(
                         "create", -5, "5.0.0", flags: "write denyoom", keys: [.one("RW insert", at: 2)], cost: "O(log N)",
-                        takes: "key groupname id(id|new_id=$) [MKSTREAM] [ENTRIESREAD entries_read:integer]", "Makes a group."),
+                        takes: "key group id-selector(id|new-id=$) [MKSTREAM] [ENTRIESREAD entries-read:integer]",
+                        "Makes a group."),
                     Self(
                         "createconsumer", 5, "6.2.0", flags: "write denyoom", keys: [.one("RW insert", at: 2)], cost: "O(log N)",
-                        takes: "key groupname consumername", "Adds a consumer to a group."),
+                        takes: "key group consumer", "Adds a consumer to a group."),
                     Self(
                         "delconsumer", 5, "5.0.0", flags: "write", keys: [.one("RW delete", at: 2)], cost: "O(M log N)",
-                        takes: "key groupname consumername", "Removes a consumer and what is pending for it."),
+                        takes: "key group consumer", "Removes a consumer and what is pending for it."),
                     Self(
                         "destroy", 4, "5.0.0", flags: "write", keys: [.one("RW delete", at: 2)], cost: "O(log N + M)",
-                        takes: "key groupname", "Removes a group."),
+                        takes: "key group", "Removes a group."),
                     Self("help", 2, "5.0.0", flags: "loading stale", "Lists what is beneath it."),
                     Self(
                         "setid", -5, "5.0.0", flags: "write", keys: [.one("RW update", at: 2)], cost: "O(log N)",
-                        takes: "key groupname id(id|new_id=$) [ENTRIESREAD entries_read:integer]",
+                        takes: "key group id-selector(id|new-id=$) [ENTRIESREAD entriesread:integer]",
                         "Says where a group goes on reading."),
                 ]),
             Self(
@@ -61,7 +62,7 @@ extension CommandPage {
                 beneath: [
                     Self(
                         "consumers", 4, "5.0.0", flags: "readonly", keys: [.one("RO access", at: 2)],
-                        tips: "nondeterministic_output", cost: "O(M log N)", takes: "key groupname",
+                        tips: "nondeterministic_output", cost: "O(M log N)", takes: "key group",
                         "How the consumers of a group are."),
                     Self(
                         "groups", 3, "5.0.0", flags: "readonly", keys: [.one("RO access", at: 2)], cost: "O(M log N)",
@@ -69,7 +70,7 @@ extension CommandPage {
                     Self("help", 2, "5.0.0", flags: "loading stale", "Lists what is beneath it."),
                     Self(
                         "stream", -3, "5.0.0", flags: "readonly", keys: [.one("RO access", at: 2)], cost: "O(log N)",
-                        takes: "key [FULL full([COUNT count:integer])]", "How a stream is."),
+                        takes: "key [full-block(full=FULL [COUNT count:integer])]", "How a stream is."),
                 ]),
             Self("xlen", 2, "5.0.0", flags: "readonly fast", keys: [.one("RO")], takes: "key", "How many messages there are."),
             Self(
@@ -87,7 +88,7 @@ extension CommandPage {
                 "xreadgroup", -7, "5.0.0", flags: "write blocking movablekeys", keys: [.streams("RO access", from: 4)],
                 cost: "O(M log N)",
                 takes: """
-                    GROUP group_consumer(group consumer) [COUNT count:integer] [BLOCK milliseconds:integer] [NOACK] STREAMS \
+                    GROUP group-block(group consumer) [COUNT count:integer] [BLOCK milliseconds:integer] [NOACK] STREAMS \
                     streams(key... id...)
                     """, "Gives messages to a consumer of a group; it can wait for them."),
             Self(
@@ -95,7 +96,7 @@ extension CommandPage {
                 takes: "key end start [COUNT count:integer]", "The messages between two ids, newest first."),
             Self(
                 "xsetid", -3, "5.0.0", flags: "write denyoom fast", keys: [.one("RW update")], cost: "O(log N)",
-                takes: "key last-id [ENTRIESADDED entries_added:integer] [MAXDELETEDID max_deleted_entry_id]",
+                takes: "key last-id [ENTRIESADDED entries-added:integer] [MAXDELETEDID max-deleted-id]",
                 "Sets the last id of a stream."),
             Self(
                 "xtrim", -4, "5.0.0", flags: "write", keys: [.one("RW delete")], tips: "nondeterministic_output",

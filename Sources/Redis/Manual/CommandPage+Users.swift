@@ -1,4 +1,4 @@
-/// Facts of Redis 7.0, so that client libraries find what they look for; the sentences are Torc's.
+/// Facts of Redis 7.2, so that client libraries find what they look for; the sentences are Torc's.
 extension CommandPage {
     private static let ofUsers = "noscript loading stale"
     private static let ofAdministrators = "admin " + ofUsers
@@ -9,9 +9,10 @@ extension CommandPage {
             .init(
                 "acl", -2, "6.0.0", "The users of the ring.",
                 beneath: [
-                    .init("cat", -2, "6.0.0", flags: ofUsers, takes: "[categoryname]", "The categories, or the commands of one."),
+                    .init("cat", -2, "6.0.0", flags: ofUsers, takes: "[category]", "The categories, or the commands of one."),
                     .init(
-                        "deluser", -3, "6.0.0", flags: ofAdministrators, takes: "username...",
+                        "deluser", -3, "6.0.0", flags: ofAdministrators,
+                        tips: "request_policy:all_nodes response_policy:all_succeeded", takes: "username...",
                         "Removes users, and closes their connections at all nodes."),
                     .init(
                         "dryrun", -4, "7.0.0", flags: ofAdministrators, takes: "username command [arg...]",
@@ -27,7 +28,8 @@ extension CommandPage {
                         "What this node has denied lately."),
                     .init("save", 2, "6.0.0", flags: ofAdministrators, "Does nothing: every change is kept already."),
                     .init(
-                        "setuser", -3, "6.0.0", flags: ofAdministrators, cost: "O(N)", takes: "username [rule...]",
+                        "setuser", -3, "6.0.0", flags: ofAdministrators,
+                        tips: "request_policy:all_nodes response_policy:all_succeeded", cost: "O(N)", takes: "username [rule...]",
                         "Makes or changes a user, at all nodes."),
                     .init("users", 2, "6.0.0", flags: ofAdministrators, cost: "O(N)", "The names of all users."),
                     .init("whoami", 2, "6.0.0", flags: ofUsers, "The user of this connection."),

@@ -85,6 +85,7 @@ package struct ProcedureCall: Equatable, Sendable {
         _ outcome: Outcome, at now: Timestamp, to writer: inout RESPWriter, serve: (RESPCommand, inout RESPWriter) -> Void
     ) {
         if case .aborted = outcome { return writer.nullArray() }
+        if case .full = outcome, transaction != nil { return writer.refuse(.execAborted(by: RedisFault(outcome).bytes)) }
         guard var reply = outcome.procedureReply else { return writer.refuse(RedisFault(ofProcedure: outcome)) }
         writer.output.bytes.reserveCapacity(writer.output.bytes.count + min(reply.bytes.count, Limits.largeValueBytes) + 8)
         guard let transaction else { return Self.writeNext(of: &reply, to: &writer, serve) }

@@ -69,6 +69,7 @@ extension RedisSession {
         database = layout.zero
         version = .two
         name = []
+        (isNoEvict, isNoTouch) = (false, false)
         consistency = .quorum
         isReadOnly = false
         tracking = nil
@@ -118,7 +119,7 @@ extension RedisSession {
         return name
     }
 
-    static func wait(_ command: RESPCommand) throws(RedisFault) -> Step {
+    package static func wait(_ command: RESPCommand) throws(RedisFault) -> Step {
         .wait(replicas: try command.integer(1), patience: try patience(command.slice(2)))
     }
 
@@ -127,7 +128,7 @@ extension RedisSession {
         guard let timeout = argument.integer else {
             throw RedisFault("ERR timeout is not an integer or out of range")
         }
-        guard timeout >= 0 else { throw RedisFault("ERR timeout is negative") }
+        try RedisFault.check(timeoutMilliseconds: timeout)
         return timeout == 0 ? nil : .milliseconds(timeout)
     }
 }

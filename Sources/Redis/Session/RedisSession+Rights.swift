@@ -16,8 +16,7 @@ extension RedisSession {
         }
         guard let found = denial ?? queue?.denial(by: rights) else { return nil }
         endTransaction()
-        let aborted = RedisFault("EXECABORT Transaction discarded because of: ", found.fault.bytes[...])
-        writer.refuse(denial == nil ? found.faultOfQueued : aborted)
+        writer.refuse(denial == nil ? found.faultOfQueued : .execAborted(by: found.fault.bytes))
         return .denied(found, context)
     }
 }

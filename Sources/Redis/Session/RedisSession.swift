@@ -60,6 +60,9 @@ package struct RedisSession: ~Copyable {
     package var name: [UInt8] = []
     package var library: [UInt8] = []
     package var libraryVersion: [UInt8] = []
+    /// Set by CLIENT NO-EVICT and NO-TOUCH, and shown by CLIENT LIST.
+    package var isNoEvict: Bool = false
+    package var isNoTouch: Bool = false
     package internal(set) var database = Database.zero
     /// The ring's layout. It can change only while the node is in no ring, when nothing is queued or watched.
     package var layout: DatabaseLayout = .sharded { didSet { database = layout.resolve(database) } }
@@ -216,7 +219,7 @@ package struct RedisSession: ~Copyable {
     private mutating func refusal(of info: CommandInfo) -> RedisFault {
         guard case .session(.exec) = info.kind else { return .arity(info.name) }
         endTransaction()
-        return RedisFault("EXECABORT Transaction discarded because of: ", RedisFault.arity(info.name).message)
+        return .execAborted(by: RedisFault.arity(info.name).message)
     }
 
     private mutating func enqueue(

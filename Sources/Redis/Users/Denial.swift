@@ -22,8 +22,11 @@ package struct Denial: Error, Equatable, Sendable {
     package let reason: Reason
     /// The command, key, channel or option.
     package let object: [UInt8]
+    /// Whose command is denied. Empty if a node of an earlier release has sent the script.
+    private let user: [UInt8]
 
-    package init(_ reason: Reason, _ object: some Sequence<UInt8> = [UInt8]()) {
+    package init(_ reason: Reason, _ object: some Sequence<UInt8> = [UInt8](), user: [UInt8] = []) {
+        self.user = user
         self.reason = reason
         self.object = Array(object.prefix(Limits.formerKeyBytesMax))
     }
@@ -43,9 +46,9 @@ package struct Denial: Error, Equatable, Sendable {
 
     package var fault: RedisFault {
         switch reason {
-        case .command: RedisFault("NOPERM this user has no permissions to run the '", object[...], "' command")
-        case .key: RedisFault("NOPERM this user has no permissions to access one of the keys used as arguments")
-        case .channel: RedisFault("NOPERM this user has no permissions to access one of the channels used as arguments")
+        case .command: RedisFault(bytes: Array("NOPERM ".utf8) + (explanation(for: user) ?? []))
+        case .key: RedisFault("NOPERM No permissions to access a key")
+        case .channel: RedisFault("NOPERM No permissions to access a channel")
         case .sortOption: RedisFault("ERR ", object[...], " option of SORT denied due to insufficient ACL permissions.")
         case .notLoggedIn: RedisFault("NOAUTH Authentication required.")
         case .stranger:
@@ -60,11 +63,8 @@ package struct Denial: Error, Equatable, Sendable {
     package var text: String { reason == .tooEarly ? "unavailable: " + Self.earlyText : fault.bytes[...].text }
 
     package var faultInScript: RedisFault {
-        let begin = "ERR The user executing the script can't "
         switch reason {
-        case .command: return RedisFault(begin + "run this command or subcommand")
-        case .key: return RedisFault(begin + "access at least one of the keys mentioned in the command arguments")
-        case .channel: return RedisFault(begin + "publish to the channel mentioned in the command")
+        case .command, .key, .channel: return RedisFault(bytes: Array("ERR ACL failure in script: ".utf8) + fault.message)
         default: return fault
         }
     }
@@ -81,11 +81,12 @@ package struct Denial: Error, Equatable, Sendable {
                 + "This command is no longer allowed for the following reason: no permission to \(what)")
     }
 
-    /// Nil: only running the command shows it.
-    var textOfDryRun: [UInt8]? {
+    /// The text of ACL DRYRUN, or nil if only running the command shows the denial.
+    func explanation(for user: [UInt8]) -> [UInt8]? {
         guard let kind else { return nil }
-        let begin = "This user has no permissions to \(reason == .command ? "run" : "access") the '"
-        return RedisFault(begin, object[...], "' \(kind)", upTo: object.count).bytes
+        let subject: [UInt8] = user.isEmpty ? Array("This user".utf8) : Array("User ".utf8) + user
+        let verb: String = reason == .command ? "run" : "access"
+        return subject + RedisFault(" has no permissions to \(verb) the '", object[...], "' \(kind)", upTo: object.count).bytes
     }
 
     // MARK: From a script to its coordinator

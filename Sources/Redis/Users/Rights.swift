@@ -12,27 +12,37 @@ package final class Rights: Sendable {
         bytes: Array("+ping +echo +info +command +cluster|info +cluster|slots +client|id +client|setname +client|setinfo".utf8),
         refusal: .tooEarly)
 
+    /// Starts the line with the user's name. No rule starts with it.
+    private static let userMark: UInt8 = UInt8(ascii: "=")
     private static let placeOfGet = CommandTable.find(ArraySlice("get".utf8))?.place ?? 0
     private static let placeOfPublish = CommandTable.find(ArraySlice("publish".utf8))?.place ?? 0
 
     let selectors: [RuleSelector]
     /// What is said in the place of any other reason; nil: these are the rights of a user.
     package let refusal: Denial.Reason?
-    /// As a procedure carries them: a line for each selector.
+    /// The name that denials show.
+    private let user: [UInt8]
+    /// A line for each selector.
     package let bytes: [UInt8]
+    /// As a procedure carries them. Earlier releases read the user's line as a selector that allows nothing.
+    package let bytesWithUser: [UInt8]
     package let mayPublishAnywhere: Bool
 
-    init(_ selectors: [RuleSelector], refusal: Denial.Reason? = nil) {
+    init(_ selectors: [RuleSelector], user: [UInt8] = [], refusal: Denial.Reason? = nil) {
         self.selectors = selectors
         self.refusal = refusal
         bytes = Array(selectors.map(\.text).joined(separator: [UInt8(ascii: "\n")]))
+        self.user = user
+        let named: [UInt8] = bytes + [UInt8(ascii: "\n"), Self.userMark] + user.filter { !$0.isBlank }
+        bytesWithUser = named.count <= Procedure.rightsBytesMax ? named : bytes
         mayPublishAnywhere = selectors.contains { $0.hasAllChannels && $0.commands.allowed.contains(Self.placeOfPublish) }
     }
 
     /// A selector that cannot be read allows nothing.
-    package convenience init(bytes: [UInt8], refusal: Denial.Reason? = nil) {
-        let lines = bytes.split(separator: UInt8(ascii: "\n"))
-        self.init(lines.map { (try? RuleSelector($0, isStored: true)) ?? RuleSelector() }, refusal: refusal)
+    package convenience init(bytes: [UInt8], user: [UInt8] = [], refusal: Denial.Reason? = nil) {
+        var lines: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "\n"))
+        let user: [UInt8] = lines.last?.first == Self.userMark ? Array(lines.removeLast().dropFirst()) : user
+        self.init(lines.map { (try? RuleSelector($0, isStored: true)) ?? RuleSelector() }, user: user, refusal: refusal)
     }
 
     package var isOfGuest: Bool { selectors.isEmpty }
@@ -54,7 +64,7 @@ package final class Rights: Sendable {
         }
         if let refusal { return Denial(refusal) }
         switch furthest.reason {
-        case .command: return Denial(.command, CommandTable.pages[place].name.utf8)
+        case .command: return Denial(.command, CommandTable.pages[place].name.utf8, user: user)
         case .sortOption: return Denial(.sortOption, (lookUp ?? "").utf8)
         default: return Denial(furthest.reason, command.slice(furthest.word))
         }
@@ -63,7 +73,7 @@ package final class Rights: Sendable {
     /// Of any words: what is no command is denied.
     package func denial(of command: RESPCommand) -> Denial? {
         guard let place = CommandTable.find(command)?.place(of: command) else {
-            return Denial(refusal ?? .command, command.slice(0))
+            return Denial(refusal ?? .command, command.slice(0), user: user)
         }
         return denial(of: command, at: place)
     }
@@ -96,7 +106,7 @@ package final class Rights: Sendable {
 
     private func denial(of name: String, at place: Int, forAllKeys access: KeyAccess) -> Denial? {
         let able = selectors.filter { $0.commands.allowed.contains(place) }
-        guard !able.isEmpty else { return Denial(refusal ?? .command, name.utf8) }
+        guard !able.isEmpty else { return Denial(refusal ?? .command, name.utf8, user: user) }
         return able.contains { $0.allowsForAllKeys(access) } ? nil : Denial(.key, "*".utf8)
     }
 }

@@ -17,10 +17,9 @@ package struct User: Sendable {
     /// A flag of Redis that means nothing here, and is shown as it was set.
     private var sanitizesPayload: Bool?
     /// The first selector is that of the rules outside of parentheses.
-    private(set) var rules = User.noRules
-    private static let noRules = Rights([RuleSelector()])
+    private(set) var rules: Rights
 
-    init(_ name: [UInt8]) { self.name = name }
+    init(_ name: [UInt8]) { (self.name, rules) = (name, Rights([RuleSelector()], user: name)) }
 
     /// The default user of a new ring.
     static let everybody = {
@@ -53,7 +52,7 @@ package struct User: Sendable {
                 throw error.fault(in: rule[...])
             }
         }
-        user.rules = Rights(selectors)
+        user.rules = Rights(selectors, user: name)
         guard user.rules.bytes.count <= Self.rulesBytesMax else { throw tooLong }
         guard user.passwords.count <= Self.passwordsMax else { throw tooMany }
         return user
@@ -140,13 +139,17 @@ package struct User: Sendable {
 
     /// - Parameter earlier: rules that have not changed are taken from there.
     init(from reader: inout ByteReader, after earlier: UserBook?) throws(DecodeError) {
-        name = try reader.readBytes(max: Self.nameBytesMax)
+        self.init(try reader.readBytes(max: Self.nameBytesMax))
         for word in try reader.readBytes(max: Self.rulesBytesMax).split(whereSeparator: \.isBlank) where !setFlag(word) {
             guard let hash = PasswordHash(text: word.dropFirst()) else { throw .invalid("password") }
             passwords.append(hash)
         }
         let bytes = try reader.readBytes(max: Self.rulesBytesMax)
-        if let known = earlier?[name]?.rules, known.bytes == bytes { rules = known } else { rules = Rights(bytes: bytes) }
+        if let known = earlier?[name]?.rules, known.bytes == bytes {
+            rules = known
+        } else {
+            rules = Rights(bytes: bytes, user: name)
+        }
         guard !rules.selectors.isEmpty else { throw .invalid("rules") }
     }
 }

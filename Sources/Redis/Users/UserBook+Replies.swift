@@ -38,7 +38,11 @@ extension UserBook {
             throw RedisFault("ERR Command '", tried.slice(0), "' not found")
         }
         guard CommandTable.pages[place].accepts(count: tried.count) else { throw .arity(CommandTable.pages[place].name) }
-        if let text = user.rules.denial(of: tried, at: place)?.textOfDryRun { writer.bulk(text) } else { writer.ok() }
+        if let text = user.rules.denial(of: tried, at: place)?.explanation(for: user.name) {
+            writer.bulk(text)
+        } else {
+            writer.ok()
+        }
     }
 
     package static func writeCategories(_ command: RESPCommand, to writer: inout RESPWriter) throws(RedisFault) {

@@ -28,6 +28,7 @@ package struct RedisFault: Error, Equatable, Sendable {
             + "use one of the databases 1 to 255, or found the ring with -db0 single")
     package static let noCluster: RedisFault = RedisFault("ERR This instance has cluster support disabled")
     package static let otherDatabase = RedisFault("ERR a transaction or script can use the keys of one database only")
+    package static let notForScripts: RedisFault = RedisFault("ERR This Redis command is not allowed from script")
     package static let noScript = RedisFault("NOSCRIPT No matching script. Please use EVAL.")
     package static let keyTooLong = RedisFault("ERR key is over the limit of \(Limits.keyBytesMax) bytes")
 
@@ -38,6 +39,16 @@ package struct RedisFault: Error, Equatable, Sendable {
     /// - Parameter obstacle: names the nodes to upgrade.
     package static func needsNewerRelease(_ feature: String, _ obstacle: String) -> RedisFault {
         RedisFault("ERR \(feature) needs a newer release on all nodes: \(obstacle)")
+    }
+
+    /// Redis refuses a timeout that would overflow when it is added to the Unix time, which has 41 bits.
+    package static func check(timeoutMilliseconds timeout: Int64) throws(RedisFault) {
+        guard timeout >= 0 else { throw RedisFault("ERR timeout is negative") }
+        guard timeout <= Int64.max - (1 << 41) else { throw RedisFault("ERR timeout is out of range") }
+    }
+
+    static func execAborted(by reason: some Sequence<UInt8>) -> RedisFault {
+        RedisFault(bytes: Array("EXECABORT Transaction discarded because of: ".utf8) + reason)
     }
 
     package static func invalidExpire(_ command: String) -> RedisFault {

@@ -19,6 +19,7 @@ extension TorcNode {
         redis.databases = { [unowned replicator] in replicator.databasesLed() }
         redis.averageTTL = { [unowned replicator] in replicator.averageTTL(of: $0) }
         redis.runningScripts = { [unowned replicator] in replicator.runningScripts }
+        redis.runner.report = { [unowned redis] in redis.reportToScript($0, $1, $2) }
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
         redis.scriptTimeLimit = { [unowned replicator] in replicator.scriptTimeLimit }
         let coordinator: Coordinator = ringNode.coordinator

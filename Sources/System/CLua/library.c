@@ -118,7 +118,7 @@ static int register_function(lua_State *L) {
     return 0;
 }
 
-// Makes the globals for loading: only `redis`, without what reaches data. An unknown name fails there as it does among `globals`.
+// Makes the globals for loading: only `redis` and `server`, without what reaches data. An unknown name fails as among `globals`.
 void clua_open_loading(lua_State *L, int globals) {
     static const char *const shared[] = {
         "log", "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING", "REDIS_VERSION", "REDIS_VERSION_NUM", NULL,
@@ -138,6 +138,8 @@ void clua_open_loading(lua_State *L, int globals) {
     lua_getmetatable(L, globals);
     lua_setmetatable(L, -2);
     clua_seal(L);
+    lua_pushvalue(L, -1);
+    lua_setfield(L, -3, "server");
     lua_setfield(L, -2, "redis");
     lua_setfield(L, LUA_REGISTRYINDEX, loading_globals);
 }

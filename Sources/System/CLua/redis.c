@@ -3,6 +3,7 @@
 #define OPENSSL_API_COMPAT 10101
 #include <openssl/sha.h>
 
+#include "cdecimal.h"
 #include "internal.h"
 
 static const char no_words[] = "ERR Please specify at least one argument for this redis lib call";
@@ -26,8 +27,8 @@ static const torc_lua_bytes *gather_words(torc_lua *lua, lua_State *L, int count
     char *digits = (char *)(words + count);
     for (int i = 0; i < count; i++) {
         if (lua_type(L, i + 1) == LUA_TNUMBER) {
-            // Lua's own conversion keeps only 14 digits.
-            words[i] = (torc_lua_bytes){(uint8_t *)digits, clua_format_number(digits, lua_tonumber(L, i + 1), 17)};
+            // Lua's own conversion keeps only 14 digits. Adding 0 turns -0 into 0.
+            words[i] = (torc_lua_bytes){(uint8_t *)digits, (size_t)torc_double_format(lua_tonumber(L, i + 1) + 0.0, digits)};
             digits += CLUA_NUMBER_BYTES_MAX;
         } else if (!(words[i].start = (const uint8_t *)lua_tolstring(L, i + 1, &words[i].count))) {
             return NULL;
@@ -128,7 +129,7 @@ static int setresp(lua_State *L) {
 
 // It changes nothing: copies that differ are what Torc is there to prevent.
 static int set_repl(lua_State *L) {
-    if (lua_gettop(L) != 1) return raise_error(L, "ERR redis.set_repl() requires two arguments.");
+    if (lua_gettop(L) != 1) return raise_error(L, "ERR redis.set_repl() requires one argument.");
     if (clua_integer(lua_tonumber(L, 1)) & ~3)
         return raise_error(L, "ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
     return 0;

@@ -2,6 +2,7 @@
 #include <lua5.1/lualib.h>
 // After Lua: it includes nothing itself.
 #include <lua5.1/lua-bitop.h>
+#include <time.h>
 
 #include "internal.h"
 
@@ -10,6 +11,16 @@ static const char *const base_names[] = {
     "_VERSION", "assert", "collectgarbage", "error", "gcinfo", "getmetatable", "ipairs", "load", "loadstring", "next", "pairs",
     "pcall", "rawequal", "rawget", "rawset", "select", "setmetatable", "tonumber", "tostring", "type", "unpack", "xpcall", NULL,
 };
+
+static int processor_seconds(lua_State *L) {
+    lua_pushnumber(L, (lua_Number)clock() / CLOCKS_PER_SEC);
+    return 1;
+}
+
+static void fill_os(lua_State *L) {
+    lua_pushcfunction(L, processor_seconds);
+    lua_setfield(L, -2, "clock");
+}
 
 static const struct library {
     const char *name;
@@ -20,6 +31,7 @@ static const struct library {
     {"string", clua_amend_string},
     {"math", clua_amend_math},
     {"bit", clua_amend_bit},
+    {"os", fill_os},
     {"redis", clua_fill_redis},
     {"cjson", clua_fill_json},
     {"cmsgpack", clua_fill_msgpack},
@@ -73,6 +85,9 @@ void clua_open_sandbox(lua_State *L) {
     clua_amend_base(L);
     clua_amend_raw_access(L);
     for (const struct library *library = libraries; library->name; library++) add_library(L, library);
+    // Valkey's name for it.
+    lua_getfield(L, globals, "redis");
+    lua_setfield(L, globals, "server");
 
     lua_pushliteral(L, "");
     lua_getmetatable(L, -1);

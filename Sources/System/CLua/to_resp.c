@@ -1,4 +1,7 @@
 // What a script returns, as the reply to its client. Tables are read raw: no code of the script runs any more.
+#include <math.h>
+
+#include "cdecimal.h"
 #include "internal.h"
 
 static void put_value(torc_lua *lua, lua_State *L, int depth);
@@ -97,7 +100,8 @@ static bool put_tagged(torc_lua *lua, lua_State *L, int table, int depth) {
         put_line(lua, '+', lua_tostring(L, -1), strlen(lua_tostring(L, -1)));
     } else if (has_field(L, table, "double", LUA_TNUMBER)) {
         char digits[CLUA_NUMBER_BYTES_MAX];
-        put_line(lua, has_resp3(lua) ? ',' : '$', digits, clua_format_number(digits, lua_tonumber(L, -1), 17));
+        double number = lua_tonumber(L, -1);
+        put_line(lua, has_resp3(lua) ? ',' : '$', digits, (size_t)torc_double_format(isnan(number) ? NAN : number, digits));
     } else if (has_field(L, table, "big_number", LUA_TSTRING)) {
         put_line(lua, has_resp3(lua) ? '(' : '$', lua_tostring(L, -1), lua_objlen(L, -1));
     } else if (has_field(L, table, "verbatim_string", LUA_TTABLE) && has_field(L, table + 1, "format", LUA_TSTRING) &&

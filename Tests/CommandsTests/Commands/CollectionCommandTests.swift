@@ -23,7 +23,7 @@ struct CollectionCommandTests {
         ("hset k", "f# v", "hset k f7 w", ["hdel k x", "hsetnx k f7 x"]),
         ("sadd k", "m#", "srem k m7", ["sadd k m8", "srem k x", "spop k 0", "smove k k m8"]),
         ("zadd k", "# m#", "zadd k 8 m7", ["zadd k 9 m9", "zadd k xx 1 x", "zincrby k 0 m9", "zremrangebyscore k -2 -1"]),
-        ("rpush k", "m#", "lset k 300 m301", ["lrem k 0 x", "ltrim k 0 -1", "lpop k 0", "linsert k after x y"]),
+        ("rpush k", "m#", "lset k 300 m301", ["lrem k 0 x", "lpop k 0", "linsert k after x y"]),
     ])
     func head_changesWithEveryChangeAndWithNothingElse(command: String, pattern: String, change: String, idle: [String]) {
         slot.fill(command, pattern, 0..<600)
@@ -121,14 +121,12 @@ struct CollectionCommandTests {
         #expect(slot.strings("zscan small 0") == ["0", "a", "100000000000000000", "b", "1e+19"])
     }
 
-    @Test func scores_printAsTheCLibraryPrintsThem() {
+    @Test func scores_printed_readBackAsTheSameNumbers() {
         let drawn = (0..<20_000).map { _ in Double(slot.draw(1 << 54) - 1 << 53) / Double(1 << slot.draw(60)) }
         let edges = [0, -0.0, 1, 10, 1e15, 0x1p52, 1e17, -1e17].flatMap { [$0.nextDown, $0, $0.nextUp] }
         slot.write { context in
-            var text = [CChar](repeating: 0, count: 32)
             let wrong = (drawn + edges + [.infinity, -.infinity]).filter { score in
-                let count = withVaList([score]) { vsnprintf(&text, 32, "%.17g", $0) }
-                return !text.withUnsafeBytes { $0.cut(to: Int(count)).isSame(as: context.text(ofScore: score)) }
+                Double(String(decoding: context.text(ofScore: score), as: UTF8.self))?.bitPattern != score.bitPattern
             }
             #expect(wrong.isEmpty)
         }

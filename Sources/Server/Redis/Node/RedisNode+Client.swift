@@ -17,7 +17,9 @@ extension RedisNode {
         case ("setinfo", 4): try setInformation(command, of: conversation, &writer)
         case ("info", 2): writer.text(description(of: conversation, doing: command) + "\n")
         case ("no-evict", 3), ("no-touch", 3):
-            guard command.slice(2).means("on") || command.slice(2).means("off") else { throw .syntax }
+            let isOn: Bool = command.slice(2).means("on")
+            guard isOn || command.slice(2).means("off") else { throw .syntax }
+            if name == "no-evict" { conversation.session.isNoEvict = isOn } else { conversation.session.isNoTouch = isOn }
             writer.ok()
         case ("reply", 3):
             try conversation.session.takeReply(command.slice(2))

@@ -2,8 +2,8 @@ import TorcBase
 import TorcModel
 import TorcRedis
 
-/// The line of a connection in CLIENT LIST and INFO: every field of Redis 7.0, in its order, since client libraries take
-/// them for granted; then those of 7.2, then Torc's own. What Torc has not is shown as Redis shows none.
+/// The line of a connection in CLIENT LIST and INFO: every field of Redis 7.2, in its order, since client libraries take
+/// them for granted; then Torc's own. What Torc has not is shown as Redis shows none.
 extension RedisNode {
     /// - Parameter command: what the connection has under way: the one that asks.
     func description(of conversation: RedisConversation, doing command: RESPCommand?) -> String {
@@ -54,6 +54,8 @@ extension RedisNode {
             flags += "t" + (conversation.tracker?.isRedirectBroken == true ? "R" : "") + (mode.scope == .broadcast ? "B" : "")
         }
         if conversation.session.isReadOnly { flags += "r" }
+        if conversation.session.isNoEvict { flags += "e" }
+        if conversation.session.isNoTouch { flags += "T" }
         return flags.isEmpty ? "N" : flags
     }
 

@@ -21,26 +21,51 @@ extension RedisNode {
             clients: UInt64(clamping: clients?.memoryBytes ?? 0))
     }
 
+    private enum Figure {
+        case count(UInt64)
+        case ratio(UInt64, to: UInt64)
+        case group([(String, Figure)])
+    }
+
+    /// The fields of Redis 7.2, in its order. Allocated memory is not told apart from resident memory.
     func writeMemoryFigures(_ writer: inout RESPWriter) {
         let use: MemoryUse = memoryUse
         let grown: UInt64 = use.resident - min(startupBytes, use.resident)
-        let counts: [(String, UInt64)] = [
-            ("peak.allocated", use.peak), ("total.allocated", use.resident), ("startup.allocated", startupBytes),
-            ("clients.normal", use.clients), ("lua.caches", UInt64(scripts.bytes)), ("overhead.total", use.resident - use.data),
-            ("keys.count", use.keys), ("keys.bytes-per-key", use.keys == 0 ? 0 : grown / use.keys), ("dataset.bytes", use.data),
+        let (zero, one, resident): (Figure, Figure, Figure) = (.count(0), .ratio(1, to: 1), .count(use.resident))
+        var figures: [(String, Figure)] = [
+            ("peak.allocated", .count(use.peak)), ("total.allocated", resident), ("startup.allocated", .count(startupBytes)),
+            ("replication.backlog", zero), ("clients.slaves", zero), ("clients.normal", .count(use.clients)),
+            ("cluster.links", zero), ("aof.buffer", zero), ("lua.caches", .count(UInt64(scripts.bytes))),
+            ("functions.caches", zero),
         ]
-        let shares: [(String, UInt64, UInt64)] = [
-            ("dataset.percentage", use.data, use.resident), ("peak.percentage", use.resident, use.peak),
+        let tables: Figure = .group(["main", "expires", "slot-to-keys"].map { ("overhead.hashtable.\($0)", zero) })
+        for (name, _) in keyspaceFields() { figures.append(("db.\(name.dropFirst(2))", tables)) }
+        let totals: [(String, Figure)] = [
+            ("overhead.total", .count(use.resident - use.data)), ("keys.count", .count(use.keys)),
+            ("keys.bytes-per-key", .count(use.keys == 0 ? 0 : grown / use.keys)), ("dataset.bytes", .count(use.data)),
+            ("dataset.percentage", .ratio(100 * use.data, to: use.resident)),
+            ("peak.percentage", .ratio(100 * use.resident, to: use.peak)),
+            ("allocator.allocated", resident), ("allocator.active", resident), ("allocator.resident", resident),
+            ("allocator-fragmentation.ratio", one), ("allocator-fragmentation.bytes", zero),
+            ("allocator-rss.ratio", one), ("allocator-rss.bytes", zero), ("rss-overhead.ratio", one),
+            ("rss-overhead.bytes", zero),
+            ("fragmentation", one), ("fragmentation.bytes", zero),
         ]
-        writer.map(counts.count + shares.count)
-        for (name, count) in counts {
-            writer.bulk(name)
-            writer.integer(Int64(clamping: count))
-        }
-        for (name, part, whole) in shares {
-            let text: String = decimal(100 * Double(part) / Double(max(whole, 1)))
-            writer.bulk(name)
+        write(.group(figures + totals), to: &writer)
+    }
+
+    private func write(_ figure: Figure, to writer: inout RESPWriter) {
+        switch figure {
+        case .count(let count): writer.integer(Int64(clamping: count))
+        case .ratio(let part, let whole):
+            let text: String = decimal(Double(part) / Double(max(whole, 1)))
             if writer.version == .three { writer.output.bytes += ",\(text)\r\n".utf8 } else { writer.bulk(text) }
+        case .group(let figures):
+            writer.map(figures.count)
+            for (name, figure) in figures {
+                writer.bulk(name)
+                write(figure, to: &writer)
+            }
         }
     }
 

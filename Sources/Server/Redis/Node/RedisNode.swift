@@ -153,25 +153,40 @@ final class RedisNode {
         case .subscribe(let kind): try conversation.subscribe(kind, command)
         case .unsubscribe(let kind): conversation.unsubscribe(kind, command)
         case .publish(let kind): try publish(kind, command, &writer)
-        case .pubSub: try takePubSub(command, &writer)
         case .monitor: takeMonitor(of: conversation, &writer)
         case .save, .backgroundSave: try takeSave(kind, command, &writer)
-        case .lastSave: writer.integer(Int64(clamping: lastSaveSeconds))
         case .waitForSync: return try takeSyncWait(command, of: conversation, &writer)
         case .replicationOptions:
             try conversation.snapshotRequest.take(options: command)
             writer.ok()
         case .sync: return .job(try SnapshotJob(for: conversation))
         case .module: writer.array(0)
-        case .memory: if command.slice(1).means("stats") { writeMemoryFigures(&writer) } else { writer.text(memoryReport) }
-        case .lolwut:
-            if command.count > 2, command.slice(1).means("version") { _ = try command.integer(2) }
-            writer.text("Torc \(NodeOptions.version), Redis ver. \(RedisVersion.text)\n")
+        case .pubSub, .lastSave, .memory, .lolwut: try report(kind, command, &writer)
         case .latency where command.slice(1).means("histogram"): writeHistograms(command, &writer)
         case .slowLog, .latency: throw .unknownForm(command.slice(1), of: command.nameText.uppercased())
         case .debug: try takeDebug(command, &writer)
         }
         return .answered
+    }
+
+    /// The commands that need no connection, change nothing and ask no other node.
+    private func report(_ kind: NodeCommand, _ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
+        switch kind {
+        case .info: writer.text(information(command))
+        case .pubSub: try takePubSub(command, &writer)
+        case .lastSave: writer.integer(Int64(clamping: lastSaveSeconds))
+        case .memory: if command.slice(1).means("stats") { writeMemoryFigures(&writer) } else { writer.text(memoryReport) }
+        case .lolwut:
+            if command.count > 2, command.slice(1).means("version") { _ = try command.integer(2) }
+            writer.text("Torc \(NodeOptions.version), Redis ver. \(RedisVersion.text)\n")
+        default: throw .notForScripts
+        }
+    }
+
+    func reportToScript(_ kind: NodeCommand, _ command: RESPCommand, _ version: RESPVersion) -> [UInt8] {
+        var writer: RESPWriter = RESPWriter(version)
+        do throws(RedisFault) { try report(kind, command, &writer) } catch { writer.refuse(error) }
+        return writer.output.whole
     }
 
     /// Whether SCAN, KEYS and RANDOMKEY are about a slot: where clients go to the slot's node themselves they ask every

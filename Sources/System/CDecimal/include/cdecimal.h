@@ -31,4 +31,9 @@ int torc_decimal_is_finite(const char *text);
    number is none. */
 int torc_decimal_is_number(const char *text);
 
+#define TORC_DOUBLE_BYTES_MAX 32
+
+/* Prints a double as Redis 7.2 does, without a terminating zero, and returns the length. */
+int torc_double_format(double number, char output[TORC_DOUBLE_BYTES_MAX]);
+
 #endif
