@@ -55,23 +55,29 @@ package final class Listener: Handle {
 
     fileprivate func accept() {
         for _ in 0..<Listener.acceptsPerTurn where isOpen {
-            let connection = Glibc.accept(descriptor, nil, nil)
+            var (connection, failure): (Int32, Int32) = (-1, 0)
+            let peer: SocketAddress? = SocketAddress.filled { address, capacity in
+                var length: socklen_t = socklen_t(capacity.pointee)
+                connection = Glibc.accept(descriptor, address, &length)
+                failure = errno
+                return min(connection, 0)
+            }
             if connection >= 0 {
-                admit(connection)
+                admit(connection, from: peer)
                 continue
             }
-            switch errno {
+            switch failure {
             case EINTR, ECONNABORTED: continue
             case EAGAIN: return
-            default: return pause(IOError(IOError.last, "cannot accept connections on \(address)"))
+            default: return pause(IOError(-failure, "cannot accept connections on \(address)"))
             }
         }
     }
 
-    private func admit(_ connection: Int32) {
+    private func admit(_ connection: Int32, from peer: SocketAddress?) {
         _ = fcntl(connection, F_SETFD, FD_CLOEXEC)
         do {
-            let stream = try Stream(loop, accepted: connection)
+            let stream = try Stream(loop, accepted: connection, from: peer)
             guard let onConnection else { return stream.close() }
             onConnection(stream)
         } catch {

@@ -11,6 +11,7 @@ extension Stream {
     /// the peer has not read yet. The reason given to `onClose` is `local`, unless it breaks before.
     package func shutdownAfterWrites() {
         guard isOpen, phase != .finishing else { return }
+        guard !isBroken else { return close() }
         if isShakingHands { resumeReading() }
         let wasConnecting = !isConnected
         phase = .finishing

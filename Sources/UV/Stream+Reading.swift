@@ -33,7 +33,9 @@ extension Stream {
         } else if hasSentEnd {
             close()
         } else {
-            fail(Int32(truncatingIfNeeded: count))
+            // The kernel reports an error only after the bytes that came before it.
+            noteBreak(Int32(truncatingIfNeeded: count))
+            if isOpen { endReading() }
         }
     }
 

@@ -4,25 +4,25 @@ extension Stream {
     /// How much of a shared piece is handed to the system in one turn.
     private static let partBytesMax = 64 * 1024
 
-    /// Bytes that the system has not taken yet: what back-pressure goes by. 0 once closed.
+    /// Bytes that the system has not taken yet: what back-pressure goes by. 0 once closed or broken.
     package var writeQueueBytes: Int {
-        isOpen ? uv_stream_get_write_queue_size(stream) + pieces.bytes + (tls?.unsent.count ?? 0) : 0
+        isOpen && !isBroken ? uv_stream_get_write_queue_size(stream) + pieces.bytes + (tls?.unsent.count ?? 0) : 0
     }
 
     /// What those bytes take of memory: small pieces take more than they have.
     package var writeQueueMemory: Int {
-        isOpen ? writeQueueBytes + (writesUnderWay + pieces.count) * Stream.memoryOfWrite : 0
+        isOpen && !isBroken ? writeQueueBytes + (writesUnderWay + pieces.count) * Stream.memoryOfWrite : 0
     }
 
     /// Beside its bytes: libuv's request, or an array's head.
     private static let memoryOfWrite = MemoryLayout<uv_write_t>.stride + 32
 
-    /// Sends `bytes` after everything before them. Ignored once it is closed or finishing.
+    /// Sends `bytes` after everything before them. Ignored once it is closed, broken or finishing.
     package func write(_ bytes: [UInt8]) { bytes.withUnsafeBytes { write($0) } }
 
     /// Sends `bytes`, which may be gone when this returns: what the system does not take at once is copied.
     package func write(_ bytes: UnsafeRawBufferPointer) {
-        guard isOpen, phase != .finishing, !bytes.isEmpty else { return }
+        guard isOpen, !isBroken, phase != .finishing, !bytes.isEmpty else { return }
         guard pieces.isEmpty else { return pieces.append(copyOf: bytes) }
         if let tls { encrypt(bytes, tls) } else { send(bytes) }
     }
@@ -33,7 +33,7 @@ extension Stream {
         // Refuses by itself while connecting or while earlier bytes wait.
         let taken = uv_try_write(stream, &buffer, 1)
         if taken == bytes.count { return }
-        guard taken >= 0 || taken == UV_EAGAIN.rawValue else { return fail(taken) }
+        guard taken >= 0 || taken == UV_EAGAIN.rawValue else { return noteBreak(taken) }
         enqueue(UnsafeRawBufferPointer(rebasing: bytes[max(0, Int(taken))...]), writeEnded)
     }
 
@@ -41,7 +41,7 @@ extension Stream {
     package func write(shared bytes: [UInt8]) { write(shared: bytes[...]) }
 
     package func write(shared bytes: ArraySlice<UInt8>) {
-        guard isOpen, phase != .finishing, !bytes.isEmpty else { return }
+        guard isOpen, !isBroken, phase != .finishing, !bytes.isEmpty else { return }
         guard !isShakingHands else { return bytes.withUnsafeBytes { write($0) } }
         let isFirst = pieces.isEmpty
         pieces.append(bytes)
@@ -76,7 +76,7 @@ extension Stream {
         let code = uv_write(request, stream, pieces.map { uv_buf_t(lending: $0) }, UInt32(pieces.count), ended)
         guard code == 0 else {
             memory.deallocate()
-            return fail(code)
+            return noteBreak(code)
         }
         writesUnderWay += 1
     }
@@ -85,22 +85,24 @@ extension Stream {
         writesUnderWay -= 1
         writesEnded &+= 1
         guard isOpen else { return }
-        guard code == 0 else { return fail(code) }
+        guard code == 0 else { return noteBreak(code) }
         if writesUnderWay == 0, pieces.isEmpty, phase == .open, !isShakingHands { onDrained?() }
     }
 
     /// A new turn begins.
     func writeOn() {
-        if isOpen { writePart() }
+        if isOpen, !isBroken { writePart() }
     }
 
     fileprivate func wrotePart(_ code: Int32) {
         pieces.endPart()
-        if isOpen, code == 0, !pieces.isEmpty {
+        if isBroken || code != 0 {
+            pieces = SharedPieces()
+        } else if isOpen, !pieces.isEmpty {
             goOnFinishing()
             // libuv calls this several times in a turn while the system takes all.
             if turnOfPart == loop.turn, sharedBytesOfTurn >= sharedBytesPerTurn { loop.writeNextTurn(self) } else { writePart() }
-        } else if isOpen, code == 0, phase == .finishing {
+        } else if isOpen, phase == .finishing {
             sendEnd()
         }
         wrote(code)

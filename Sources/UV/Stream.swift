@@ -20,10 +20,18 @@ package final class Stream: Handle {
     /// The peer sends no more but may still read. Without this closure the stream is then closed; with it,
     /// that is up to the owner: answer what is left, then `shutdownAfterWrites()`.
     package var onEnd: (() -> Void)?
+    /// The stream has become `isBroken`.
+    package var onBreak: (() -> Void)?
     /// All bytes written have gone to the system, after some had to wait.
     package var onDrained: (() -> Void)?
     /// The last callback.
     package var onClose: ((CloseReason) -> Void)?
+
+    /// If true, a reset or a failed write does not close an open stream. It becomes `isBroken`, delivers the bytes that have
+    /// arrived, and then reports the end of its input.
+    package var readsAfterBreak: Bool = false
+    /// True once nothing can reach the peer. Writes are discarded.
+    package private(set) var isBroken: Bool = false
 
     let tcp: UnsafeMutablePointer<uv_tcp_t>
     var phase: Phase
@@ -52,12 +60,16 @@ package final class Stream: Handle {
     /// Bounds connecting, later finishing.
     var deadline: Timer?
     private var reason = CloseReason.local
+    /// The kernel stops naming the peer after a reset.
+    private var acceptedFrom: SocketAddress?
+    private var breakNotice: Timer?
 
     /// Takes over a connected socket, except when it throws. Starts reading.
-    init(_ loop: Loop, accepted descriptor: Int32) throws(IOError) {
+    init(_ loop: Loop, accepted descriptor: Int32, from peer: SocketAddress?) throws(IOError) {
         let tcp = UnsafeMutablePointer<uv_tcp_t>.allocate(capacity: 1)
         self.tcp = tcp
         phase = .open
+        acceptedFrom = peer
         super.init(loop, tcp) { uv_tcp_init($0, tcp) }
         try created()
         setOptions()
@@ -81,7 +93,7 @@ package final class Stream: Handle {
 
     /// The other end; nil while there is none.
     package var remoteAddress: SocketAddress? {
-        isOpen ? SocketAddress.filled { uv_tcp_getpeername(tcp, $0, $1) } : nil
+        isOpen ? acceptedFrom ?? SocketAddress.filled { uv_tcp_getpeername(tcp, $0, $1) } : nil
     }
 
     package var localAddress: SocketAddress? {
@@ -119,7 +131,19 @@ package final class Stream: Handle {
 
     func fail(_ code: Int32) { close(because: .failed(IOError(code))) }
 
-    override func willClose() { deadline?.stop() }
+    /// A read or write on the socket has failed.
+    func noteBreak(_ code: Int32) {
+        guard readsAfterBreak, phase == .open else { return fail(code) }
+        guard !isBroken else { return }
+        (isBroken, reason) = (true, .failed(IOError(code)))
+        breakNotice = Timer(loop) { [weak self] in self?.onBreak?() }
+        breakNotice?.start(after: .zero)
+    }
+
+    override func willClose() {
+        deadline?.stop()
+        breakNotice?.close()
+    }
 
     override func didClose() {
         let last = onClose
@@ -129,6 +153,7 @@ package final class Stream: Handle {
         onConnect = nil
         onRead = nil
         onEnd = nil
+        onBreak = nil
         onDrained = nil
         onClose = nil
         deadline = nil

@@ -35,6 +35,7 @@ final class TestSink: RequestTaker, NodeDesk {
     var isAlone: Bool { false }
     func giveBack(_ procedure: Procedure, in slot: Slot) {}
     func endWaiting(_ token: UInt64) {}
+    func hasBlocked(_ token: UInt64) -> Bool { false }
     func isWaiting(_ token: UInt64) -> Bool { false }
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { expected += requests.map { Array($0.key) } }
 

@@ -11,7 +11,7 @@ package struct Pause: Equatable, Sendable {
         guard let milliseconds = command.slice(2).integer else {
             throw RedisFault("ERR timeout is not an integer or out of range")
         }
-        guard milliseconds >= 0 else { throw RedisFault("ERR timeout is negative") }
+        try RedisFault.check(timeoutMilliseconds: milliseconds)
         length = .milliseconds(milliseconds)
         guard command.count > 3 else {
             scope = .all
@@ -46,5 +46,6 @@ extension RedisSession {
 }
 
 extension CommandInfo {
-    fileprivate var mayWrite: Bool { if case .script(let kind) = kind { !kind.isReadOnly } else { isWrite || publishes } }
+    /// False for scripts: they are held later, once their flags are known.
+    fileprivate var mayWrite: Bool { isWrite || publishes }
 }

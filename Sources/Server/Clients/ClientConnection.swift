@@ -20,6 +20,9 @@ import TorcUV
 ///
 /// A client that has not read its answers is served on while there is room for them (`AnswerRoom`): it may be one that
 /// writes all it wants to ask before it reads.
+///
+/// Invariant: a request that has arrived whole is taken up, even if its client has closed or reset the connection since. A broken
+/// connection goes through the same phases, and only its answers are discarded. Blocked requests are the exception (`hurry`).
 final class ClientConnection {
     private enum Phase { case serving, late, paused, waiting, ending }
 
@@ -87,6 +90,7 @@ final class ClientConnection {
         stream.readsPerTurn = Self.readsPerTurn
         stream.onRead = { [unowned self] in onRead($0) }
         stream.onEnd = { [unowned self] in onEnd() }
+        stream.onBreak = { [unowned self] in onBreak() }
         stream.onDrained = { [unowned self] in
             countUnread()
             if phase != .late { goOn() }
@@ -107,6 +111,8 @@ final class ClientConnection {
     func setKeepAlive(seconds: Int) { stream.setKeepAlive(seconds: seconds) }
 
     var isOpen: Bool { stream.isOpen }
+    /// True once no answer can reach the client.
+    var isBroken: Bool { stream.isBroken }
     /// True while the socket is not read.
     var isPaused: Bool { phase == .paused }
 
@@ -184,6 +190,12 @@ final class ClientConnection {
             conversation.endInput()
             end()
         }
+    }
+
+    private func onBreak() {
+        countUnread()
+        conversation.hurry()
+        onAnswer()
     }
 
     /// Takes up what has been read.
@@ -389,9 +401,13 @@ final class ClientConnection {
     }
 
     private func wait() {
-        guard conversation.pendingBytes <= Self.readAheadMax else { return pause() }
-        phase = .waiting
-        if hasEnded { conversation.hurry() } else { stream.resumeReading() }
+        if conversation.pendingBytes > Self.readAheadMax {
+            pause()
+        } else {
+            phase = .waiting
+            stream.resumeReading()
+        }
+        if hasEnded || isBroken { conversation.hurry() }
     }
 
     /// The others are served first, and what this turn has made is answered.

@@ -33,7 +33,7 @@ protocol Conversation: AnyObject {
     /// Takes up the next request of what was appended, or some of them.
     /// - Parameter openMax: the next one is not taken up where so many are open.
     func takeNext(openMax: Int) -> ConversationStep
-    /// Nothing more will come, and what blocks it should not take long: perhaps nobody waits for it.
+    /// The client may be gone, so a request must not wait for other clients or stream without end. Other work goes on.
     func hurry()
     /// Nothing more will come: what is left is no request.
     func endInput()

@@ -10,6 +10,7 @@ protocol RequestTaker: AnyObject {
     var isAlone: Bool { get }
     func giveBack(_ procedure: Procedure, in slot: Slot)
     func endWaiting(_ token: UInt64)
+    func hasBlocked(_ token: UInt64) -> Bool
     func isWaiting(_ token: UInt64) -> Bool
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>)
 }

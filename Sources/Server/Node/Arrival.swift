@@ -33,6 +33,8 @@ final class Arrival {
     }
 
     func begin() {
+        // A client may send its requests and leave before our part of the TLS handshake is written.
+        stream.readsAfterBreak = true
         stream.onRead = { [self] in read($0) }
         stream.onClose = { [self] reason in
             end()
@@ -73,6 +75,7 @@ final class Arrival {
     }
 
     private func meetPeer() {
+        stream.readsAfterBreak = false
         guard first.count >= LinkKeys.opening.count else { return }
         let keys = acceptor.trust.keys
         guard first.starts(with: LinkKeys.opening) else {

@@ -8,7 +8,7 @@ extension RedisConversation {
     func take(_ command: RESPCommand) -> ConversationStep {
         if session.queuedCommands > 0, asksRing(before: command) { return .taken }
         if let pause = clients.redis.pause, pause.holds(command, of: session) {
-            schedule(HeldCommand(command))
+            schedule(HeldCommand { $0.take(command) })
             return .taken
         }
         if session.mustAwaitRing(command) {
@@ -68,7 +68,8 @@ extension RedisConversation {
         do throws(RedisFault) {
             switch try clients.redis.take(kind, command, of: self, &writer) {
             case .answered:
-                catchUp()
+                // A client that publishes to itself gets the reply first.
+                if case .publish = kind {} else { catchUp() }
                 say(writer.output)
             case .closing:
                 say(writer.output)

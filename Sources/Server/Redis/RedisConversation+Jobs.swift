@@ -95,7 +95,13 @@ extension RedisConversation: SlotAsker {
     func takeHeld() -> ConversationStep {
         guard let held = job as? HeldCommand, held.isOver else { return .blocked }
         job = nil
-        return take(held.command)
+        return held.resume(self)
+    }
+
+    /// The client has left while a command was blocked. As in Redis, the commands behind that one never run.
+    func dropBlockedClient() {
+        (job, nextJob) = (nil, nil)
+        connection?.end()
     }
 
     func goOnAfterPause() {

@@ -125,6 +125,9 @@ extension Coordinator {
     /// Whether the command has found nothing, and has no try under way.
     package func isWaiting(_ token: UInt64) -> Bool { sequels.items[token]?.lines != nil }
 
+    /// Whether the command's first try has found nothing. Another try may be under way.
+    package func hasBlocked(_ token: UInt64) -> Bool { sequels.items[token]?.procedure.manner == .woken }
+
     private func endWithNothing(_ item: Sequels.Item) {
         end(item, with: Outcome(reply: item.procedure.version.nullArray.withUTF8Buffer { Array($0) }), replicator.me.node)
     }

@@ -186,6 +186,7 @@ final class RequestSampler: RequestTaker {
     var isAlone: Bool { taker?.isAlone ?? false }
     func giveBack(_ procedure: Procedure, in slot: Slot) { taker?.giveBack(procedure, in: slot) }
     func endWaiting(_ token: UInt64) { taker?.endWaiting(token) }
+    func hasBlocked(_ token: UInt64) -> Bool { taker?.hasBlocked(token) ?? false }
     func isWaiting(_ token: UInt64) -> Bool { taker?.isWaiting(token) ?? false }
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { taker?.prefetch(requests) }
 }

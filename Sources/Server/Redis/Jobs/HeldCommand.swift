@@ -1,13 +1,13 @@
 import TorcModel
 import TorcRedis
 
-/// A command that waits for the end of a CLIENT PAUSE; then it is taken up as if it had just come.
+/// A command that waits for the end of a CLIENT PAUSE.
 final class HeldCommand: RedisJob {
-    let command: RESPCommand
+    let resume: (RedisConversation) -> ConversationStep
     private(set) var isOver = false
     private weak var conversation: RedisConversation?
 
-    init(_ command: RESPCommand) { self.command = command }
+    init(resume: @escaping (RedisConversation) -> ConversationStep) { self.resume = resume }
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
@@ -19,9 +19,5 @@ final class HeldCommand: RedisJob {
 
     func release() { isOver = true }
 
-    /// Perhaps nobody waits for its answer, and nothing was done.
-    func hurry() {
-        guard !isOver else { return }
-        conversation?.finish { $0.error("TRYAGAIN this node was paused when the connection ended; nothing was done") }
-    }
+    func hurry() { if !isOver { conversation?.dropBlockedClient() } }
 }

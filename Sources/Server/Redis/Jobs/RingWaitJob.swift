@@ -31,8 +31,6 @@ final class RingWaitJob: RedisJob {
 
     func take(_ outcome: Outcome, of tag: Int) {}
 
-    func hurry() { deadline = 0 }
-
     func cancel() {
         timer?.close()
         timer = nil

@@ -7,6 +7,9 @@ import TorcRedis
 /// Invariant: while it has several, of which the primary may leave some, or one that may wait, it is its conversation's job: nothing
 /// overtakes them.
 final class CommandSeries: RedisJob {
+    /// A client cannot tell a first try that takes this long from a command that blocks.
+    private static let firstTryMillisecondsMax: UInt64 = 2_000
+
     let slot: Slot
     var procedure: Procedure
     /// Whether any of them may.
@@ -22,6 +25,8 @@ final class CommandSeries: RedisJob {
     private(set) var token: UInt64 = 0
     /// Its client will hardly hear the reply.
     private(set) var isAbandoned = false
+    /// The loop time from which the request counts as blocked.
+    private var blockedFrom: UInt64 = 0
     /// In the place of a null array: CLIENT UNBLOCK.
     var timeoutFault: RedisFault?
     private unowned(unsafe) let clients: Clients
@@ -39,9 +44,10 @@ final class CommandSeries: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         let sequence = conversation.answers.append(.series(self))
-        if !procedure.scripts.isEmpty { procedure.rights = conversation.session.rights?.bytes }
+        if !procedure.scripts.isEmpty { procedure.rights = conversation.session.rights?.bytesWithUser }
         if procedure.spansSlots { conversation.seen?.seeUnknown() }
         isAbandoned = false
+        if mayWait { blockedFrom = clients.loop.turnTime + Self.firstTryMillisecondsMax }
         token = ClientToken(place: conversation.place, sequence: sequence).rawValue
         let level: Consistency =
             mayWait ? conversation.levelOfLeader : conversation.chooseLevel(for: &procedure, in: slot, isOnStrings: isOnStrings)
@@ -68,7 +74,19 @@ final class CommandSeries: RedisJob {
     func cancel() {
         guard mayWait, !isAbandoned else { return }
         isAbandoned = true
+        if clients.requests?.hasBlocked(token) == true { blockedFrom = 0 }
         clients.endWaiting(token)
+    }
+
+    /// Withdraws an abandoned command that has blocked, and pushes back what it has popped since. One that found data at once stands.
+    /// - Returns: whether it is withdrawn.
+    func withdraw(after outcome: Outcome) -> Bool {
+        guard procedure.commands.count == 1 else { return false }
+        var mayBlock: Bool = false
+        procedure.commands[0].withWords { mayBlock = CommandTable.find($0[0])?.mayWait(with: $0) == true }
+        guard mayBlock, var replies = outcome.procedureReply, let reply = replies.next(publish: { _ in }) else { return false }
+        if procedure.version.nullArray.withUTF8Buffer({ $0.elementsEqual(reply) }) { return true }
+        return clients.loop.turnTime >= blockedFrom && clients.redis.giveBack(outcome, of: self)
     }
 }
 

@@ -78,6 +78,7 @@ extension RedisConversation {
                 }
                 guard call.transaction != nil else { throw .noScript }
             }
+            if clients.redis.pause != nil, prepared.procedure.isWrite { return holdDuringPause(call) }
             guard let slot = call.slot else { return schedule(ProbeJob(prepared)) }
             if clients.redis.redirects { try clients.redis.redirect(slot, isRead: false, session) }
             submit(prepared, to: slot)
@@ -87,6 +88,14 @@ extension RedisConversation {
         } catch {
             refuse(error)
         }
+    }
+
+    private func holdDuringPause(_ call: ProcedureCall) {
+        schedule(
+            HeldCommand { conversation in
+                conversation.carryOut(call)
+                return .taken
+            })
     }
 
     /// - Parameter toFind: true if the command looks for a script by its SHA-1, and so cannot do without the lease.

@@ -75,7 +75,9 @@ extension RedisConversation {
 
     func carryOut(script command: RESPCommand, _ info: CommandInfo, in slot: Slot?) {
         do throws(RedisFault) {
-            guard let slot, case .script(let kind) = info.kind, let script = provenScript(of: command, kind) else {
+            guard let slot, clients.redis.pause == nil, case .script(let kind) = info.kind,
+                let script = provenScript(of: command, kind)
+            else {
                 return carryOut(try ProcedureCall(command, info, in: session.database))
             }
             if clients.redis.redirects { try clients.redis.redirect(slot, isRead: false, session) }
@@ -151,9 +153,11 @@ extension RedisConversation {
         let pieces: Output = takePieces(of: sequence)
         var writer = RESPWriter(series.procedure.version)
         var count = series.procedure.commands.count
-        if series.isAbandoned, count == 1, clients.redis.giveBack(outcome, of: series) {
-            writer.nullArray()
-        } else if let reply = outcome.procedureReply, !reply.bytes.isEmpty || count > 1 {
+        if series.isAbandoned, series.withdraw(after: outcome) {
+            answers.answer(sequence) { _, _ in }
+            return dropBlockedClient()
+        }
+        if let reply = outcome.procedureReply, !reply.bytes.isEmpty || count > 1 {
             writer.output = pieces
             count = write(reply, of: series, to: &writer)
         } else {

@@ -61,6 +61,10 @@ final class SnapshotJob: RedisJob {
         }
     }
 
+    func hurry() {
+        if let connection = conversation?.connection, connection.isBroken { connection.close() }
+    }
+
     func cancel() {
         timer.take()?.close()
         conversation = nil
