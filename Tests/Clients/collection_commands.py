@@ -159,8 +159,7 @@ class CollectionMaker(Maker):
     def transaction(self):
         if self.pool.chance(0.4):
             self.add(b'WATCH', *self.pool.names)
-            # To Redis an LTRIM that removes nothing is a change.
-            self.draw([pattern for pattern in TYPES[self.kind()] if pattern[0] != 'LTRIM'], link=1)
+            self.draw(TYPES[self.kind()], link=1)
         self.add(b'MULTI')
         for _ in range(self.pool.random.randint(1, 6)): self.draw(BLOCKING if self.pool.chance(0.25) else None)
         self.add(b'EXEC')

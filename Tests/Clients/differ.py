@@ -191,9 +191,14 @@ def segments(steps, sends_scripts_alone=False):
         together = at < len(steps) and all(isinstance(step, (Command, Raw)) for step in steps[at - 1:at + 1]) \
             and steps[at].link == steps[at - 1].link
         if together and sends_scripts_alone: together = not any(map(may_run_script, steps[at - 1:at + 1]))
-        if together: continue
+        if together and not is_login(steps[at]): continue
         yield begin, steps[begin:at]
         begin = at
+
+
+def is_login(step):
+    """Redis 7.2 leaves out its reply to a failed login if other replies are still unsent."""
+    return isinstance(step, Command) and step.args[0].upper() in (b'AUTH', b'HELLO')
 
 
 def may_run_script(step): return isinstance(step, Command) and step.args[0].upper().startswith((b'EVAL', b'EXEC'))

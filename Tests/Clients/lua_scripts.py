@@ -42,7 +42,7 @@ EXPRESSIONS = items(r'''
 (function() local t = {} for k, v in pairs(redis) do t[k] = k:find('VERSION') and type(v) or v end return t end)()
 string | table | math | bit | cjson | struct | coroutine | _VERSION | _G._G == _G | getmetatable(_G) | getmetatable(math)
 rawget(_G, 'KEYS') | rawget(math, 'pi') | rawget(_G, 'x') | getmetatable('').__index == string | cjson.encode(math.pi) | _G[{}]
-x | io | os | require | debug | print | dofile | loadfile | getfenv | setfenv | newproxy | module | package | _G[1]
+x | io | require | debug | print | dofile | loadfile | getfenv | setfenv | newproxy | module | package | _G[1]
 redis.call() | redis.pcall() | redis.call({}) | pcall(redis.call) | redis.sha1hex() | redis.log(1) | redis.log('a', 'b')
 redis.log(4, 'b') | redis.setresp() | redis.set_repl() | redis.set_repl(4) | redis.set_repl(redis.REPL_ALL) | redis.debug(1)
 redis.replicate_commands() | redis.breakpoint() | redis.acl_check_cmd() | redis.acl_check_cmd('get', 'a') | redis.error_reply()

@@ -7,13 +7,19 @@ from processes import Redis, Ring, newer_oracle
 
 @functools.cache
 def oracle():
-    """A redis-server: what is right."""
+    """Redis 7.2, the version that Torc reports: what is right."""
+    return newer('redis-7.2')
+
+
+@functools.cache
+def debian():
+    """Debian's redis-server, for cases in which Redis 7.2 has a bug."""
     return Redis()
 
 
 @functools.cache
 def newer(name):
-    """Today's 'redis' or 'valkey', or 'redis-7.2': what is right for commands that came after Redis 7.0."""
+    """'redis-7.2', or today's 'redis' or 'valkey' for the commands that came after it."""
     return Redis(program=newer_oracle(name))
 
 
@@ -38,7 +44,7 @@ def ring_on_disk():
 @functools.cache
 def addresses():
     """Of what is tested: any of them serves any key."""
-    if settings.target == 'redis': return [Redis().address]
+    if settings.target == 'redis': return [Redis(program=newer_oracle('redis-7.2')).address]
     return [node.address for node in ring().nodes]
 
 

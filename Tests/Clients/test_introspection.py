@@ -21,14 +21,13 @@ SUPPORTED = sorted({name.decode() for table in (
        'PUBSUB', 'SLOWLOG', 'MONITOR'}
     | {'EVAL', 'EVALSHA', 'EVAL_RO', 'EVALSHA_RO', 'SCRIPT', 'MOVE', 'SWAPDB'})
 
-# What Redis 7.0 does not have, with the server that describes it.
-LATER = dict.fromkeys(('delifeq', 'waitaof', 'cluster|myshardid'), 'valkey')
+# What Redis 7.2 does not have, with the server that describes it.
+LATER = {'delifeq': 'valkey'}
 LATER |= dict.fromkeys(('hexpire', 'hpexpire', 'hexpireat', 'hpexpireat', 'httl', 'hpttl', 'hexpiretime', 'hpexpiretime', 'hpersist',
                         'hgetex', 'hsetex', 'hgetdel'), 'redis')
 LATER |= dict.fromkeys(('delex', 'digest', 'increx', 'msetex', 'xackdel', 'xdelex'), 'redis')
-# Commands of Redis 7.0 with later options or flags, which today's Redis describes.
-BLOCKING = ('blpop', 'brpop', 'blmove', 'brpoplpush', 'bzpopmin', 'bzpopmax')
-EXTENDED = ('set', 'hscan', 'zrank', 'zrevrank', 'client|kill', *BLOCKING)
+# Commands of Redis 7.2 with later options, which today's Redis describes.
+EXTENDED = ('set', 'hscan', 'client|kill')
 
 
 def asked(address, *args, protocol=2):
@@ -198,15 +197,14 @@ class Introspection(unittest.TestCase):
     def test_command_info_says_what_redis_says(self):
         """All of it, of every command: flags, categories, tips, ranges of keys, and what is beneath."""
         names, own = self.listed()
-        names = [name for name in names if name not in ('zrank', 'zrevrank', *BLOCKING)]  # their arity or flags have changed since
-        if targets.is_torc(): self.assertEqual(own, {'client|consistency', 'client|no-touch', 'client|setinfo'})
+        if targets.is_torc(): self.assertEqual(own, {'client|consistency'})
         for protocol in (2, 3):
             replies = self.both('COMMAND', 'INFO', *names, protocol=protocol)
             for name, mine, yours in zip(names, replies[0][1], replies[1][1]):
                 with self.subTest(name, protocol=protocol): self.assertEqual(information(yours), information(mine))
         with client() as r: self.assertEqual(r.command_count(), len(r.command()))
 
-    @unittest.skipUnless(targets.is_torc(), 'redis-server 7.0 does not have them')
+    @unittest.skipUnless(targets.is_torc(), 'Redis 7.2 does not have them')
     def test_later_commands_are_described_as_newer_servers_describe_them(self):
         for name in [*LATER, *EXTENDED]:
             for protocol in (2, 3):
@@ -315,8 +313,6 @@ class Introspection(unittest.TestCase):
         self.assertEqual(second.ask(b'PING'), b'(the connection is closed)')
 
     def test_newer_subcommands_of_client_work(self):
-        """Redis 7.2 has them, redis-py sends them, the oracle is older."""
-        if not targets.is_torc(): self.skipTest('redis-server 7.0 lacks them')
         link = Link(targets.addresses()[0])
         self.assertEqual(link.ask(b'CLIENT', b'SETINFO', b'lib-name', b'mine'), b'+OK\r\n')
         self.assertEqual(link.ask(b'CLIENT', b'SETINFO', b'LIB-VER', b'1.2'), b'+OK\r\n')

@@ -34,9 +34,17 @@ def replies(server, scripts, resp=2):
 def results(*scripts): return [tree(reply)[1] for reply in replies(address(), scripts)]
 
 
+def has_line_break(script): return '\\n' in script.removeprefix(SHOW)
+
+
 class AsRedis(unittest.TestCase):
     def compare(self, scripts, resp=2):
-        both = zip(scripts, replies(address(), scripts, resp), replies(targets.oracle().address, scripts, resp))
+        # Redis 7.2 lets a line break into the errors of scripts, which breaks the protocol. Debian's Redis does not.
+        for oracle, has_break in ((targets.oracle(), False), (targets.debian(), True)):
+            self.compare_with(oracle, [script for script in scripts if has_line_break(script) == has_break], resp)
+
+    def compare_with(self, oracle, scripts, resp):
+        both = zip(scripts, replies(address(), scripts, resp), replies(oracle.address, scripts, resp))
         different = [f'{script.removeprefix(SHOW)[:600]}\n  Torc:  {ours[:300]}\n  Redis: {theirs[:300]}'
                      for script, ours, theirs in both if ours != theirs]
         if different: self.fail(f'{len(different)} of {len(scripts)} differ:\n' + '\n'.join(different[:12]))

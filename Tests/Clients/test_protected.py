@@ -33,7 +33,7 @@ def ring_with_users(papers, count):
 
 def verdict(text):
     words = {'NOAUTH': 'NOAUTH', 'Authentication required': 'NOAUTH', 'HELLO must': 'NOAUTH', 'invalid username': 'WRONGPASS',
-             'wrong password': 'WRONGPASS', 'no permissions': 'NOPERM'}
+             'wrong password': 'WRONGPASS', 'no permissions': 'NOPERM', 'No permissions': 'NOPERM'}
     return next((kind for phrase, kind in words.items() if phrase in text), text)
 
 

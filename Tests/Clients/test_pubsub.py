@@ -12,7 +12,7 @@ import redis
 
 import settings
 import targets
-from processes import HOST, Redis, Ring, run, until
+from processes import HOST, Redis, Ring, newer_oracle, run, until
 from wire import CLOSED, Errand, Link, encode, exchange, tree
 
 EVENTS = 'notify-keyspace-events'
@@ -54,7 +54,7 @@ def alone(): return Ring(settings.binaries, 1, '-debug-command').nodes[0]
 
 
 @functools.cache
-def oracle(): return Redis('--databases', '256', '--enable-debug-command', 'yes')
+def oracle(): return Redis('--databases', '256', '--enable-debug-command', 'yes', program=newer_oracle('redis-7.2'))
 
 
 @contextlib.contextmanager

@@ -4,7 +4,7 @@ import re
 import unittest
 
 import settings
-from processes import Redis, Ring
+from processes import Redis, Ring, newer_oracle
 from wire import Errand, Link, encode, exchange, tree
 
 NAMES = ['a', 'a1', 'ab', 'b', 'b1', 'c:1', 'a*']
@@ -19,7 +19,7 @@ RUN = '''get K|set K 1|set K 1 get|set K get|incr K|append K 1|strlen K|getdel K
 |config get save|client id|acl whoami|dbsize|keys *'''.replace('\n', '').split('|')
 ONLY_DRY = ['subscribe K K', 'psubscribe K', 'ssubscribe K', 'unsubscribe K', 'blpop K K 0', 'watch K', 'auth a', 'get', 'config x', 'x']
 BAD = ['x', '+x', '+@x', '+config|x', '-echo|a', '+echo|', '+config|get|a', '%X~a', '%~a', '~a b', '&a b', '(+get', '(on)', '#1', '']
-DENIED = re.compile(rb"-(NOPERM[^\r]*|EXECABORT[^\r]*|ERR The user executing[^\r]*|ERR \w+ option of SORT denied)")
+DENIED = re.compile(rb"-(NOPERM[^\r]*|EXECABORT[^\r]*|ERR ACL failure in script[^\r]*|ERR \w+ option of SORT denied)")
 
 
 def replies(link, commands):
@@ -33,7 +33,7 @@ class Rules(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         ring = Ring(settings.binaries, 1)
-        cls.servers = [ring.nodes[0], Redis()]
+        cls.servers = [ring.nodes[0], Redis(program=newer_oracle('redis-7.2'))]
         cls.addClassCleanup(ring.close)
         cls.addClassCleanup(cls.servers[1].end)
         cls.categories = texts(cls.servers[1].ask('ACL', 'CAT'))
@@ -111,5 +111,6 @@ class Rules(unittest.TestCase):
         |auth a b c|auth secret|auth x|acl whoami|acl setuser default nopass'''
         for protocol in '23':
             self.same(self.admins, [['hello', protocol]], view=lambda reply: reply[:2])
-            self.same(self.admins, [line.split() for line in lines.replace('secret', protocol).split('|')])
+            # One at a time: within a pipeline, Redis 7.2 leaves out its reply to a failed login.
+            for line in lines.replace('secret', protocol).split('|'): self.same(self.admins, [line.split()])
         self.same(self.admins, [['acl', 'genpass', *bits] for bits in ([], ['1'], ['9'], ['4096'])], view=len)

@@ -6,7 +6,7 @@ import cases
 import settings
 import targets
 from differ import Differ, segments, shape
-from processes import Redis
+from processes import Redis, newer_oracle
 from proxy import Proxy
 from steps import Command, Pause
 from wire import Replies, encode, tree
@@ -30,7 +30,7 @@ class Tester(unittest.TestCase):
         return Differ({**targets.oracles()}, [address], quiet)
 
     def test_redis_beside_itself_shows_no_difference(self):
-        differ = self.differ(Redis().address)
+        differ = self.differ(Redis(program=newer_oracle('redis-7.2')).address)
         for seed in range(settings.seed, settings.seed + settings.amount(60, 600)):
             case = cases.make(seed)
             if case.oracle == 'alone': differ.examine(case)
@@ -40,7 +40,7 @@ class Tester(unittest.TestCase):
     def test_each_lie_is_found_and_shown_with_few_commands(self):
         for name, lie in LIES.items():
             with self.subTest(name):
-                proxy = Proxy(Redis().address, lie)
+                proxy = Proxy(Redis(program=newer_oracle('redis-7.2')).address, lie)
                 differ = self.differ(proxy.address)
                 for seed in range(400):
                     case = cases.make(seed)

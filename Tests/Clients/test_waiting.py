@@ -103,11 +103,11 @@ class Scene(contextlib.ExitStack):
 class BesideRedis(unittest.TestCase):
     maxDiff = None
 
-    def compare(self, name, play, oracle=targets.oracle):
+    def compare(self, name, play):
         """With the first client at each node."""
         with self.subTest(name):
             for first, protocol in enumerate((2, 3, 2)):
-                with Scene(targets.addresses(), first, protocol) as ours, Scene([oracle().address], 0, protocol) as theirs:
+                with Scene(targets.addresses(), first, protocol) as ours, Scene([targets.oracle().address], 0, protocol) as theirs:
                     self.assertEqual(play(ours) + ours.run(LEFT), play(theirs) + theirs.run(LEFT))
 
     def tell(self, before, waiting, then):
@@ -145,7 +145,7 @@ class BesideRedis(unittest.TestCase):
         for before, command, serving in COMMANDS:
             for form in (f'MULTI; {command}; EXEC', f'EVAL "return redis.pcall(unpack(ARGV))" 0 {command}'):
                 if form.startswith('EVAL') and 'BLOCK' in form: continue  # Redis 7.2 refuses the option there, Torc ignores it
-                self.compare(form, lambda scene: scene.run(f'{before}; {form}; {serving}; {form}'), lambda: targets.newer('redis-7.2'))
+                self.compare(form, lambda scene: scene.run(f'{before}; {form}; {serving}; {form}'))
 
     def test_what_follows_on_the_connection_waits_too(self):
         def play(scene):
