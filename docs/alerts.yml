@@ -1,9 +1,52 @@
-# Alerts for Prometheus on a ring of Torc; docs/metrics.md says how to use them.
+# Prometheus alerts for any number of Torc rings; docs/metrics.md says how to use them.
 groups:
   - name: torc
     rules:
+      # Zero for each node but gateways; adding it to a metric attaches the label ring_id. Nodes of 0.2.0 have no such label.
+      - record: torc:ring_id
+        expr: 0 * (torc_ring_member == 1) or (0 * torc_ready unless ignoring (ring_id) torc_ring_member)
+      - alert: TorcNoMetrics
+        expr: absent(torc_build_info)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no metrics from any Torc node"
+          description: Either all nodes are down, or their targets have vanished. Check the nodes, and the Targets page of Prometheus.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcnometrics
+      - alert: TorcRingDown
+        expr: |
+          max without (instance, pod) (last_over_time(torc_ring_member[1d]) == 1) unless on (ring_id) torc_ring_member == 1
+          or on (job, namespace, service) max by (job, namespace, service) (up{job=~"torc([-_].*)?"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus reaches no node of ring {{ or $labels.ring_id $labels.job }}"
+          description: Either all its nodes are down, or their targets have vanished. Check the nodes, and the Targets page of Prometheus.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcringdown
+      # A node that is cut off takes the majority for dead, even while that serves all keys. It has an alert of its own.
+      - alert: TorcSlotsUnavailable
+        expr: |
+          max without (instance, pod) (
+            (torc_slots_without_majority unless torc_cut_off == 1) + ignoring (ring_id) group_left (ring_id) torc:ring_id
+          ) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} slots of ring {{ or $labels.ring_id $labels.job }} have no majority"
+          description: Requests for their keys fail. Run torc status, and start or reconnect the nodes that are down.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcslotsunavailable
+      - alert: TorcNodesMissing
+        expr: |
+          max without (instance, pod) (torc_ring_nodes + ignoring (ring_id) group_left (ring_id) torc:ring_id)
+          - on (ring_id) group_left sum by (ring_id) (torc_ring_member) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus has no metrics from {{ $value }} of the nodes of ring {{ or $labels.ring_id $labels.job }}"
+          description: Compare torc status with the Targets page of Prometheus. Start the missing nodes, or add their targets.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcnodesmissing
       - alert: TorcNodeDown
-        expr: up{job="torc"} == 0
+        expr: up == 0 and (up{job=~"torc([-_].*)?"} or last_over_time(torc_ready[1d]))
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -34,19 +77,19 @@ groups:
           description: Both nodes are running. Check the network between them. torc status says whether a third node relays their traffic.
           runbook: /usr/share/doc/torc/docs/runbook.md#torclinkbroken
       - alert: TorcSlotsLost
-        expr: max(torc_slots_lost) > 0
+        expr: max without (instance, pod) (torc_slots_lost + ignoring (ring_id) group_left (ring_id) torc:ring_id) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} slots have lost a majority of their copies"
+          summary: "{{ $value }} slots of ring {{ or $labels.ring_id $labels.job }} have lost a majority of their copies"
           description: Their keys are unavailable until an operator acts. Run torc repair to see which copies are left.
           runbook: /usr/share/doc/torc/docs/runbook.md#torcslotslost
       - alert: TorcUnderReplicated
-        expr: max(torc_slots_under_replicated) > 0
+        expr: max without (instance, pod) (torc_slots_under_replicated + ignoring (ring_id) group_left (ring_id) torc:ring_id) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} slots have too few copies"
+          summary: "{{ $value }} slots of ring {{ or $labels.ring_id $labels.job }} have too few copies"
           description: Another failure may stop writes. Run torc status for the cause. Start the nodes that are down, or add nodes.
           runbook: /usr/share/doc/torc/docs/runbook.md#torcunderreplicated
       - alert: TorcStorageFull

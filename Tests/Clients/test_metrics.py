@@ -7,6 +7,8 @@ import subprocess
 import unittest
 import urllib.request
 
+import yaml
+
 import processes
 import settings
 from processes import HOST, Ring, until
@@ -19,7 +21,7 @@ HISTOGRAMS = ('torc_request', 'torc_forward', 'torc_replication', 'torc_log_sync
 
 def expressions():
     """Of the alerts and of the board, as Grafana asks them of all nodes."""
-    with open(ALERTS, encoding='utf-8') as file: found = re.findall(r'^ +expr: (.+)$', file.read(), re.MULTILINE)
+    with open(ALERTS, encoding='utf-8') as file: found = [rule['expr'] for rule in yaml.safe_load(file)['groups'][0]['rules']]
     with open(BOARD, encoding='utf-8') as file: board = json.load(file)
     for panel in board['panels']: found += [target['expr'] for target in panel.get('targets', [])]
     return [text.replace('$__rate_interval', '1m').replace('$node', '.*') for text in found]
@@ -104,6 +106,6 @@ class MetricsTests(unittest.TestCase):
         there = set(re.findall(r'^# TYPE (\w+) ', self.texts[0], re.MULTILINE))
         for text in asked:
             names = re.findall(r'\b(?:torc|process)_\w+', text)
-            self.assertTrue(names or text.startswith('up'), text)
+            self.assertTrue(names, text)
             for name in names:
                 self.assertIn(name if name in there else re.sub('_(bucket|count|sum)$', '', name), there, text)

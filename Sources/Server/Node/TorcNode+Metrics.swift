@@ -5,6 +5,9 @@ import TorcStorage
 /// What Prometheus is told of replication, gossip and storage.
 extension TorcNode {
     func measure(_ text: inout MetricsText) {
+        text.add(
+            "torc_ring_member", .gauge, "Names the node's ring, once it has one; 0 for a gateway, otherwise 1.", by: "ring_id",
+            ringNode.ringID.map { [("\($0)", options.role == .gateway ? 0 : 1)] } ?? [])
         measureRequests(&text)
         measureCopies(&text)
         measureReach(&text)
