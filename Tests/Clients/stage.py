@@ -89,6 +89,7 @@ class Stage:
             load = node.pop('load') * (0.9 + 0.2 * self.random.random())
             told = {
                 'targets': holds[name], 'holds': holds[name], 'leads': leads[name], 'requests_per_second': int(1400 * load),
+                'keys_led': node['keys'] // min(self.replicas, len(self.nodes)),
                 'p50_us': int(180 + 90 * load), 'p99_us': int(900 + 1500 * load * self.random.random()),
             }
             if is_dead: told = dict.fromkeys(told, None) | {'targets': holds[name]}

@@ -42,6 +42,7 @@ class BoardTests(unittest.TestCase):
         stage.nodes['server2']['liveness'] = 'dead'
         says('server2 is down.')
         says('% of the keys are failing over')
+        self.assertNotIn('Nothing is stored', self.browser.text())
         stage.place()
         says('server2 is down. All keys are served')
         says('One more failure stops writes')
@@ -131,6 +132,23 @@ class BoardTests(unittest.TestCase):
 @unittest.skipUnless(settings.target == 'torc', 'redis-server has no page')
 @unittest.skipIf(browser.missing(), 'chromium and chromedriver (Debian package chromium-driver) are not installed')
 class BoardOfARingTests(unittest.TestCase):
+    def test_keys_of_every_database_count_in_both_layouts(self):
+        page = Browser()
+        self.addCleanup(page.close)
+        for layout in 'single', 'sharded':
+            ring = Ring(settings.binaries, 3, '-db0', layout, storage='rocksdb')
+            self.addCleanup(ring.close)
+            page.open(f'http://localhost:{ring.nodes[0].port}/')
+            page.until_text('Nothing is stored yet', '#found')
+            link = Link(ring.nodes[1].address)
+            self.addCleanup(link.close)
+            for line in b'MSET a 1 b 2 c 3', b'HSET d x 1 y 2', b'SELECT 5', b'MSET a 1 b 2 c 3': link.ask(*line.split())
+            page.until_text('7 keys', '#ring figcaption')
+            self.assertNotRegex(page.text(), 'Nothing is stored|and empty')
+            self.assertEqual(sum(node['keys_led'] for node in ring.nodes[2].status()['nodes']), 7)
+            page.open('about:blank')
+            ring.close()
+
     def test_nodes_come_die_and_return_and_the_page_outlives_its_own(self):
         ring, page = Ring(settings.binaries, 3, storage='rocksdb'), Browser()
         self.addCleanup(ring.close)

@@ -150,7 +150,7 @@ class KeyBox {
         if (answer.error) return this.fail(answer.error);
         const items = answer.keys.map(key => make('li', {}, make('button', {type: 'button', className: 'quiet', onclick: () => this.open(key)}, make('bdi', {}, KeyBox.readable(key)))));
         const more = answer.cursor && make('button', {type: 'button', onclick: () => this.list(prefix, answer.cursor)}, 'More');
-        const nothing = prefix ? 'No key begins so.' : 'There are no keys yet.';
+        const nothing = prefix ? 'No key begins so.' : 'This database has no keys.';
         this.found.replaceChildren(items.length ? make('ul', {className: 'keys'}, ...items) : make('p', {}, answer.cursor ? 'None so far.' : nothing), ...(more ? [more] : []));
     }
 }

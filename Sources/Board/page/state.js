@@ -100,14 +100,10 @@ function condition(node) {
     return node.status === 'joining' ? 'joins' : 'well';
 }
 
-/** Keys of the ring, each once. */
+/** Keys of all databases, each once. Null if none is counted while slots lack a leader: those may hold them all. */
 function keysOfRing(cluster) {
-    if (cluster.nodes.some(node => node.keys_led != null)) {
-        return cluster.nodes.reduce((sum, node) => sum + (node.keys_led ?? 0), 0);
-    }
-    const living = cluster.nodes.filter(node => node.keys !== null);
-    const copies = Math.min(cluster.ring.replicas, living.length) || 1;
-    return Math.round(living.reduce((sum, node) => sum + node.keys, 0) / copies);
+    const sum = field => cluster.nodes.reduce((total, node) => total + (node[field] ?? 0), 0);
+    return sum('keys_led') || (sum('leads') < SLOTS ? null : 0);
 }
 
 function remember(cluster) {

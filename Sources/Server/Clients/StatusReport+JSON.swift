@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcProtocol
+import TorcWire
 
 extension StatusReport {
     /// One JSON object without white space, its fields always in this order (docs/json.md).
@@ -46,7 +47,7 @@ extension StatusReport {
         append(node.status?.leads, named: "leads", to: &text)
         append(node.status?.keys, named: "keys", to: &text)
         append(node.status?.bytes, named: "bytes", to: &text)
-        append(node.status?.keysLed, named: "keys_led", to: &text)
+        append(node.status.map(Self.keysLed), named: "keys_led", to: &text)
         append(node.record.weight, named: "weight", to: &text)
         let build = (node.status?.notes.version ?? "").split(separator: "+", maxSplits: 1).map { String($0) }
         append(build.first, named: "version", to: &text)
@@ -57,6 +58,12 @@ extension StatusReport {
             append(Int?.none, named: name, to: &text)
         }
         text.append(UInt8(ascii: "}"))
+    }
+
+    /// In all databases. `NodeStatus.keysLed` covers only a sharded database 0, and is the more exact count of that.
+    private static func keysLed(by status: NodeStatus) -> UInt64 {
+        let databases: [DatabaseFigures] = status.notes.figures.compactMap { DatabaseFigures($0) }
+        return databases.filter { $0.number != 0 || status.keysLed == 0 }.reduce(status.keysLed) { $0 &+ $1.keys }
     }
 
     /// Figures that are `null` where a node does not say them.
