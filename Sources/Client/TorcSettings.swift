@@ -60,7 +60,7 @@ extension TorcSettings: RingAnswer {
         let fields: [(Parameter.Name, String)] = [
             (.maxmemory, "maxmemory"), (.policy, "maxmemory_policy"), (.samples, "maxmemory_samples"),
             (.lfuLogFactor, "lfu_log_factor"), (.lfuDecayTime, "lfu_decay_time"), (.scriptTimeLimit, "script_time_limit_ms"),
-            (.idleTimeout, "timeout"), (.keepAlive, "tcp_keepalive"),
+            (.idleTimeout, "timeout"), (.keepAlive, "tcp_keepalive"), (.clusterCommands, "cluster_commands"),
         ]
         return fields.compactMap { name, field in
             (tree[field]?.count?.description ?? tree[field]?.text).map { "\(name.text)=\($0)" }

@@ -28,6 +28,9 @@ enum NodeCommand {
                     "db0", "sharded|single", \.layout, .name,
                     "where a new ring keeps database 0: spread over all nodes, or in one slot, as a single Redis"),
                 .value(
+                    "cluster-commands", "auto|yes|no", \.clusterCommands, .name,
+                    "whether a new ring answers CLUSTER; auto: not to libraries that only probe with it; torc RING changes it"),
+                .value(
                     "maxmemory", "SIZE", \.maxmemory, .parameter(.init(.maxmemory)),
                     "the bound of all databases together, as in Redis, if the ring has none yet; CONFIG SET changes it"),
                 .value(
@@ -73,6 +76,12 @@ enum NodeCommand {
                 .value(
                     "sentinel-advertise", "HOST:PORT", \.sentinel.advertise, .address,
                     "what they are told to reach its Sentinel port by"),
+                .value(
+                    "readonly-port", "PORT|auto|off", \.readOnlyPort, .readOnlyPort,
+                    "where to answer as a Redis replica, on the hosts of -addr; auto: any free port, if there is a Sentinel port"),
+                .value(
+                    "readonly-advertise", "HOST:PORT", \.readOnlyAdvertise, .address,
+                    "what clients are told to reach the read-only port by"),
                 .toggle("redis-cluster", \.redisCluster, "answers Redis clients MOVED where another node leads the slot"),
                 .value(
                     "http-cors", "ORIGIN", \.httpCORS, .origin,

@@ -2,6 +2,7 @@ import TorcFlags
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcServer
 
 extension ValueKind where Value == String {
     /// A node's name. Its data folder is called so too, so what leads to another folder is none.
@@ -48,6 +49,18 @@ extension ValueKind where Value == SentinelName {
                     throw InvalidValue("not a name without spaces, or a name and a database from 0 to 255, such as mymaster=1")
                 }
                 return name
+            },
+            format: { $0.description })
+    }
+}
+
+extension ValueKind where Value == ReadOnlyPort {
+    static var readOnlyPort: ValueKind {
+        ValueKind(
+            form: .quantity,
+            parse: { text throws(InvalidValue) in
+                guard let port = ReadOnlyPort(text) else { throw InvalidValue("not a port from 1 to 65535, auto or off") }
+                return port
             },
             format: { $0.description })
     }

@@ -10,7 +10,8 @@ extension ProcedureRun {
         guard known != nil || kind.source == .text else { throw kind.isFunction ? .noFunction : .noScript }
         // A text that came without its script does not compile, and this says why.
         let text = if let known { known } else { try runner.lua.compile(Array(words[1]), sha: Lua.sha(of: ArraySlice(words[1]))) }
-        if kind.isReadOnly, !text.isReadOnly, text.text.starts(with: "#!".utf8) {
+        if kind.isReadOnly || rights?.isReadOnly == true, !text.isReadOnly, text.text.starts(with: "#!".utf8) {
+            guard rights?.isReadOnly != true else { throw Denial(.readOnly).fault }
             throw RedisFault("ERR Can not execute a script with write flag using *_ro command.")
         }
         // Lua copies its arguments.

@@ -9,6 +9,7 @@ struct Candidates {
         let layout: DatabaseLayout
         /// True for a release that would found a ring alone and let the others join later.
         let isOlder: Bool
+        let level: FeatureLevel
         let heardAt: Instant
     }
 
@@ -19,7 +20,7 @@ struct Candidates {
         known = known.filter { now.since($0.value.heardAt) < Founding.answerTime }
         let candidate = Candidate(
             record: hello.record, replicas: Int(hello.replicas), layout: hello.layout,
-            isOlder: !hello.features.contains(.foundingPlans), heardAt: now)
+            isOlder: !hello.features.contains(.foundingPlans), level: FeatureLevel(of: hello.features), heardAt: now)
         return known.updateValue(candidate, forKey: hello.record.member) == nil
     }
 

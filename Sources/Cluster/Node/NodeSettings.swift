@@ -11,6 +11,8 @@ package struct NodeSettings: Sendable {
     package var replicas = 3
     /// The layout of a ring that this node founds.
     package var layout: DatabaseLayout = .sharded
+    /// The setting `cluster-commands` of a ring that this node founds.
+    package var clusterCommands: ClusterCommands = .auto
     /// The layout that the data folder records for its ring.
     package var storedLayout: DatabaseLayout = .sharded
     /// True if the node answers clients as a Redis Cluster, which needs a sharded database 0.

@@ -14,7 +14,7 @@ extension RingNode {
     /// The first half of `found`: the slots, and the records of the other founding nodes. They must be durable before the data
     /// folder names the ring.
     package func foundSlots(_ slots: some Sequence<Slot> = Slot.all) {
-        chooseLayout()
+        chooseFirstSettings()
         let epoch: FirstEpoch? = planFirstEpoch()
         foundingPlan = epoch?.plan
         if let epoch { replicator.found(slots, as: epoch) } else { replicator.found(slots) }

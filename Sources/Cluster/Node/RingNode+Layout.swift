@@ -10,8 +10,16 @@ extension RingNode {
     package var layout: DatabaseLayout { sharedSettings?.layout ?? .sharded }
 
     /// Called by the founder, before the data folder names the ring.
-    func chooseLayout() {
-        sharedSettings = settings.layout == .single ? .foundingSingle(replicas: settings.replicas) : nil
+    func chooseFirstSettings() {
+        var clusterCommands: ClusterCommands = settings.clusterCommands
+        if clusterCommands != .auto, let older = founding?.cofounders(now: now)?.first(where: { $0.level < .six }) {
+            host.note(
+                .warning(
+                    "-cluster-commands does not apply, since \(older.record.node) is of an earlier release: upgrade it, then run "
+                        + "torc RING cluster-commands=\(clusterCommands.rawValue)"))
+            clusterCommands = .auto
+        }
+        sharedSettings = .founding(replicas: settings.replicas, settings.layout, clusterCommands)
     }
 
     /// Called on a restart. A crash may have come after the data folder named the ring and before the store had its settings. The
@@ -30,7 +38,7 @@ extension RingNode {
 
     /// Called when a link opens. Ring records may be sent on a link that is still held, and a node joins on the first that it gets.
     func introduceLayout(to node: NodeID) {
-        if layout == .single { tellSettings(to: node) }
+        if layout == .single || replicator.parameters.clusterCommands != .auto { tellSettings(to: node) }
     }
 
     func noteIgnoredLayoutFlag() {

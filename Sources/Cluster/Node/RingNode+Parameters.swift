@@ -14,7 +14,7 @@ extension RingNode {
         guard let time = nextParameterOffer, time <= now, isInRing, let known = sharedSettings?.parameters else { return }
         guard settings.parameters.assigned.contains(where: { known[$0.key] == nil }) else { return endOffer(known) }
         nextParameterOffer = now + Self.offerInterval
-        guard obstacle(to: .five) == nil else { return }
+        guard obstacle(to: settings.parameters.level) == nil else { return }
         nextParameterOffer = now + Self.offerTimeout
         changeHistory({ [unowned self] in addUnsetParameters(to: &$0) }) { [unowned self] end in
             switch end {
@@ -26,7 +26,9 @@ extension RingNode {
 
     /// For STATUS, while an older release keeps the ring from taking them.
     var parameterWarnings: [String] {
-        guard nextParameterOffer != nil, !settings.parameters.assigned.isEmpty, let obstacle = obstacle(to: .five) else {
+        guard nextParameterOffer != nil, !settings.parameters.assigned.isEmpty,
+            let obstacle = obstacle(to: settings.parameters.level)
+        else {
             return []
         }
         return ["the ring settings of this node's configuration do not apply yet: \(obstacle)"]

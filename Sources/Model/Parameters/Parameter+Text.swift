@@ -32,6 +32,7 @@ extension Parameter {
         return switch key.name {
         case .policy: EvictionPolicy(rawValue: number)?.name ?? "\(value)"
         case .durability: Durability(rawValue: number)?.name ?? "\(value)"
+        case .clusterCommands: ClusterCommands(number: value).rawValue
         case .maxmemory, .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive: "\(value)"
         }
     }
@@ -49,6 +50,9 @@ extension Parameter {
         case .durability:
             guard let durability = Durability(name: text) else { throw notOne(of: Durability.allCases.map(\.name)) }
             return UInt64(durability.rawValue)
+        case .clusterCommands:
+            guard let choice = ClusterCommands(rawValue: text) else { throw notOne(of: ClusterCommands.allCases.map(\.rawValue)) }
+            return choice.number
         case .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive:
             guard let number = Int64(text) else { throw BadCommand("argument couldn't be parsed into an integer") }
             guard let value = UInt64(exactly: number), name.range.contains(value) else {

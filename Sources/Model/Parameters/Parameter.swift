@@ -13,9 +13,11 @@ package struct Parameter: Hashable, Sendable {
         case durability = 7
         case idleTimeout = 8
         case keepAlive = 9
+        case clusterCommands = 10
 
         package static let ofRing: [Name] = [
             .maxmemory, .policy, .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive,
+            .clusterCommands,
         ]
         package static let ofDatabase: [Name] = [.maxmemory, .policy, .durability]
 
@@ -30,12 +32,16 @@ package struct Parameter: Hashable, Sendable {
             case .durability: "durability"
             case .idleTimeout: "timeout"
             case .keepAlive: "tcp-keepalive"
+            case .clusterCommands: "cluster-commands"
             }
         }
 
+        /// A node below this level could not decode the parameter.
+        package var level: FeatureLevel { self == .clusterCommands ? .six : .five }
+
         package var defaultValue: UInt64 {
             switch self {
-            case .maxmemory, .policy, .durability, .idleTimeout: 0
+            case .maxmemory, .policy, .durability, .idleTimeout, .clusterCommands: 0
             case .keepAlive: 60
             case .samples: 5
             case .lfuLogFactor: 10
@@ -52,6 +58,7 @@ package struct Parameter: Hashable, Sendable {
             case .lfuLogFactor, .lfuDecayTime, .idleTimeout, .keepAlive: 0...UInt64(Int32.max)
             case .scriptTimeLimit: 1...3_600_000
             case .durability: 0...UInt64(Durability.allCases.count - 1)
+            case .clusterCommands: 0...UInt64(ClusterCommands.allCases.count - 1)
             }
         }
     }

@@ -26,6 +26,7 @@ package struct Parameters: Equatable, Sendable {
     /// For Redis connections; 0 turns each off.
     package private(set) var idleTimeoutSeconds: Int = 0
     package private(set) var keepAliveSeconds: Int = Int(Parameter.Name.keepAlive.defaultValue)
+    package private(set) var clusterCommands: ClusterCommands = .auto
     package private(set) var hasAsyncDatabases: Bool = false
     /// By number.
     private var databases: [OfDatabase] = Array(repeating: OfDatabase(), count: Database.count)
@@ -41,6 +42,9 @@ package struct Parameters: Equatable, Sendable {
 
     /// The assigned value, or nil if there is none.
     package subscript(key: Parameter.Key) -> UInt64? { assigned.first { $0.key == key }?.value }
+
+    /// The level that a ring needs to store all of them.
+    package var level: FeatureLevel { assigned.map(\.key.name.level).max() ?? .five }
 
     /// The numbers of the databases that have settings of their own, ascending.
     package var configuredDatabases: [UInt8] { Set(assigned.compactMap(\.key.database)).sorted() }
@@ -72,6 +76,7 @@ package struct Parameters: Equatable, Sendable {
         scriptTimeLimitMilliseconds = value(of: .scriptTimeLimit)
         idleTimeoutSeconds = Int(clamping: value(of: .idleTimeout))
         keepAliveSeconds = Int(clamping: value(of: .keepAlive))
+        clusterCommands = ClusterCommands(number: value(of: .clusterCommands))
         databases = Array(repeating: OfDatabase(policy: policy), count: Database.count)
         for parameter in assigned {
             guard let index = parameter.key.database.map(Int.init), let value = parameter.value else { continue }
@@ -79,7 +84,7 @@ package struct Parameters: Equatable, Sendable {
             case .maxmemory: databases[index].maxmemory = value
             case .policy: databases[index].policy = EvictionPolicy(rawValue: UInt8(clamping: value)) ?? .noEviction
             case .durability: databases[index].durability = Durability(rawValue: UInt8(clamping: value)) ?? .quorum
-            case .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive: break
+            case .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive, .clusterCommands: break
             }
         }
         hasAsyncDatabases = databases.contains { $0.durability == .async }

@@ -14,6 +14,8 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
     /// Large keys, values and commands, staged effects, flush markers, expiry of hash fields, the parameters of a database, and
     /// cross-slot transactions.
     package static let five: FeatureLevel = FeatureLevel(rawValue: 5)
+    /// 0.3.0: the setting `cluster-commands`.
+    package static let six: FeatureLevel = FeatureLevel(rawValue: 6)
 
     package let rawValue: UInt8
 
@@ -26,7 +28,7 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
             return
         }
         // Each level needs its own feature and those of the levels below it.
-        let steps: [PeerFeatures] = [.leases, .layouts, .largeJobsAndCaches]
+        let steps: [PeerFeatures] = [.leases, .layouts, .largeJobsAndCaches, .clusterCommands]
         self.init(rawValue: Self.two.rawValue + UInt8(steps.prefix(while: features.contains).count))
     }
 

@@ -93,12 +93,15 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// `SlotQuery.emptySlots`, and everything that needs `FeatureLevel.five`.
     package static let largeJobsAndCaches: PeerFeatures = PeerFeatures(rawValue: 1 << 32)
 
+    /// Everything that needs `FeatureLevel.six`.
+    package static let clusterCommands: PeerFeatures = PeerFeatures(rawValue: 1 << 33)
+
     /// What a gateway of this program announces.
     package static let ofGateway: PeerFeatures = own.union(.isGateway)
 
     /// All that this program understands.
     package static let own: PeerFeatures = [
-        .scriptReferences, .ringCommands, .layouts, .gateways, .largeJobsAndCaches,
+        .scriptReferences, .ringCommands, .layouts, .gateways, .largeJobsAndCaches, .clusterCommands,
         .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
         .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .users, .secrets, .relocations,
         .foundingPlans, .relays, .secretProofs, .commandsOnCopies, .commandRuns, .leases,

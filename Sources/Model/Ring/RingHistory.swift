@@ -68,7 +68,7 @@ package struct RingHistory: Equatable, Sendable {
                 settings?.level = level
                 settings?.readLeases = isOn
             case .parameter(let parameter):
-                let level: FeatureLevel = max(.five, settings?.level ?? .two)
+                let level: FeatureLevel = max(parameter.key.name.level, settings?.level ?? .two)
                 settings?.level = level
                 settings?.parameters.set(parameter)
             case .level(let used):
@@ -111,10 +111,14 @@ package struct RingHistory: Equatable, Sendable {
         let number = max(number, later.number)
         beginning = old
         beginning.keep(later)
-        let isFounding: Bool = items.isEmpty && later == .foundingSingle(replicas: later.replicas)
+        let clusterCommands: ClusterCommands = later.parameters.clusterCommands
+        let isFounding: Bool = items.isEmpty && later == .founding(replicas: later.replicas, later.layout, clusterCommands)
+        let choices: String =
+            (later.layout == .single ? "database 0 is in one slot, " : "")
+            + (clusterCommands == .auto ? "" : "cluster-commands is \(clusterCommands.rawValue), ")
         let words: String =
             isFounding
-            ? "database 0 is in one slot, and each key has \(later.replicas) \(later.replicas == 1 ? "copy" : "copies")"
+            ? "\(choices)and each key has \(later.replicas) \(later.replicas == 1 ? "copy" : "copies")"
             : "the history was set back; its settings are those of change \(later.number)"
         items = [Item(number: number + 1, time: time, change: .replicas(later.replicas), words: words)]
     }

@@ -39,10 +39,19 @@ package struct RingSettings: Equatable, Sendable {
     /// Memory limits, eviction policies, durability and the time limit of scripts.
     package internal(set) var parameters: Parameters = Parameters()
 
-    /// The first settings of a ring with database 0 in one slot. A sharded ring has none until its history begins.
+    /// The first settings of a ring with database 0 in one slot.
     package static func foundingSingle(replicas: Int) -> RingSettings {
         var settings: RingSettings = RingSettings(number: 1, replicas: replicas)
         (settings.level, settings.layout) = (.four, .single)
+        return settings
+    }
+
+    /// The first settings of a new ring. Nil if both choices are the defaults: that ring has none until its history begins.
+    package static func founding(replicas: Int, _ layout: DatabaseLayout, _ clusterCommands: ClusterCommands) -> RingSettings? {
+        guard clusterCommands != .auto else { return layout == .single ? foundingSingle(replicas: replicas) : nil }
+        var settings: RingSettings = RingSettings(number: 1, replicas: replicas)
+        (settings.level, settings.layout) = (.six, layout)
+        settings.parameters.set(Parameter(.init(.clusterCommands), clusterCommands.number))
         return settings
     }
 

@@ -15,7 +15,7 @@ package enum SettingsChange: Equatable, Sendable {
         switch self {
         case .replicas, .pin, .keyEvents: .two
         case .readLeases: .three
-        case .parameter: .five
+        case .parameter(let parameter): parameter.key.name.level
         case .several(let changes): changes.map(\.level).max() ?? .two
         }
     }

@@ -6,7 +6,8 @@ struct ListedNode {
     /// The keys of such a node, and the flags that they stand for.
     static let keys: [(name: String, flag: String)] = [
         ("id", "id"), ("address", "addr"), ("zone", "zone"), ("weight", "weight"), ("sentinel-addr", "sentinel-addr"),
-        ("client-addr", "client-addr"), ("sentinel-advertise", "sentinel-advertise"),
+        ("client-addr", "client-addr"), ("sentinel-advertise", "sentinel-advertise"), ("readonly-port", "readonly-port"),
+        ("readonly-advertise", "readonly-advertise"),
     ]
 
     let id: String

@@ -4,40 +4,49 @@ import TorcProtocol
 
 /// COMMAND: what commands there are.
 package enum CommandCommand {
-    /// - Parameter command: of as many words as its page says.
-    package static func write(_ command: RESPCommand, to writer: inout RESPWriter) throws(RedisFault) {
-        guard command.count > 1 else { return writeAll(to: &writer) }
+    /// - Parameters:
+    ///   - command: of as many words as its page says.
+    ///   - offered: the commands of the client's port.
+    package static func write(_ command: RESPCommand, among offered: [CommandPage] = CommandPage.all, to writer: inout RESPWriter)
+        throws(RedisFault)
+    {
+        func find(_ name: ArraySlice<UInt8>) -> CommandPage? {
+            let wanted: String = name.prefix(128).text.lowercased()
+            let outer: Substring = wanted.prefix { $0 != "|" }
+            let page: CommandPage? = offered.first { $0.name == outer }
+            return outer == wanted ? page : page?.beneath.first { $0.name == wanted }
+        }
+        guard command.count > 1 else { return writeAll(offered, to: &writer) }
         let name = command.slice(1)
         let others = (2..<max(command.count, 2)).map { command.slice($0) }
         if name.means("help") {
             writer.simples(Help.text(of: "COMMAND"))
         } else if name.means("count") {
-            writer.integer(CommandTable.all.count)
+            writer.integer(offered.count)
         } else if name.means("info") {
-            if others.isEmpty { return writeAll(to: &writer) }
+            if others.isEmpty { return writeAll(offered, to: &writer) }
             writer.array(others.count)
             for other in others {
-                if let page = CommandTable.findPage(other) { page.writeInformation(to: &writer) } else { writer.null() }
+                if let page = find(other) { page.writeInformation(to: &writer) } else { writer.null() }
             }
         } else if name.means("docs") {
-            let pages = others.isEmpty ? CommandTable.all.map(\.page) : others.compactMap(CommandTable.findPage)
+            let pages = others.isEmpty ? offered : others.compactMap(find)
             writer.map(pages.count)
             for page in pages { page.writeDocumentation(to: &writer) }
         } else if name.means("list") {
-            writer.bulks(try list(command))
+            writer.bulks(try list(command, offered.flatMap { [$0] + $0.beneath }))
         } else {
             try writeKeys(of: command, withFlags: name.means("getkeysandflags"), to: &writer)
         }
     }
 
-    private static func writeAll(to writer: inout RESPWriter) {
-        writer.array(CommandTable.all.count)
-        for info in CommandTable.all { info.page.writeInformation(to: &writer) }
+    private static func writeAll(_ offered: [CommandPage], to writer: inout RESPWriter) {
+        writer.array(offered.count)
+        for page in offered { page.writeInformation(to: &writer) }
     }
 
     /// Names, also of what is beneath others.
-    private static func list(_ command: RESPCommand) throws(RedisFault) -> [String] {
-        let pages = CommandTable.pages
+    private static func list(_ command: RESPCommand, _ pages: [CommandPage]) throws(RedisFault) -> [String] {
         guard command.count > 2 else { return pages.map(\.name) }
         guard command.count == 5, command.slice(2).means("filterby") else { throw .syntax }
         let value = command.slice(4).text.lowercased()

@@ -2,8 +2,21 @@ import TorcModel
 
 /// The commands of the Sentinel port.
 enum SentinelCommand: String {
-    case sentinel, info, role, ping, hello, auth, client, quit
+    case sentinel, info, role, ping, hello, auth, client, quit, command, acl, shutdown
     case subscribe, psubscribe, unsubscribe, punsubscribe, publish
+
+    /// For COMMAND.
+    static let pages: [CommandPage] =
+        CommandPage.all.filter { SentinelCommand(rawValue: $0.name) != nil }
+        + CommandPage.pages(
+            of: .server,
+            [
+                CommandPage(
+                    "sentinel", -2, "2.8.4", flags: "admin", "Finds masters and replicas.",
+                    beneath: SentinelSubcommand.allCases.map(\.page))
+            ])
+
+    var hasSubcommands: Bool { [.sentinel, .client, .command, .acl].contains(self) }
 
     /// Without its name.
     var argumentCounts: ClosedRange<Int> {
@@ -11,8 +24,8 @@ enum SentinelCommand: String {
         case .role: 0...0
         case .ping: 0...1
         case .publish: 2...2
-        case .info, .hello, .quit, .unsubscribe, .punsubscribe: 0...Int.max
-        case .sentinel, .auth, .client, .subscribe, .psubscribe: 1...Int.max
+        case .info, .command, .shutdown, .hello, .quit, .unsubscribe, .punsubscribe: 0...Int.max
+        case .sentinel, .auth, .client, .acl, .subscribe, .psubscribe: 1...Int.max
         }
     }
 

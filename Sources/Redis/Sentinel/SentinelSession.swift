@@ -10,18 +10,24 @@ package struct SentinelSession {
         case closing
         /// The caller moves the lead of this name's slot to another node, and writes the reply.
         case failOver(SentinelName)
+        /// The caller answers: the command concerns the whole port.
+        case info, client, acl
     }
 
     package let id: Int64
     package private(set) var version: RESPVersion = .two
     package private(set) var isLoggedIn: Bool
-    var subscriptions: [Topic] = []
-    private var name: [UInt8] = []
+    package internal(set) var subscriptions: [Topic] = []
+    package private(set) var client: SentinelClientState = SentinelClientState()
+    /// As CLIENT LIST shows it.
+    package private(set) var lastCommand: String = "NULL"
+    private let hasClient: (Int64) -> Bool
     /// Nil if the port has no password.
     private let isPassword: (([UInt8]) -> Bool)?
 
-    package init(id: Int64, isPassword: (([UInt8]) -> Bool)?) {
+    package init(id: Int64, isPassword: (([UInt8]) -> Bool)?, hasClient: @escaping (Int64) -> Bool) {
         self.id = id
+        self.hasClient = hasClient
         self.isPassword = isPassword
         isLoggedIn = isPassword == nil
     }
@@ -29,15 +35,16 @@ package struct SentinelSession {
     /// - Parameter view: is asked only by commands that need it.
     package mutating func take(_ command: RESPCommand, view: () -> SentinelView, _ writer: inout RESPWriter) -> Step {
         writer.version = version
+        client.muting.pass()
         do throws(RedisFault) {
             guard let kind = SentinelCommand(rawValue: command.nameText) else { throw SentinelCommand.unknown(command) }
             guard kind.argumentCounts.contains(command.count - 1) else { throw .arity(kind.rawValue) }
+            if kind != .client { client.tracking?.isCachingSet = false }
+            lastCommand = try Self.checkedName(of: command, kind)
             guard isLoggedIn || kind.isForGuests else { throw RedisFault("NOAUTH Authentication required.") }
             guard !isOnlySubscriber || kind.isForSubscribers else {
-                let suffix: String =
-                    kind == .sentinel || kind == .client ? "|" + command.slice(1).prefix(128).text.lowercased() : ""
                 throw RedisFault(
-                    "ERR Can't execute '\(kind.rawValue)\(suffix)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are "
+                    "ERR Can't execute '\(lastCommand)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are "
                         + "allowed in this context")
             }
             return try take(kind, command, view, &writer)
@@ -47,6 +54,18 @@ package struct SentinelSession {
         }
     }
 
+    /// The name with its subcommand, which must exist and have the right number of arguments.
+    private static func checkedName(of command: RESPCommand, _ kind: SentinelCommand) throws(RedisFault) -> String {
+        guard kind.hasSubcommands, command.count > 1 else { return kind.rawValue }
+        let subcommand: String = command.slice(1).text.lowercased()
+        if kind == .sentinel {
+            guard SentinelSubcommand(name: subcommand) != nil else { throw .unknownSubcommand(command.slice(1), of: "SENTINEL") }
+        } else {
+            _ = try CommandTable.find(command)?.checkedPlace(of: command)
+        }
+        return "\(kind.rawValue)|\(subcommand)"
+    }
+
     private var isOnlySubscriber: Bool { version == .two && !subscriptions.isEmpty }
 
     private mutating func take(
@@ -54,9 +73,7 @@ package struct SentinelSession {
     ) throws(RedisFault) -> Step {
         switch kind {
         case .sentinel: return try view().answer(command, &writer)
-        case .info:
-            let text: String = view().information(for: command)
-            if text.isEmpty { writer.bulk(text) } else { writer.text(text) }
+        case .info: return .info
         case .role:
             writer.array(2)
             writer.bulk("sentinel")
@@ -71,7 +88,12 @@ package struct SentinelSession {
             guard command.count <= 3 else { throw .syntax }
             try logIn(as: command.count == 3 ? command[1] : nil, with: command[command.count - 1])
             writer.ok()
-        case .client: try client(command, &writer)
+        case .client where Help.isAsked(command), .acl where Help.isAsked(command):
+            writer.simples(Help.text(of: kind.rawValue.uppercased()))
+        case .client: return try client.answer(command, hasClient: hasClient, &writer) ? .answered : .client
+        case .acl: return .acl
+        case .command: try CommandCommand.write(command, among: SentinelCommand.pages, to: &writer)
+        case .shutdown: throw RedisFault("ERR this Sentinel is part of a node that holds data: stop the node with SIGTERM")
         case .subscribe, .psubscribe: try subscribe(command, to: kind == .subscribe ? .channel : .pattern, &writer)
         case .unsubscribe, .punsubscribe: unsubscribe(command, from: kind == .unsubscribe ? .channel : .pattern, &writer)
         case .publish: throw RedisFault("ERR only the node publishes on its Sentinel port; publish on the data port")
@@ -98,7 +120,7 @@ package struct SentinelSession {
         let call: LoginCall = try LoginCall(hello: command, from: version)
         if let user = call.user { try logIn(as: user, with: call.password) }
         guard isLoggedIn else { throw .helloWithoutLogin }
-        (version, name) = (call.version ?? version, call.clientName ?? name)
+        (version, client.name) = (call.version ?? version, call.clientName ?? client.name)
         writer.version = version
         writer.map(6)
         for text in ["server", "redis", "version", RedisVersion.text, "proto"] { writer.bulk(text) }
@@ -107,20 +129,5 @@ package struct SentinelSession {
         writer.integer(id)
         for text in ["mode", "sentinel", "modules"] { writer.bulk(text) }
         writer.array(0)
-    }
-
-    private mutating func client(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
-        switch (command.slice(1).text.lowercased(), command.count) {
-        case ("id", 2): writer.integer(id)
-        case ("getname", 2): writer.bulk(name.isEmpty ? nil : name)
-        case ("setname", 3):
-            name = try RedisSession.checkedName(command[2])
-            writer.ok()
-        case ("setinfo", 4): writer.ok()
-        case (let known, _) where ["id", "getname", "setname", "setinfo"].contains(known): throw .arity("client|\(known)")
-        default:
-            throw RedisFault(
-                "ERR unknown subcommand '", command.slice(1), "'. The Sentinel port has CLIENT ID, GETNAME, SETNAME and SETINFO.")
-        }
     }
 }

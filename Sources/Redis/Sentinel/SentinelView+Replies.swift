@@ -1,19 +1,47 @@
 import TorcModel
 import TorcProtocol
 
-/// The replies that describe masters and sentinels. Their fields are those of Redis 7.0 in its order, since Predis reads them by
-/// position. A ring sends no pings of Sentinel's kind, so the ages of those are 0.
+/// The replies that describe masters, replicas and sentinels. Their fields are those of Redis in its order, since Predis reads them
+/// by position. A ring sends no pings of Sentinel's kind, so the ages of those are 0.
 extension SentinelView {
-    private typealias Fields = [(name: String, value: String)]
+    package typealias Fields = [(name: String, value: String)]
 
-    func write(_ master: Master, to writer: inout RESPWriter) {
+    func fields(of master: Master) -> Fields {
         let own: Fields = [
             ("info-refresh", "0"), ("role-reported", "master"), ("role-reported-time", "0"), ("config-epoch", "\(master.epoch)"),
-            ("num-slaves", "0"), ("num-other-sentinels", "\(others.count)"), ("quorum", "\(master.quorum)"),
+            ("num-slaves", "\(master.replicas.count)"), ("num-other-sentinels", "\(others.count)"),
+            ("quorum", "\(master.quorum)"),
             ("failover-timeout", "180000"), ("parallel-syncs", "1"),
         ]
         let flags: String = master.instance.isDown ? "s_down,o_down,master,disconnected" : "master"
-        write(fields(of: master.instance, name: master.name, flags: flags) + own, to: &writer)
+        return fields(of: master.instance, name: master.name, flags: flags) + own
+    }
+
+    func writeReplicas(of master: Master, to writer: inout RESPWriter) {
+        writer.array(master.replicas.count)
+        for replica in master.replicas {
+            let own: Fields = [
+                ("info-refresh", "0"), ("role-reported", "slave"), ("role-reported-time", "0"), ("master-link-down-time", "0"),
+                ("master-link-status", replica.isDown ? "err" : "ok"), ("master-host", master.instance.address.host),
+                ("master-port", "\(master.instance.address.port)"), ("slave-priority", "100"), ("slave-repl-offset", "0"),
+                ("replica-announced", "1"),
+            ]
+            let flags: String = replica.isDown ? "s_down,slave,disconnected" : "slave"
+            write(fields(of: replica, name: replica.address.description, flags: flags) + own, to: &writer)
+        }
+    }
+
+    /// One master's part of INFO-CACHE: the age and the replication section for it and for each replica.
+    func writeInfoCache(of master: Master, to writer: inout RESPWriter) {
+        var roles: [ReplicationRole] = [.master(replicas: master.replicas.filter { !$0.isDown }.map(\.address))]
+        roles += master.replicas.map { $0.isDown ? .disconnected : .replica(of: master.instance.address, id: master.instance.id) }
+        writer.bulk(master.name)
+        writer.array(roles.count)
+        for role in roles {
+            writer.array(2)
+            writer.integer(0)
+            writer.bulk("# Replication\r\n" + role.fields(ownID: master.instance.id).map { "\($0):\($1)\r\n" }.joined())
+        }
     }
 
     func writeOthers(to writer: inout RESPWriter) {
@@ -26,14 +54,17 @@ extension SentinelView {
     }
 
     private func fields(of instance: Instance, name: String, flags: String) -> Fields {
-        [
+        var fields: Fields = [
             ("name", name), ("ip", instance.address.host), ("port", "\(instance.address.port)"), ("runid", instance.id),
             ("flags", flags), ("link-pending-commands", "0"), ("link-refcount", "1"), ("last-ping-sent", "0"),
-            ("last-ok-ping-reply", "0"), ("last-ping-reply", "0"), ("down-after-milliseconds", "\(downAfterMilliseconds)"),
+            ("last-ok-ping-reply", "0"), ("last-ping-reply", "0"),
         ]
+        // rueidis looks for this field, not for the flag.
+        if instance.isDown { fields.append(("s-down-time", "0")) }
+        return fields + [("down-after-milliseconds", "\(downAfterMilliseconds)")]
     }
 
-    private func write(_ fields: Fields, to writer: inout RESPWriter) {
+    func write(_ fields: Fields, to writer: inout RESPWriter) {
         writer.map(fields.count)
         for field in fields {
             writer.bulk(field.name)
@@ -50,11 +81,8 @@ extension SentinelView {
         return "OK \(usable) Quorum and failover authorization can be reached"
     }
 
-    /// The text of INFO.
-    func information(for command: RESPCommand) -> String {
-        let server: Fields = [
-            ("redis_version", RedisVersion.text), ("redis_mode", "sentinel"), ("run_id", id), ("tcp_port", "\(port)"),
-        ]
+    /// The section Sentinel of INFO.
+    package var informationFields: Fields {
         let counts: Fields = [
             ("sentinel_masters", "\(masters.count)"), ("sentinel_tilt", "0"), ("sentinel_tilt_since_seconds", "-1"),
             ("sentinel_running_scripts", "0"), ("sentinel_scripts_queue_length", "0"), ("sentinel_simulate_failure_flags", "0"),
@@ -63,13 +91,10 @@ extension SentinelView {
             let (status, address): (String, NodeAddress) = (master.instance.isDown ? "odown" : "ok", master.instance.address)
             return (
                 "master\(index)",
-                "name=\(master.name),status=\(status),address=\(address.host):\(address.port),slaves=0,sentinels=\(others.count + 1)"
+                "name=\(master.name),status=\(status),address=\(address.host):\(address.port),"
+                    + "slaves=\(master.replicas.count),sentinels=\(others.count + 1)"
             )
         }
-        let asked: [String] = (1..<command.count).map { command.slice($0).text.lowercased() }
-        let isAll: Bool = asked.isEmpty || asked.contains { ["all", "default", "everything"].contains($0) }
-        let sections: [(title: String, fields: Fields)] = [("Server", server), ("Sentinel", counts + lines)]
-        return sections.filter { isAll || asked.contains($0.title.lowercased()) }
-            .map { "# \($0.title)\r\n" + $0.fields.map { "\($0.name):\($0.value)\r\n" }.joined() }.joined(separator: "\r\n")
+        return counts + lines
     }
 }

@@ -2,7 +2,7 @@ import TorcModel
 
 /// What a node tells Sentinel clients of its ring at one moment.
 package struct SentinelView: Equatable, Sendable {
-    /// A node, at one of its two ports.
+    /// A node, at one of its ports.
     package struct Instance: Equatable, Sendable {
         package let id: String
         package let address: NodeAddress
@@ -21,6 +21,8 @@ package struct SentinelView: Equatable, Sendable {
         package let leader: Instance
         /// The member that will take over from a leader that is down.
         package var successor: Instance?
+        /// The read-only ports of the slot's other members.
+        package var replicas: [Instance] = []
         package let epoch: Epoch
         /// How many of the slot's members decide a failover, and how many this node reaches.
         package let quorum: Int

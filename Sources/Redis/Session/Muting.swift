@@ -16,19 +16,21 @@ package enum Muting: Equatable, Sendable {
         case .this: self = .none
         }
     }
-}
 
-extension RedisSession {
-    /// CLIENT REPLY, whose own reply depends on it too.
-    package mutating func takeReply(_ word: ArraySlice<UInt8>) throws(RedisFault) {
+    mutating func set(_ word: ArraySlice<UInt8>) throws(RedisFault) {
         if word.means("on") {
-            muting = .none
+            self = .none
         } else if word.means("off") {
-            muting = .all
+            self = .all
         } else if word.means("skip") {
-            if muting != .all { muting = .next }
+            if self != .all { self = .next }
         } else {
             throw .syntax
         }
     }
+}
+
+extension RedisSession {
+    /// CLIENT REPLY, whose own reply depends on it too.
+    package mutating func takeReply(_ word: ArraySlice<UInt8>) throws(RedisFault) { try muting.set(word) }
 }

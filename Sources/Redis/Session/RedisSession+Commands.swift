@@ -44,6 +44,7 @@ extension RedisSession {
             isReadOnly = kind == .readOnly
             writer.ok()
         case .asking: writer.ok()
+        case .wait where isOfReplica: throw RedisFault("ERR WAIT cannot be used with replica instances.")
         case .wait: return try RedisSession.wait(command)
         }
         return .answered
@@ -107,7 +108,7 @@ extension RedisSession {
         writer.bulk("mode")
         writer.bulk(isOfCluster ? "cluster" : "standalone")
         writer.bulk("role")
-        writer.bulk("master")
+        writer.bulk(isOfReplica ? "replica" : "master")
         writer.bulk("modules")
         writer.array(0)
     }

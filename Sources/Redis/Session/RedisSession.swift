@@ -70,6 +70,8 @@ package struct RedisSession: ~Copyable {
     package internal(set) var isReadOnly = false
     /// Whether its node tells clients where to go, as Redis Cluster does: HELLO says so.
     package var isOfCluster = false
+    /// True on the read-only port. Its `rights` refuse the writes.
+    package var isOfReplica: Bool = false
     /// Why the ring has no databases but 0 yet; nil: it has.
     package var obstacle: () -> String? = { nil }
     /// True if there was an obstacle when a database was selected, and none of the commands since has found it gone.

@@ -13,12 +13,14 @@ final class CommandNeeds: Sendable {
     let keys: [(positions: KeyPositions, access: KeyAccess?)]
     let channels: Channels
     let isSort: Bool
+    let isWrite: Bool
 
     private init(_ page: CommandPage) {
         isFree = page.flags.contains("no_auth")
         keys = page.keys.filter { !$0.flags.contains("not_key") }.map {
             ($0, $0.flags.contains("variable_flags") ? nil : KeyAccess(flags: $0.flags))
         }
+        isWrite = page.flags.contains("write")
         isSort = page.keys.contains { $0.search == .patterns }
         channels =
             switch page.name {

@@ -15,6 +15,8 @@ package struct Denial: Error, Equatable, Sendable {
         case tooManyLogins = 8
         /// From another machine, while the default user has no password.
         case stranger = 9
+        /// A write on the read-only port.
+        case readOnly = 10
     }
 
     private static let earlyText = "this node is in no ring yet"
@@ -38,7 +40,7 @@ package struct Denial: Error, Equatable, Sendable {
         case .key: "key"
         case .channel: "channel"
         case .wrongPassword: "auth"
-        case .sortOption, .notLoggedIn, .tooEarly, .tooManyLogins, .stranger: nil
+        case .sortOption, .notLoggedIn, .tooEarly, .tooManyLogins, .stranger, .readOnly: nil
         }
     }
 
@@ -53,6 +55,7 @@ package struct Denial: Error, Equatable, Sendable {
         case .notLoggedIn: RedisFault("NOAUTH Authentication required.")
         case .stranger:
             RedisFault("NOAUTH the default user has no password, so he is served on the node's machine only: see -password-file")
+        case .readOnly: RedisFault("READONLY You can't write against a read only replica.")
         case .tooEarly: RedisFault(Outcome.unavailable(Self.earlyText))
         case .wrongPassword: RedisFault("WRONGPASS invalid username-password pair or user is disabled.")
         case .tooManyLogins: RedisFault("TRYAGAIN too many logins wait at this node; the password was not looked at")

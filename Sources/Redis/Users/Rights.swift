@@ -14,6 +14,10 @@ package final class Rights: Sendable {
 
     /// Starts the line with the user's name. No rule starts with it.
     private static let userMark: UInt8 = UInt8(ascii: "=")
+    /// A line of `bytes`. 0.2.0 takes it for a selector that allows nothing.
+    private static let readOnlyMark: [UInt8] = Array("readonly".utf8)
+    private static let allButWrites: Rights? = readOnly(Rights(bytes: Array("~* &* +@all".utf8)))
+
     private static let placeOfGet = CommandTable.find(ArraySlice("get".utf8))?.place ?? 0
     private static let placeOfPublish = CommandTable.find(ArraySlice("publish".utf8))?.place ?? 0
 
@@ -27,11 +31,17 @@ package final class Rights: Sendable {
     /// As a procedure carries them. Earlier releases read the user's line as a selector that allows nothing.
     package let bytesWithUser: [UInt8]
     package let mayPublishAnywhere: Bool
+    /// True on the read-only port. No selector allows a write there, and the refusal is a replica's.
+    package let isReadOnly: Bool
 
-    init(_ selectors: [RuleSelector], user: [UInt8] = [], refusal: Denial.Reason? = nil) {
+    init(_ selectors: [RuleSelector], user: [UInt8] = [], refusal: Denial.Reason? = nil, isReadOnly: Bool = false) {
+        self.isReadOnly = isReadOnly
         self.selectors = selectors
         self.refusal = refusal
-        bytes = Array(selectors.map(\.text).joined(separator: [UInt8(ascii: "\n")]))
+        let lines: [[UInt8]] = selectors.map(\.text) + (isReadOnly ? [Self.readOnlyMark] : [])
+        let text: [UInt8] = Array(lines.joined(separator: [UInt8(ascii: "\n")]))
+        // Rules that were at their limit no longer fit into a procedure. Its scripts may then call nothing.
+        bytes = isReadOnly && text.count > Procedure.rightsBytesMax ? Self.readOnlyMark : text
         self.user = user
         let named: [UInt8] = bytes + [UInt8(ascii: "\n"), Self.userMark] + user.filter { !$0.isBlank }
         bytesWithUser = named.count <= Procedure.rightsBytesMax ? named : bytes
@@ -42,7 +52,19 @@ package final class Rights: Sendable {
     package convenience init(bytes: [UInt8], user: [UInt8] = [], refusal: Denial.Reason? = nil) {
         var lines: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "\n"))
         let user: [UInt8] = lines.last?.first == Self.userMark ? Array(lines.removeLast().dropFirst()) : user
-        self.init(lines.map { (try? RuleSelector($0, isStored: true)) ?? RuleSelector() }, user: user, refusal: refusal)
+        self.init(
+            lines.map { (try? RuleSelector($0, isStored: true)) ?? RuleSelector() }, user: user, refusal: refusal,
+            isReadOnly: lines.contains(Self.readOnlyMark[...]))
+    }
+
+    /// What is left of a user's rights on the read-only port.
+    package static func readOnly(_ rights: Rights?) -> Rights? {
+        guard let rights else { return allButWrites }
+        guard rights.refusal == nil else { return rights }
+        let selectors: [RuleSelector] = rights.selectors.map {
+            (try? RuleSelector(ArraySlice($0.text + Array(" -@write".utf8)), isStored: true)) ?? RuleSelector()
+        }
+        return Rights(selectors, user: rights.user, isReadOnly: true)
     }
 
     package var isOfGuest: Bool { selectors.isEmpty }
@@ -63,6 +85,7 @@ package final class Rights: Sendable {
             }
         }
         if let refusal { return Denial(refusal) }
+        if isReadOnly, needs.isWrite { return Denial(.readOnly) }
         switch furthest.reason {
         case .command: return Denial(.command, CommandTable.pages[place].name.utf8, user: user)
         case .sortOption: return Denial(.sortOption, (lookUp ?? "").utf8)

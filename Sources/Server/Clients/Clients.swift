@@ -97,7 +97,8 @@ final class Clients {
     /// - Parameters:
     ///   - firstBytes: what has been read of it, to be told what it speaks.
     ///   - kind: what it speaks.
-    func admit(_ stream: TorcUV.Stream, firstBytes: [UInt8], kind: ProtocolKind) {
+    ///   - asReplica: whether it came to the read-only port.
+    func admit(_ stream: TorcUV.Stream, firstBytes: [UInt8], kind: ProtocolKind, asReplica: Bool = false) {
         guard kind != .tls && kind != .peer else { return refuseForeign(stream, kind) }
         guard count < clientsMax || count < ClientToken.placesMax && access.makeRoom() else {
             refusedCount += 1
@@ -106,6 +107,7 @@ final class Clients {
         let (place, firstSequence) = places.take()
         let connection = ClientConnection(stream, clients: self, place: place, conversation(kind, place, firstSequence))
         places.fill(place, with: connection)
+        if asReplica { (connection.conversation as? RedisConversation)?.session.isOfReplica = true }
         if kind == .resp { redis.idleClients.onAdmitted(connection) }
         connection.start(firstBytes: firstBytes)
     }

@@ -72,6 +72,7 @@ extension Parameters {
         object.add("script_time_limit_ms", Int(clamping: scriptTimeLimitMilliseconds))
         object.add("timeout", idleTimeoutSeconds)
         object.add("tcp_keepalive", keepAliveSeconds)
+        object.add("cluster_commands", clusterCommands.rawValue)
         object.addObjects("databases", configuredDatabases) { number, object in
             let database: OfDatabase = self[Database(number: number)]
             object.add("number", Int(number))

@@ -18,6 +18,8 @@ struct NodeParts {
     let clientAddresses: ClientAddresses
     /// Empty if the node has no Sentinel port.
     let sentinelListeners: [Listener]
+    /// Empty if it has no read-only port.
+    let readOnlyListeners: [Listener]
 
     var clientLimits: ClientLimits {
         var limits = ClientLimits()

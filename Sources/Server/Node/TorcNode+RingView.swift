@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcModel
+import TorcRedis
 import TorcStorage
 import TorcWire
 
@@ -17,6 +18,8 @@ extension TorcNode: RingView {
         case .stopping, .over: "it stops"
         }
     }
+
+    func role(asReplica: Bool) -> ReplicationRole { topology.role(asReplica: asReplica) }
 
     func waiting(in slot: Slot) -> NodeStatus.Waiting? {
         let replicator = ringNode.replicator

@@ -29,11 +29,13 @@ final class TorcNode {
     let book: AddressBook
     let clients: Clients
     let clientAddresses: ClientAddresses
+    private let readOnlyListeners: [Listener]
     private var sentinel: SentinelPort?
     // They speak to this object, so they are made when it is there (`wire`).
     private(set) lazy var ringNode = makeRingNode()
     private(set) lazy var links = Links(loop: loop, book: book, trust: trust, owner: self)
     private(set) lazy var acceptor = makeAcceptor()
+    private(set) lazy var topology: SentinelTopology = SentinelTopology(of: self)
     private(set) lazy var secretDesk = SecretDesk(self)
     /// Not made without a secret, so that OpenSSL is not set up.
     lazy var seal = PacketSeal(ownAddress: address.description)
@@ -70,13 +72,14 @@ final class TorcNode {
         clients = Clients(parts.loop, node: parts.identity.node, limits: parts.clientLimits)
         turner = Timer(parts.loop) {}
         clientAddresses = parts.clientAddresses
+        readOnlyListeners = parts.readOnlyListeners
         wire()
         if !parts.sentinelListeners.isEmpty { sentinel = SentinelPort(parts.sentinelListeners, of: self) }
     }
 
     private func makeAcceptor() -> Acceptor {
         Acceptor(
-            loop, sockets.listeners, log: log, trust: trust, silentMin: descriptors.doorMax,
+            loop, sockets.listeners + readOnlyListeners, log: log, trust: trust, silentMin: descriptors.doorMax,
             clientsToCome: { [unowned self] in clients.clientsMax - clients.count },
             onPeer: { [unowned self] in links.accept($0, firstBytes: $1, secret: $2) },
             onKnown: { [unowned self] in take($0, $1, $2) })
@@ -97,6 +100,7 @@ final class TorcNode {
         if options.role == .gateway { settings.becomeGateway() }
         settings.replicas = options.replicas
         settings.layout = options.layout
+        settings.clusterCommands = options.clusterCommands
         settings.parameters = options.parameters
         settings.storedLayout = identity.folder?.layout ?? .sharded
         settings.redirectsClients = options.redisCluster
@@ -138,11 +142,19 @@ final class TorcNode {
     private func take(_ stream: Stream, _ firstBytes: [UInt8], _ kind: ProtocolKind) {
         _ = now
         guard stream.isEncrypted || !options.tlsOnly else { return takePlain(stream, firstBytes, kind) }
-        clients.admit(stream, firstBytes: firstBytes, kind: kind)
+        guard readOnlyPort != nil, stream.localAddress?.port != boundAddress.port else {
+            return clients.admit(stream, firstBytes: firstBytes, kind: kind)
+        }
+        guard let refusal = kind.refusal(atRedisPort: "read-only port") else {
+            return clients.admit(stream, firstBytes: firstBytes, kind: kind, asReplica: true)
+        }
+        stream.write(Array(refusal.utf8))
+        acceptor.dismiss(stream)
     }
 
     /// As bound, for the ready line.
     var boundAddress: SocketAddress { sockets.address }
+    var readOnlyPort: UInt16? { readOnlyListeners.first?.address.port }
 
     // MARK: Time
 
@@ -172,6 +184,7 @@ final class TorcNode {
         (store as? DiskStore)?.lend(bytes: max(clients.room.unreadBytes, memory.borrowedBytes))
         // Each member that comes takes some from the clients.
         clients.clientsMax = descriptors.clientsMax(nodes: linkCount)
+        topology.onTick()
         sentinel?.onTick()
         clients.load.onTick()
         clients.access.keeper?.onTick()

@@ -56,6 +56,9 @@ extension RedisConversation {
         case .wait(let replicas, let patience): schedule(WaitJob(replicas, patience))
         // Clients probe with CLUSTER once, and the reply depends on the ring's layout.
         case .node(.cluster) where !clients.access.isKnown: awaitRing { [unowned self] in _ = take(.cluster, command) }
+        // The key counts include the writes before it in a pipeline.
+        case .node(.info) where writesEnd > answers.oldest:
+            schedule(ClosureJob { conversation in conversation.end { _ = conversation.take(.info, command) } })
         case .node(let kind): return take(kind, command)
         }
         return .taken

@@ -19,10 +19,13 @@ final class ClientAddressBook {
         return isEarlier ? ClientAddresses(data: record.address) : nil
     }
 
+    /// False if the node may have restarted since it answered.
+    func isCurrent(_ record: RingRecord) -> Bool { known[record.node]?.incarnation == record.incarnation }
+
     func onTick(_ ring: any RingView, now: Instant) {
         guard now >= nextQuestionAt else { return }
         let records: [RingRecord] = ring.commandPeers.compactMap(ring.record)
-        guard records.contains(where: { known[$0.node]?.incarnation != $0.incarnation }) else { return }
+        guard records.contains(where: { !isCurrent($0) }) else { return }
         nextQuestionAt = now + Self.retryTime
         ring.askPeers(Self.question) { [self] answers in
             for record in records {

@@ -5,15 +5,26 @@ struct ClientAddresses: Equatable {
     let data: NodeAddress
     /// Nil if it has no Sentinel port.
     var sentinel: NodeAddress?
+    /// Nil if it has no read-only port.
+    var readOnly: NodeAddress?
+    /// True if the system chose that port. It then changes at a restart, and a firewall may block it.
+    var isReadOnlyAutomatic: Bool = false
 }
 
-/// Between nodes each address is one row, as text.
+/// Between nodes each address is one row, as text, which is empty for a missing port. 0.2.0 reads and writes only the first two.
 extension ClientAddresses {
     init?(_ rows: [ReplyRow]) {
-        let addresses: [NodeAddress?] = rows.prefix(2).map { NodeAddress(String(decoding: $0.bytes, as: UTF8.self)) }
-        guard let data = addresses.first ?? nil else { return nil }
-        self.init(data: data, sentinel: addresses.dropFirst().first ?? nil)
+        func address(_ index: Int) -> NodeAddress? {
+            index < rows.count ? NodeAddress(String(decoding: rows[index].bytes, as: UTF8.self)) : nil
+        }
+        guard let data = address(0) else { return nil }
+        self.init(data: data, sentinel: address(1), readOnly: address(2), isReadOnlyAutomatic: rows.count > 2 && rows[2][0] != 0)
     }
 
-    var rows: [ReplyRow] { [data, sentinel].compactMap { $0.map { ReplyRow(bytes: Array($0.description.utf8)) } } }
+    var rows: [ReplyRow] {
+        func row(_ address: NodeAddress?, _ numbers: [Int64] = []) -> ReplyRow {
+            ReplyRow(numbers, bytes: Array((address?.description ?? "").utf8))
+        }
+        return [row(data), row(sentinel), row(readOnly, [isReadOnlyAutomatic ? 1 : 0])]
+    }
 }

@@ -11,6 +11,7 @@ final class SentinelConnection {
     private(set) var session: SentinelSession
     /// When it was admitted, in the loop's time.
     let since: UInt64
+    private(set) var lastRead: UInt64
     private unowned let port: SentinelPort
     private let reader: RESPReader = RESPReader(bulkBytesMax: 16 << 10, commandBytesMax: 64 << 10)
     /// True while a FAILOVER awaits its reply; later commands wait behind it.
@@ -23,6 +24,7 @@ final class SentinelConnection {
         self.session = session
         self.port = port
         since = stream.loop.turnTime
+        lastRead = since
     }
 
     func start(firstBytes: [UInt8], onClose: @escaping () -> Void) {
@@ -44,18 +46,23 @@ final class SentinelConnection {
 
     private func read(_ bytes: UnsafeRawBufferPointer) {
         guard !isClosing else { return }
+        lastRead = stream.loop.turnTime
         reader.append(bytes)
         serve()
         if reader.pendingBytes > Self.bytesMax { stream.close() }
     }
 
-    private func serve() {
+    func serve() {
         guard !isClosing, !isWaiting else { return }
-        var writer: RESPWriter = RESPWriter(.two)
-        var step: SentinelSession.Step = .answered
-        while step == .answered, writer.output.count <= Self.bytesMax, let next = takeNext(&writer) { step = next }
-        guard writer.output.count <= Self.bytesMax else { return stream.close() }
-        send(writer)
+        var (step, bytes): (SentinelSession.Step, Int) = (.answered, 0)
+        while step == .answered {
+            guard stream.isOpen, !port.commands.isPaused else { return }
+            var writer: RESPWriter = RESPWriter(.two)
+            guard let next = takeNext(&writer) else { break }
+            guard bytes <= Self.bytesMax else { return stream.close() }
+            (step, bytes) = (next, bytes + writer.output.count)
+            reply(writer)
+        }
         if case .failOver(let name) = step { return failOver(name) }
         guard step == .closing || hasInputEnded else { return }
         isClosing = true
@@ -66,7 +73,8 @@ final class SentinelConnection {
     private func takeNext(_ writer: inout RESPWriter) -> SentinelSession.Step? {
         do throws(RESPFault) {
             guard let command = try reader.next() else { return nil }
-            return session.take(command, view: port.view, &writer)
+            let step: SentinelSession.Step = session.take(command, view: port.view, &writer)
+            return port.commands.finish(step, command, for: self, &writer)
         } catch {
             if error.consequence != .closesAtOnce { writer.error(Array("ERR ".utf8) + error.message) }
             return error.consequence == .none ? .answered : .closing
@@ -79,7 +87,7 @@ final class SentinelConnection {
             guard stream.isOpen else { return }
             var writer: RESPWriter = RESPWriter(session.version)
             if let fault { writer.refuse(fault) } else { writer.ok() }
-            send(writer)
+            reply(writer)
             // In a later turn: the answer may come at once, and a pipeline of these must not recurse.
             Timer(stream.loop) { [self] in
                 isWaiting = false
@@ -88,9 +96,13 @@ final class SentinelConnection {
         }
     }
 
+    private func reply(_ writer: RESPWriter) {
+        if session.client.muting == .none { send(writer) }
+    }
+
     private func send(_ writer: RESPWriter) {
         guard writer.output.count > 0, !isClosing else { return }
-        stream.write(writer.output.whole)
-        if stream.writeQueueBytes > Self.bytesMax { stream.close() }
+        // One long reply may exceed the limit, as CLIENT LIST does.
+        if stream.writeQueueBytes > Self.bytesMax { stream.close() } else { stream.write(writer.output.whole) }
     }
 }

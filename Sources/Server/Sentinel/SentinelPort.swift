@@ -12,10 +12,10 @@ final class SentinelPort {
     private unowned let node: TorcNode
     private let options: SentinelOptions
     private let listeners: [Listener]
-    private let book: ClientAddressBook = ClientAddressBook()
+    private(set) lazy var commands: SentinelPortCommands = SentinelPortCommands(of: self, node)
     private var acceptor: Acceptor?
-    private var connections: [Int64: SentinelConnection] = [:]
-    private var nextID: Int64 = 1
+    private(set) var connections: [Int64: SentinelConnection] = [:]
+    private(set) var admittedCount: Int64 = 0
     private var events: SentinelEvents = SentinelEvents()
     /// How many connections may not have said anything yet.
     private let silentMax: Int
@@ -30,10 +30,12 @@ final class SentinelPort {
             onPeer: { stream, _, _ in stream.close() }, onKnown: { [unowned self] in admit($0, firstBytes: $1, $2) })
     }
 
-    func view() -> SentinelView { node.sentinelView(port: listeners.first?.address.port ?? 0, book) }
+    func view() -> SentinelView { node.topology.view(port: listeners.first?.address.port ?? 0) }
+
+    var clientsMax: Int { node.descriptors.sentinelMax - silentMax }
 
     func onTick() {
-        book.onTick(node, now: node.now)
+        commands.onTick()
         let (view, time): (SentinelView, UInt64) = (view(), node.loop.turnTime)
         let news: [SentinelEvents.Event] = events.follow(view.masters)
         for event in news where event.channel == "+switch-master" { node.log.info("sentinel: +switch-master \(event.message)") }
@@ -52,10 +54,14 @@ final class SentinelPort {
 
     /// Calls `take` once, with nil if the ring has taken the order.
     func failOver(_ name: SentinelName, for client: SocketAddress?, _ take: @escaping (RedisFault?) -> Void) {
+        do { try checkMayAdminister(client, "SENTINEL FAILOVER") } catch { return take(error) }
+        node.topology.moveLead(of: name.slot, take)
+    }
+
+    func checkMayAdminister(_ client: SocketAddress?, _ command: String) throws(RedisFault) {
         guard options.password != nil || node.options.insecure || client?.isLoopback == true else {
-            return take(RedisFault("DENIED SENTINEL FAILOVER from another machine needs -sentinel-password-file, or -insecure"))
+            throw RedisFault("DENIED \(command) from another machine needs -sentinel-password-file, or -insecure")
         }
-        node.moveLead(of: name.slot, take)
     }
 
     private func admit(_ stream: Stream, firstBytes: [UInt8], _ kind: ProtocolKind) {
@@ -64,22 +70,21 @@ final class SentinelPort {
             acceptor?.dismiss(stream)
             return
         }
-        let id: Int64 = nextID
-        nextID += 1
+        admittedCount += 1
+        let id: Int64 = admittedCount
         let digest: [UInt8]? = options.password.map(Crypto.sha256)
         let session: SentinelSession = SentinelSession(
-            id: id, isPassword: digest.map { digest in { Crypto.areEqual(Crypto.sha256($0), digest) } })
+            id: id, isPassword: digest.map { digest in { Crypto.areEqual(Crypto.sha256($0), digest) } },
+            hasClient: { [unowned self] in connections[$0] != nil })
         let connection: SentinelConnection = SentinelConnection(stream, session, of: self)
         connections[id] = connection
         connection.start(firstBytes: firstBytes) { [self] in connections[id] = nil }
     }
 
     private func refusal(of stream: Stream, _ kind: ProtocolKind) -> String? {
-        let reason: String = "this is the Sentinel port, which speaks only Redis's protocol"
-        if kind == .http { return "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n\(reason)\n" }
-        if kind != .resp { return "-ERR \(reason)\r\n" }
+        if let refusal = kind.refusal(atRedisPort: "Sentinel port") { return refusal }
         if options.tlsOnly, !stream.isEncrypted { return "-TLSONLY this Sentinel port accepts only TLS connections\r\n" }
-        let isFull: Bool = connections.count + silentMax >= node.descriptors.sentinelMax
+        let isFull: Bool = connections.count >= clientsMax
         return isFull ? "-ERR max number of clients reached\r\n" : nil
     }
 }

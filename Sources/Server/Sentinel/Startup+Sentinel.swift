@@ -2,7 +2,7 @@ import TorcCrypto
 import TorcModel
 import TorcUV
 
-/// Checks the flags of the Sentinel port, and opens it.
+/// Checks the flags of the Sentinel port and the read-only port, and opens them.
 extension Startup {
     /// A look-up runs the loop, so it comes before any socket listens: a connection that nobody takes over would be closed.
     /// - Returns: none if the node has no Sentinel port.
@@ -31,19 +31,52 @@ extension Startup {
         }
     }
 
+    /// - Returns: none if the node has no read-only port.
+    func listenAsReplica(beside sockets: NodeSockets) throws(StartError) -> [Listener] {
+        var port: UInt16 = 0
+        if case .fixed(let number) = options.readOnlyPort {
+            port = number
+        } else if options.readOnlyAdvertise != nil {
+            throw StartError("-readonly-advertise needs a number in -readonly-port", code: StartError.badUsage)
+        } else if options.readOnlyPort == .off || options.sentinel.address == nil {
+            return []
+        }
+        let addresses: [SocketAddress] = sockets.listeners.map { $0.address.with(port: port) }
+        do throws(IOError) {
+            return try NodeSockets.open(loop, on: addresses, withDatagrams: false) { _ in }.listeners
+        } catch {
+            guard port == 0 else { throw StartError("-readonly-port \(port): \(error.text)") }
+            log.warning("this node has no read-only port: \(error.text); choose one with -readonly-port")
+            return []
+        }
+    }
+
     /// - Parameters:
     ///   - announced: where other nodes reach this one.
-    ///   - bound: the first address of the Sentinel port.
-    func clientAddresses(announced: NodeAddress, sentinel bound: SocketAddress?) throws(StartError) -> ClientAddresses {
-        let data: NodeAddress =
-            try options.sentinel.clientAddress.map { text throws(StartError) in try Self.advertised(text, of: "-client-addr") }
-            ?? announced
-        guard let bound else { return ClientAddresses(data: data) }
-        let sentinel: NodeAddress =
-            try options.sentinel.advertise.map { text throws(StartError) in try Self.advertised(text, of: "-sentinel-advertise") }
-            ?? NodeAddress(host: bound.isLoopback ? bound.ip : data.host, port: bound.port)
-        let login: String = options.sentinel.password == nil ? "without a password" : "with a password"
-        log.info("answers as a Sentinel on \(bound) \(login); clients are told \(data) for data and \(sentinel) for Sentinel")
-        return ClientAddresses(data: data, sentinel: sentinel)
+    ///   - sentinel: the first address of the Sentinel port.
+    ///   - readOnly: the first address of the read-only port.
+    func clientAddresses(announced: NodeAddress, sentinel: SocketAddress?, readOnly: SocketAddress?) throws(StartError)
+        -> ClientAddresses
+    {
+        func given(_ text: String?, _ flag: String) throws(StartError) -> NodeAddress? {
+            try text.map { text throws(StartError) in try Self.advertised(text, of: flag) }
+        }
+        let data: NodeAddress = try given(options.sentinel.clientAddress, "-client-addr") ?? announced
+        var addresses: ClientAddresses = ClientAddresses(data: data)
+        if let sentinel {
+            let told: NodeAddress =
+                try given(options.sentinel.advertise, "-sentinel-advertise")
+                ?? NodeAddress(host: sentinel.isLoopback ? sentinel.ip : data.host, port: sentinel.port)
+            let login: String = options.sentinel.password == nil ? "without a password" : "with a password"
+            log.info("answers as a Sentinel on \(sentinel) \(login); clients are told \(data) for data and \(told) for Sentinel")
+            addresses.sentinel = told
+        }
+        if let readOnly {
+            let told: NodeAddress =
+                try given(options.readOnlyAdvertise, "-readonly-advertise") ?? NodeAddress(host: data.host, port: readOnly.port)
+            log.info("answers as a replica on \(readOnly); clients are told \(told)")
+            (addresses.readOnly, addresses.isReadOnlyAutomatic) = (told, options.readOnlyPort == .auto)
+        }
+        return addresses
     }
 }

@@ -37,6 +37,8 @@ package struct NodeOptions {
     package var replicas = 3
     /// Where a new ring keeps database 0.
     package var layout: DatabaseLayout = .sharded
+    /// The setting `cluster-commands` of a new ring.
+    package var clusterCommands: ClusterCommands = .auto
     /// The ring's `maxmemory` and its policy, and any other parameters; each applies if the ring has no value for it.
     package var maxmemory: Parameter?
     package var maxmemoryPolicy: Parameter?
@@ -85,6 +87,9 @@ package struct NodeOptions {
     package var tlsOnly = false
     package var insecure = false
     package var sentinel: SentinelOptions = SentinelOptions()
+    package var readOnlyPort: ReadOnlyPort = .auto
+    /// Where clients reach the read-only port; nil if that follows from the other addresses.
+    package var readOnlyAdvertise: String?
     /// The file that other options come from.
     package var config: String?
     /// The options are shown, and nothing starts.

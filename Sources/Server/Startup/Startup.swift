@@ -56,6 +56,7 @@ struct Startup {
         let sentinelAddresses: [SocketAddress] = try resolveSentinelAddress()
         let sockets = try listen(on: wanted)
         let sentinelListeners: [Listener] = try listenAsSentinel(on: sentinelAddresses)
+        let readOnlyListeners: [Listener] = try listenAsReplica(beside: sockets)
         let identity = try openIdentity(port: sockets.address.port)
         defer { identity.folder?.close() }
         if let folder = identity.folder { try loadSecrets(from: folder.path) }
@@ -74,8 +75,10 @@ struct Startup {
             NodeParts(
                 options: options, log: log, loop: loop, identity: identity, address: announcement.address,
                 sockets: sockets, store: store, descriptors: descriptors, trust: trust,
-                clientAddresses: try clientAddresses(announced: announcement.address, sentinel: sentinelListeners.first?.address),
-                sentinelListeners: sentinelListeners))
+                clientAddresses: try clientAddresses(
+                    announced: announcement.address, sentinel: sentinelListeners.first?.address,
+                    readOnly: readOnlyListeners.first?.address),
+                sentinelListeners: sentinelListeners, readOnlyListeners: readOnlyListeners))
         defer { (store as? DiskStore)?.close() }
         try Startup.make { () throws(IOError) in
             wakeup.set(try Wakeup(loop) { [unowned node] in node.onDurable() })

@@ -12,9 +12,10 @@ final class LevelTests: XCTestCase {
 
     func test_level_ofEachRelease() {
         let releases: [PeerFeatures] = [
-            [], Self.lastRelease, PeerFeatures.own.subtracting(.layouts), PeerFeatures.own.subtracting(.largeJobsAndCaches), .own,
+            [], Self.lastRelease, PeerFeatures.own.subtracting(.layouts), PeerFeatures.own.subtracting(.largeJobsAndCaches),
+            PeerFeatures.own.subtracting(.clusterCommands), .own,
         ]
-        XCTAssertEqual(releases.map(FeatureLevel.init(of:)), [.one, .two, .three, .four, .five])
+        XCTAssertEqual(releases.map(FeatureLevel.init(of:)), [.one, .two, .three, .four, .five, .six])
     }
 
     func test_setting_aboveTheLevelOfSomeMembers_isRefusedWithTheirNames() {

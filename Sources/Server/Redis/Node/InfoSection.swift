@@ -1,4 +1,5 @@
 import TorcBase
+import TorcModel
 
 /// A part of what INFO says.
 struct InfoSection {
@@ -10,6 +11,11 @@ struct InfoSection {
     let fields: () -> [(String, String)]
 
     var text: String { "# \(name)\r\n" + fields().map { VisibleText.line("\($0):\($1)") + "\r\n" }.joined() }
+
+    static func asked(by command: RESPCommand, among sections: [InfoSection]) -> [InfoSection] {
+        let words: [String] = (1..<max(command.count, 1)).map { command.slice($0).text.lowercased() }
+        return sections.filter { $0.isAsked(by: words) }
+    }
 
     /// - Parameter words: of the command, in lower case.
     func isAsked(by words: [String]) -> Bool {

@@ -85,23 +85,8 @@ extension RedisNode {
 
     /// A row for each connection, with its line.
     func listClients(_ command: RESPCommand, of asker: RedisConversation?) throws(RedisFault) -> [ReplyRow] {
-        var chosen = conversations
-        if command.count == 4, command.slice(2).means("type") {
-            let type = command.slice(3).text.lowercased()
-            guard ["normal", "master", "replica", "slave", "pubsub"].contains(type) else {
-                throw RedisFault("ERR Unknown client type '\(command.slice(3).text)'")
-            }
-            chosen = chosen.filter { $0.type == type }
-        } else if command.count > 3, command.slice(2).means("id") {
-            var ids: Set<Int64> = []
-            for index in 3..<command.count {
-                guard let id = command.slice(index).integer else { throw RedisFault("ERR Invalid client ID") }
-                ids.insert(id)
-            }
-            chosen = chosen.filter { ids.contains($0.session.id) }
-        } else if command.count > 2 {
-            throw .syntax
-        }
+        let filter: ClientListFilter = try ClientListFilter(command)
+        let chosen: [RedisConversation] = conversations.filter { filter.matches(id: $0.session.id, type: $0.type) }
         return chosen.map { ReplyRow(bytes: Array((description(of: $0, doing: $0 === asker ? command : nil) + "\n").utf8)) }
     }
 

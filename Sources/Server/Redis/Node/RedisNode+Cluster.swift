@@ -5,6 +5,20 @@ import TorcRedis
 
 /// CLUSTER: the table of slots in the forms that clients of Redis Cluster read.
 extension RedisNode {
+    /// The refusals begin as that of a Redis without cluster mode. A node that sends MOVED always answers.
+    func checkAnswersCluster(to session: borrowing RedisSession) throws(RedisFault) {
+        guard session.layout != .single, !session.isOfReplica else { throw .noCluster }
+        switch redirects ? .yes : ring?.ringParameters.clusterCommands ?? .auto {
+        case .yes: break
+        case .no: throw .noCluster
+        case .auto:
+            guard ClusterCommands.isProbing(library: session.library) else { break }
+            throw RedisFault(
+                "ERR This instance has cluster support disabled for this library: give it one address, "
+                    + "or run torc RING cluster-commands=yes")
+        }
+    }
+
     func takeCluster(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> Taken {
         guard let ring else { throw RedisFault(.unavailable("this node stops")) }
         let name = command.slice(1).text.lowercased()

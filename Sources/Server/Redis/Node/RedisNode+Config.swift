@@ -16,6 +16,7 @@ extension RedisNode {
     private static let fixedSettings: [(name: String, value: String)] = [
         ("latency-tracking", "no"), ("enable-module-command", "no"), ("cluster-require-full-coverage", "no"),
         ("activedefrag", "no"), ("daemonize", "no"), ("io-threads", "1"), ("replicaof", ""), ("slaveof", ""), ("aclfile", ""),
+        ("replica-read-only", "yes"), ("slave-read-only", "yes"),
     ]
 
     private var parameters: [(name: String, value: String)] {

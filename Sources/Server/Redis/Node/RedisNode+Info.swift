@@ -4,27 +4,30 @@ import TorcRedis
 import TorcUV
 
 /// INFO: the sections and names of Redis 7.0, which boards and exporters read, and what a node of a ring has to say. All of
-/// it is about this node, but for the counts of clients and the fields of the section Torc that begin with `ring_`. What Torc
-/// has not is shown as Redis shows none.
+/// it is about this node, but for the counts of clients and keys and the fields of the section Torc that begin with `ring_`.
+/// What Torc has not is shown as Redis shows none.
 extension RedisNode {
-    func information(_ command: RESPCommand) -> String { sections(askedBy: command).map(\.text).joined(separator: "\r\n") }
+    func information(_ command: RESPCommand, asReplica: Bool = false) -> String {
+        InfoSection.asked(by: command, among: sections(asReplica: asReplica)).map(\.text).joined(separator: "\r\n")
+    }
+
+    static func namesKeyspace(_ command: RESPCommand) -> Bool {
+        (1..<command.count).contains { ["keyspace", "all", "everything"].contains(command.slice($0).text.lowercased()) }
+    }
 
     func showsOtherNodes(_ command: RESPCommand) -> Bool {
-        let asked: [InfoSection] = sections(askedBy: command)
-        return asked.contains { $0.name == "Clients" } || showsEviction(asked)
+        let asked: [InfoSection] = InfoSection.asked(by: command, among: sections(asReplica: false))
+        return asked.contains { $0.name == "Clients" || $0.name == "Keyspace" } || showsEviction(asked)
     }
 
-    private func sections(askedBy command: RESPCommand) -> [InfoSection] {
-        let asked: [String] = (1..<max(command.count, 1)).map { command.slice($0).text.lowercased() }
-        return sections.filter { $0.isAsked(by: asked) }
-    }
-
-    private var sections: [InfoSection] {
+    private func sections(asReplica: Bool) -> [InfoSection] {
         [
-            InfoSection(name: "Server", fields: serverFields), InfoSection(name: "Clients", fields: clientFields),
+            InfoSection(name: "Server") { self.serverFields(port: asReplica ? self.ring?.readOnlyPort : nil) },
+            InfoSection(name: "Clients", fields: clientFields),
             InfoSection(name: "Memory", fields: memoryFields), InfoSection(name: "Persistence", fields: persistenceFields),
             InfoSection(name: "Stats") { self.statisticFields() + self.channelFields() },
-            InfoSection(name: "Replication", fields: replicationFields), InfoSection(name: "CPU", fields: processorFields),
+            InfoSection(name: "Replication") { self.role(asReplica: asReplica).fields(ownID: self.ring?.member.clusterID ?? "") },
+            InfoSection(name: "CPU", fields: processorFields),
             InfoSection(name: "Modules", otherName: "module_list") { [] },
             InfoSection(name: "Commandstats", isDefault: false, fields: commandFields),
             InfoSection(name: "Errorstats", fields: errorFields),
@@ -34,17 +37,19 @@ extension RedisNode {
         ]
     }
 
-    private func serverFields() -> [(String, String)] {
+    /// The arguments replace the values of the data port.
+    func serverFields(port: UInt16?, mode: String? = nil) -> [(String, String)] {
         let uptime = (ContinuousClock.now - begin).components.seconds
         let time = clients?.loop.walltime ?? 0
         return [
             ("redis_version", RedisVersion.text), ("redis_git_sha1", "00000000"), ("redis_git_dirty", "0"),
             ("redis_build_id", "0"), ("torc_version", NodeOptions.version), ("torc_commit", NodeOptions.commit ?? "unknown"),
-            ("redis_mode", redirects ? "cluster" : "standalone"), ("os", Process.system), ("arch_bits", "\(Int.bitWidth)"),
+            ("redis_mode", mode ?? (redirects ? "cluster" : "standalone")), ("os", Process.system),
+            ("arch_bits", "\(Int.bitWidth)"),
             ("monotonic_clock", "POSIX clock_gettime"), ("multiplexing_api", "epoll"), ("atomicvar_api", "none"),
             ("gcc_version", "0.0.0"), ("node_id", node.text),
             ("process_id", "\(Process.id)"), ("process_supervised", "no"), ("run_id", ring?.member.clusterID ?? ""),
-            ("tcp_port", parameter("port") ?? "0"), ("server_time_usec", "\(time * 1_000)"),
+            ("tcp_port", port?.description ?? parameter("port") ?? "0"), ("server_time_usec", "\(time * 1_000)"),
             ("uptime_in_seconds", "\(uptime)"), ("uptime_in_days", "\(uptime / 86_400)"), ("hz", "20"),
             ("configured_hz", "20"), ("lru_clock", "\(time / 1_000 & 0xFF_FFFF)"), ("executable", Process.path),
             ("config_file", ""), ("io_threads_active", "0"),
@@ -73,7 +78,7 @@ extension RedisNode {
         ]
     }
 
-    private func processorFields() -> [(String, String)] {
+    func processorFields() -> [(String, String)] {
         [("", Process.Whose.process), ("_children", .children), ("_main_thread", .thread)].flatMap { ending, whose in
             let usage = Process.usage(of: whose)
             return [

@@ -129,13 +129,11 @@ extension RedisNode {
         counters.errors.byCode.map { ("errorstat_" + $0.code, "count=\($0.count)") }
     }
 
-    func replicationFields() -> [(String, String)] {
-        roleFields + [
-            ("connected_slaves", "0"), ("master_failover_state", "no-failover"),
-            ("master_replid", ring?.member.clusterID ?? ""), ("master_replid2", String(repeating: "0", count: 40)),
-            ("master_repl_offset", "0"), ("second_repl_offset", "-1"), ("repl_backlog_active", "0"),
-            ("repl_backlog_size", "0"), ("repl_backlog_first_byte_offset", "0"), ("repl_backlog_histlen", "0"),
-        ]
+    func role(asReplica: Bool) -> ReplicationRole {
+        let role: ReplicationRole = ring?.role(asReplica: asReplica) ?? .master(replicas: [])
+        // CLUSTER names no replicas either.
+        if redirects, case .master = role { return .master(replicas: []) }
+        return role
     }
 
     func ringFields() -> [(String, String)] {
@@ -150,11 +148,12 @@ extension RedisNode {
     }
 
     /// Of the slots that this node leads: all nodes together have every key once.
-    func keyspaceFields() -> [(String, String)] {
+    var keyspaceRows: [ReplyRow] {
         guard let ring else { return [] }
         return ([(database: .zero, counts: ring.keysLed)] + databases()).filter { $0.counts.keys > 0 }.map {
-            let ttl: UInt64 = $0.counts.expiring > 0 ? averageTTL($0.database) : 0
-            return ("db\($0.database.number)", "keys=\($0.counts.keys),expires=\($0.counts.expiring),avg_ttl=\(ttl)")
+            KeyspaceRows.row(of: $0.database, $0.counts, averageTTL: $0.counts.expiring > 0 ? averageTTL($0.database) : 0)
         }
     }
+
+    func keyspaceFields() -> [(String, String)] { KeyspaceRows.fields(keyspaceRows + (redirects ? [] : census.keyspaceRows)) }
 }

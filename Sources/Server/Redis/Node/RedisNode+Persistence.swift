@@ -20,6 +20,7 @@ extension RedisNode {
     func takeSyncWait(
         _ command: RESPCommand, of conversation: RedisConversation, _ writer: inout RESPWriter
     ) throws(RedisFault) -> Taken {
+        guard !conversation.session.isOfReplica else { throw RedisFault("ERR WAITAOF cannot be used with replica instances.") }
         let wait: SyncWait = try checkedSyncWait(command)
         guard syncsEveryWrite else {
             Self.write(isSynced: false, replicas: 0, &writer)

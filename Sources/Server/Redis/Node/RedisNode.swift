@@ -117,7 +117,7 @@ final class RedisNode {
     func take(
         _ kind: NodeCommand, _ command: RESPCommand, of conversation: RedisConversation, _ writer: inout RESPWriter
     ) throws(RedisFault) -> Taken {
-        if case .cluster = kind, conversation.session.layout == .single { throw .noCluster }
+        if case .cluster = kind { try checkAnswersCluster(to: conversation.session) }
         if kind.hasOthersBeneath, Help.isAsked(command) {
             writer.simples(Help.text(of: command.nameText.uppercased()))
             return .answered
@@ -148,8 +148,8 @@ final class RedisNode {
         case .acl: return try takeACL(command, of: conversation, &writer)
         case .cluster: return try takeCluster(command, &writer)
         case .config: return try takeConfig(command, &writer)
-        case .info: writer.text(information(command))
-        case .role: writeRole(&writer)
+        case .info: writer.text(information(command, asReplica: conversation.session.isOfReplica))
+        case .role: role(asReplica: conversation.session.isOfReplica).write(to: &writer)
         case .subscribe(let kind): try conversation.subscribe(kind, command)
         case .unsubscribe(let kind): conversation.unsubscribe(kind, command)
         case .publish(let kind): try publish(kind, command, &writer)

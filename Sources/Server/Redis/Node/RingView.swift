@@ -1,6 +1,7 @@
 import TorcBase
 import TorcCluster
 import TorcModel
+import TorcRedis
 import TorcWire
 
 /// What a node can say of its ring at once, from what it knows itself.
@@ -23,6 +24,10 @@ protocol RingView: AnyObject {
     var unreadiness: String? { get }
     /// Why it can serve no client, whatever data it has; nil: it can.
     var outage: String? { get }
+    /// As bound; nil if the node has none.
+    var readOnlyPort: UInt16? { get }
+    /// The role of the data port, or of the read-only port.
+    func role(asReplica: Bool) -> ReplicationRole
     /// What has not happened yet in the slot, as this node knows it, and why.
     func waiting(in slot: Slot) -> NodeStatus.Waiting?
     /// Calls `take` with what the members of a key's slot have of it, those that say so in time.

@@ -13,8 +13,10 @@ extension RedisNode {
     func takeForRing(
         _ kind: NodeCommand, _ command: RESPCommand, of conversation: RedisConversation, _ writer: inout RESPWriter
     ) throws(RedisFault) -> Taken? {
-        if needsCensus(kind, command) {
-            return .ring(RingQuery(question: ClientCensus.question, hasEffect: false) { [self] in $1.text(information(command)) })
+        if let question = censusQuestion(for: kind, command) {
+            let asReplica: Bool = conversation.session.isOfReplica
+            return .ring(
+                RingQuery(question: question, hasEffect: false) { [self] in $1.text(information(command, asReplica: asReplica)) })
         }
         guard let kind = RingCommand(kind, command) else { return nil }
         let question: CommandQuestion = CommandQuestion(command, conversation.session.version)
@@ -32,18 +34,23 @@ extension RedisNode {
 
     /// Calls `take` with the rows of the other nodes, possibly at once.
     func ask(_ question: CommandQuestion, _ take: @escaping ([ReplyRow]) -> Void) {
-        if question == ClientCensus.question { census.refresh { take([]) } } else { peers.ask(question, take) }
+        switch question {
+        case ClientCensus.question: census.refresh { take([]) }
+        case ClientCensus.keyspaceQuestion: census.refreshFully { take([]) }
+        default: peers.ask(question, take)
+        }
     }
 
     /// What to ask the other nodes before a transaction with this command runs; nil if its reply needs nothing of them.
     func dryRun(of command: RESPCommand, _ version: RESPVersion) -> CommandQuestion? {
         guard case .node(let kind)? = CommandTable.find(command.slice(0))?.kind else { return nil }
-        if needsCensus(kind, command) { return ClientCensus.question }
+        if let question = censusQuestion(for: kind, command) { return question }
         return RingCommand(kind, command) != nil && answersForRing ? CommandQuestion(command, version, isDryRun: true) : nil
     }
 
-    private func needsCensus(_ kind: NodeCommand, _ command: RESPCommand) -> Bool {
-        kind == .info && answersForRing && showsOtherNodes(command)
+    private func censusQuestion(for kind: NodeCommand, _ command: RESPCommand) -> CommandQuestion? {
+        guard kind == .info, answersForRing, showsOtherNodes(command) else { return nil }
+        return Self.namesKeyspace(command) ? ClientCensus.keyspaceQuestion : ClientCensus.question
     }
 
     /// This node's rows for another node. Rows that would overflow a frame are left out.
@@ -59,7 +66,7 @@ extension RedisNode {
     private func rows(forPeer question: CommandQuestion) throws(RedisFault) -> [ReplyRow] {
         guard case .node(let kind)? = CommandTable.find(question.command.slice(0))?.kind else { return [] }
         switch kind {
-        case .info: return [censusRow]
+        case .info: return [censusRow] + (question == ClientCensus.keyspaceQuestion ? keyspaceRows : [])
         case .script: return scriptRows(for: question.command)
         case .function: return runningFunctions(question.version)
         case .config:

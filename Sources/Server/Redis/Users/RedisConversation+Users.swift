@@ -6,6 +6,7 @@ extension RedisConversation {
     var user: [UInt8] { clients.connection(at: place)?.user ?? User.defaultName }
 
     func obey(_ rights: Rights?) -> Bool {
+        let rights: Rights? = session.isOfReplica ? Rights.readOnly(rights) : rights
         guard rights !== session.rights else { return true }
         session.rights = rights
         ahead.rights = rights

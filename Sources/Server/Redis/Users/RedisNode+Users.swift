@@ -30,7 +30,7 @@ extension RedisNode {
         return .answered
     }
 
-    private static func password(bits: Int64) throws(RedisFault) -> [UInt8] {
+    static func password(bits: Int64) throws(RedisFault) -> [UInt8] {
         guard (1...passwordBitsMax).contains(bits) else {
             throw RedisFault(
                 "ERR ACL GENPASS argument must be the number of bits for the output password, "
