@@ -1,12 +1,10 @@
 """Of databases, what generated sequences can't compare: replies that are drawn or a node's own, and where Torc differs."""
-import collections
 import contextlib
 import unittest
 
 import redis
 
 import targets
-from processes import until
 
 
 class Databases(unittest.TestCase):
@@ -69,12 +67,8 @@ class Databases(unittest.TestCase):
             for kind in ('string', 'list'):
                 self.assertEqual(set(client.scan_iter(count=20, _type=kind)), {f'{kind}{number}' for number in range(30)})
 
-    def test_info_keyspace_of_all_nodes_adds_up_to_that_of_redis(self):
-        def keyspace(clients):
-            total = collections.Counter()
-            for client in clients:
-                for name, line in client.info('keyspace').items(): total.update({(name, f): line[f] for f in ('keys', 'expires')})
-            return dict(total)
+    def test_info_keyspace_of_every_node_is_that_of_redis(self):
+        def keyspace(client): return {name: (line['keys'], line['expires']) for name, line in client.info('keyspace').items()}
         oracle = self.enterContext(redis.Redis(*targets.oracle().address))
         nodes = [self.client(0, node) for node in range(len(targets.addresses()))]
         for client in (oracle, nodes[0]):
@@ -83,7 +77,7 @@ class Databases(unittest.TestCase):
                 pipe.select(database)
                 for number in range(count): pipe.set(f'{{db1}}{number}', 1, ex=1000 if number % 3 else None)
             pipe.move('{db1}1', 9).select(2).flushdb().execute()
-        until(lambda: keyspace(nodes) == keyspace([oracle]), 10, lambda: f'{keyspace(nodes)} is {keyspace([oracle])}')
+        for node in nodes: self.assertEqual(keyspace(node), keyspace(oracle))
 
     @unittest.skipUnless(targets.is_torc(), 'Redis does it')
     def test_a_transaction_on_two_databases_is_refused_and_does_nothing(self):

@@ -126,9 +126,7 @@ class Introspection(unittest.TestCase):
             self.assertLess(len(r.info('server')), len(info))
             self.assertEqual(r.info('nothing'), {})
             r.set('info', 'x')
-        # Each node counts what it leads.
-        infos = [client(number).info('keyspace') for number in range(len(targets.addresses()))]
-        self.assertGreaterEqual(sum(info['db0']['keys'] for info in infos if 'db0' in info), 1)
+            self.assertGreaterEqual(r.info('keyspace')['db0']['keys'], 1)
 
     def test_info_has_every_section_and_name_of_redis(self):
         """What exporters and boards read; Torc's own section is one more."""
@@ -163,13 +161,15 @@ class Introspection(unittest.TestCase):
         link.close()
 
     def test_info_keyspace_is_about_every_key_once(self):
-        """Each node counts what it leads; together they have all, and how many of them expire."""
+        """Every node counts the keys of the whole ring, as DBSIZE does, and how many of them expire."""
         nodes = [Link(address) for address in targets.addresses()]
         nodes[0].ask(b'FLUSHALL')
 
         def counted():
             said = [sections(tree(node.ask(b'INFO', b'keyspace'))[1])['Keyspace'].get('db0', 'keys=0,expires=0,avg_ttl=0') for node in nodes]
-            return tuple(sum(int(re.search(rf'{name}=(\d+)', text)[1]) for text in said) for name in ('keys', 'expires'))
+            counts = [tuple(int(re.search(rf'{name}=(\d+)', text)[1]) for name in ('keys', 'expires')) for text in said]
+            self.assertEqual(counts, [(int(node.ask(b'DBSIZE')[1:]), counts[0][1]) for node in nodes])
+            return counts[0]
         self.assertEqual(counted(), (0, 0))
         self.assertEqual(nodes[0].ask(b'INFO', b'keyspace'), b'$12\r\n# Keyspace\r\n\r\n')
         for number in range(300): nodes[number % len(nodes)].ask(b'SET', b'info:%d' % number, b'x', *([b'EX', b'999'] if number % 3 else []))
@@ -181,6 +181,10 @@ class Introspection(unittest.TestCase):
         for number in range(100, 150): nodes[0].ask(b'DEL', b'info:%d' % number)
         expected = sum(number % 4 == 0 if number % 2 == 0 else number % 3 > 0 for number in range(150, 300))
         self.assertEqual(counted(), (250, expected))
+        with client() as r:
+            self.assertEqual(r.pipeline(transaction=False).set('a', 1).set('b', 1).info('keyspace').execute()[-1]['db0']['keys'], 252)
+            self.assertEqual(r.info()['db0']['keys'], 252)
+            processes.until(lambda: r.info()['connected_slaves'] == r.wait(0, 0), 30, 'INFO counts the replicas that WAIT counts')
         nodes[0].ask(b'FLUSHALL')
         for node in nodes: node.close()
 

@@ -305,7 +305,7 @@ class Keyspace(unittest.TestCase):
         until(lambda: not r.exists('goes:99'), 20, 'the last of them has expired')
         for client in clients:
             self.assertEqual((client.dbsize(), len(client.keys('*')), client.exists('goes:1')), (100, 100, 0))
-        self.assertEqual(sum(client.info('keyspace')['db0']['expires'] for client in clients), 50)
+            self.assertEqual(client.info('keyspace')['db0']['expires'], 50)
         r.expire('stays:1', -1)
         self.assertEqual(r.dbsize(), 99)
 

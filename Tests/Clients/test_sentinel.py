@@ -11,7 +11,6 @@ from guarded import GuardedCase, talk
 from processes import HOST, run, until
 from queues.sentinel_store import Configured
 from sentinel_clients import rings
-from sentinel_clients.transcribed import stackexchange
 from wire import CLOSED, Errand, Link, exchange, tree
 
 # Their replies are equal to the byte.
@@ -20,12 +19,30 @@ PING | PING hello | PING a b | ROLE x | AUTH | AUTH secret | AUTH default any | 
 HELLO 2 WHAT | NOSUCH a b | CLIENT | CLIENT GETNAME | CLIENT SETNAME | CLIENT SETNAME é | CLIENT SETNAME app | CLIENT GETNAME
 SENTINEL | SENTINEL NOSUCH | SENTINEL MASTER | SENTINEL MASTERS x | SENTINEL MASTER other | SENTINEL REPLICAS other
 SENTINEL SENTINELS other | SENTINEL CKQUORUM other | SENTINEL FAILOVER other | SENTINEL GET-MASTER-ADDR-BY-NAME other
-SENTINEL GET-MASTER-ADDR-BY-NAME | SENTINEL REPLICAS mymaster | SENTINEL SLAVES mymaster | sentinel ckquorum mymaster | INFO nosuch
-UNSUBSCRIBE | SUBSCRIBE | SUBSCRIBE a | SUBSCRIBE a | PSUBSCRIBE b* | PING | PING x | SENTINEL REPLICAS mymaster | UNSUBSCRIBE x
+SENTINEL GET-MASTER-ADDR-BY-NAME | sentinel ckquorum mymaster | INFO nosuch
+UNSUBSCRIBE | SUBSCRIBE | SUBSCRIBE a | SUBSCRIBE a | PSUBSCRIBE b* | PING | PING x | SENTINEL CKQUORUM mymaster | UNSUBSCRIBE x
 UNSUBSCRIBE | PUNSUBSCRIBE | PING
+CLIENT TRACKINGINFO | CLIENT GETREDIR | CLIENT CACHING YES | CLIENT TRACKING ON OPTIN | CLIENT CACHING YES | CLIENT TRACKINGINFO | PING
+CLIENT TRACKINGINFO | CLIENT CACHING NO | CLIENT GETREDIR | CLIENT TRACKING ON BCAST | CLIENT TRACKING OFF | CLIENT TRACKING
+CLIENT TRACKING ON REDIRECT 999999 | CLIENT TRACKING ON BCAST PREFIX a NOLOOP | CLIENT TRACKINGINFO | CLIENT NO-EVICT ON | CLIENT NO-EVICT x
+CLIENT SETINFO LIB-NAME lib | CLIENT SETINFO LIB-VER é | CLIENT SETINFO x y | CLIENT REPLY ON | CLIENT REPLY x | CLIENT NOSUCH
+CLIENT PAUSE 1 | CLIENT PAUSE 1 WRITE | CLIENT PAUSE x | CLIENT UNPAUSE | CLIENT UNBLOCK 999999 | CLIENT KILL ID 999999 | CLIENT KILL a:1
+CLIENT LIST TYPE master | CLIENT LIST TYPE x | COMMAND INFO get | COMMAND GETKEYS PING | COMMAND LIST FILTERBY PATTERN sentinel | COMMAND x
+ACL | ACL WHOAMI | ACL USERS | ACL CAT | ACL LOG RESET | ACL LOG | ACL GETUSER x | ACL DELUSER x | ACL DELUSER default | ACL GENPASS 0
+ACL DRYRUN default PING | ACL DRYRUN default SENTINEL MASTERS | SENTINEL PENDING-SCRIPTS | SENTINEL FLUSHCONFIG | SENTINEL RESET other
+SENTINEL INFO-CACHE other | SENTINEL IS-MASTER-DOWN-BY-ADDR 127.0.0.1 1 0 * | SENTINEL SET mymaster quorum 2 | SENTINEL SET other quorum 2
+SENTINEL CONFIG GET announce-p* | SENTINEL CONFIG SET announce-port 0 | SENTINEL REMOVE other | SENTINEL MONITOR mymaster 127.0.0.1 1 2
 """
 # These differ in addresses, ids and times.
-ALIKE = 'SENTINEL MASTER mymaster | SENTINEL SENTINELS mymaster | SENTINEL GET-MASTER-ADDR-BY-NAME mymaster | SENTINEL MYID | HELLO'
+ALIKE = """
+SENTINEL MASTER mymaster | SENTINEL SENTINELS mymaster | SENTINEL GET-MASTER-ADDR-BY-NAME mymaster | SENTINEL MYID | HELLO
+SENTINEL REPLICAS mymaster | SENTINEL SLAVES mymaster | CLIENT ID | CLIENT INFO | COMMAND COUNT | ACL GENPASS 160
+"""
+# These get replies of the same type.
+SAME_TYPE = """
+CLIENT LIST | CLIENT HELP | COMMAND | COMMAND DOCS | COMMAND HELP | ACL LIST | ACL GETUSER default | ACL HELP | SENTINEL HELP | SENTINEL DEBUG
+SENTINEL INFO-CACHE mymaster | COMMAND GETKEYSANDFLAGS PING
+"""
 
 
 def lines(text): return [line.split() for line in re.split(rb'[|\n]', text.encode()) if line.strip()]
@@ -55,12 +72,19 @@ class SentinelTests(unittest.TestCase):
         return link
 
     def real_sentinel(self):
-        master = processes.Redis()
-        real = [Configured([f'sentinel monitor mymaster {HOST} {master.port} 2'], '--sentinel') for _ in range(3)]
-        for server in (master, *real): self.addCleanup(server.end)
+        master, program = processes.Redis('--repl-diskless-sync-delay', '0'), processes.newer_oracle('redis-7.2')
+        self.addCleanup(master.end)
+        for _ in range(2):
+            replica = processes.Redis('--replicaof', HOST, str(master.port))
+            self.addCleanup(replica.end)
+            until(lambda replica=replica: ('$', b'connected') in replica.ask('ROLE')[1], 60, 'the replica is connected')
+        real = [Configured([f'sentinel monitor mymaster {HOST} {master.port} 2'], '--sentinel', program=program) for _ in range(3)]
+        for server in real: self.addCleanup(server.end)
 
         def is_whole():
             others = real[0].ask('SENTINEL', 'SENTINELS', 'mymaster')[1]
+            replicas = real[0].ask('SENTINEL', 'REPLICAS', 'mymaster')[1]
+            if sum(('$', b'ok') in replica[1] for replica in replicas) < 2: return False
             return len(others) == 2 and all(('$', b'sentinel') in other[1] for other in others)
         until(is_whole, 60, 'the real sentinels know each other')
         return real[0]
@@ -74,6 +98,15 @@ class SentinelTests(unittest.TestCase):
                     self.assertEqual(shape(tree(ours.ask(*line))), shape(tree(theirs.ask(*line))))
             for line in lines(SAME):
                 with self.subTest(version=version, line=line): self.assertEqual(ours.ask(*line), theirs.ask(*line))
+            for line in lines(SAME_TYPE):
+                with self.subTest(version=version, line=line): self.assertEqual(ours.ask(*line)[:1], theirs.ask(*line)[:1])
+        muted = b'CLIENT REPLY SKIP|PING a|PING b|CLIENT REPLY OFF|PING c|CLIENT REPLY ON|QUIT|'.replace(b'|', b'\r\n')
+        self.assertEqual(talk(self.sentinel.address, muted), talk(real.address, muted))
+        self.assertEqual(*(re.findall(rb'# \w+', server.ask('INFO')[1]) for server in (self.sentinel, real)))
+        # The lines above cover every command of a real Sentinel, except those that a node refuses.
+        tried = {b'|'.join(line[:count]).lower() for line in lines(SAME + ALIKE + SAME_TYPE) for count in (1, 2)}
+        self.assertEqual({name for _, name in real.ask('COMMAND', 'LIST')[1]} - tried - {b'quit'},
+                         {b'shutdown', b'publish', b'acl|setuser', b'acl|load', b'acl|save', b'sentinel|simulate-failure'})
         ours, theirs = (shape(server.ask('INFO', 'sentinel'))[1] for server in (self.sentinel, real))
         self.assertTrue(ours.startswith(theirs), (ours, theirs))
         self.assertIn(b'\r\nredis_mode:sentinel\r\n', self.sentinel.ask('INFO')[1])
@@ -88,9 +121,15 @@ class SentinelTests(unittest.TestCase):
         self.assertNotIn(b'sentinel', self.master.ask('INFO', 'everything')[1].lower())
         self.assertIn(b'-sentinel-addr', self.master.ask('SENTINEL', 'MASTERS')[1])
 
-    def test_stackexchange_takes_a_ring_for_a_cluster_by_default(self):
-        """This is why docs/sentinel.md asks for `$cluster=`."""
-        self.assertEqual(stackexchange.default_server_type(self.master.address), 'cluster')
+    def test_client_list_and_kill_are_about_this_port_only(self):
+        subscriber, other = self.link(self.sentinel), self.link(self.ring.nodes[0])
+        for link in (subscriber, other):
+            link.ask(b'CLIENT', b'SETNAME', b'listener')
+            link.ask(b'SUBSCRIBE', b'a')
+        self.assertEqual(self.sentinel.ask('CLIENT', 'LIST', 'TYPE', 'pubsub')[1].count(b' name=listener '), 1)
+        self.sentinel.ask('CLIENT', 'KILL', 'TYPE', 'pubsub')
+        self.assertEqual(subscriber.ask(b'PING'), CLOSED)
+        self.assertIn(b'pong', other.ask(b'PING'))
 
     def test_no_key_no_publication_and_no_change_of_its_setup(self):
         for line, reason in [('SET k v', 'the Sentinel port'), ('EVAL return 0', 'the Sentinel port'), ('PUBLISH +switch-master x', 'only'),
@@ -115,14 +154,16 @@ class SentinelTests(unittest.TestCase):
         listeners = [self.link(node.sentinel) for node in self.ring.nodes]
         for link in listeners: link.ask(b'PSUBSCRIBE', b'*')
         for _ in range(2):
-            old = self.master
+            old, replicas = self.master, rings.live_replicas(self.master)
             self.assertEqual(until(fail_over, 60, 'the ring has its settings'), b'+OK\r\n+PONG\r\n+OK\r\n')
-            heard = [list(map(message, replies)) for replies in exchange([Errand(link, [], 3) for link in listeners], 30)]
+            heard = [list(map(message, replies)) for replies in exchange([Errand(link, [], 4) for link in listeners], 30)]
             self.master = rings.await_whole(self.ring)
             self.assertIsNot(self.master, old)
+            port, = rings.live_replicas(self.master) - replicas
             subject = f'mymaster {HOST} {old.port}'
             self.assertEqual(heard, 3 * [[['+sdown', f'master {subject}'], ['+odown', f'master {subject} #quorum 2/2'],
-                                          ['+switch-master', f'{subject} {HOST} {self.master.port}']]])
+                                          ['+switch-master', f'{subject} {HOST} {self.master.port}'],
+                                          ['+slave', f'slave {HOST}:{port} {HOST} {port} @ mymaster {HOST} {self.master.port}']]])
 
 
 @unittest.skipUnless(settings.target == 'torc', 'it is about a node')
@@ -157,6 +198,9 @@ class GuardedSentinelTests(GuardedCase):
         node = start()
         self.assertRegex(ask(node, '192.0.2.1', 'FAILOVER'), '^DENIED .* -sentinel-password-file')
         self.assertRegex(ask(node, '192.0.2.1', 'CKQUORUM'), '^OK')
+        for words in ('LIST', 'KILL TYPE normal', 'PAUSE 1'):
+            client = ['nsenter', '-n', '-t', str(node.pid), 'redis-cli', '-h', '192.0.2.1', '-p', '26379']
+            self.assertIn('DENIED', ''.join(run([*client, 'CLIENT', *words.split()], 60)[1:]))
         self.assertRegex(ask(node, HOST, 'FAILOVER'), '^NOGOODSLAVE')
         self.assertRegex(ask(start('-insecure'), '192.0.2.1', 'FAILOVER'), '^NOGOODSLAVE')
         password = self.secret('sentinel')
@@ -191,3 +235,4 @@ class GuardedSentinelTests(GuardedCase):
         self.assert_no_start([*address, '-sentinel-tls-only'], 'needs -tls-cert')
         self.assert_no_start([*address, '-sentinel-password-file', os.path.join(self.folder, 'none')], '-sentinel-password-file')
         self.assert_no_start(['-client-addr', '0.0.0.0:1'], 'nobody can connect')
+        self.assert_no_start(['-readonly-advertise', f'{HOST}:1'], 'needs a number in -readonly-port')

@@ -36,6 +36,7 @@ class FailoverCases:
         self.assertIn(b'master mymaster ', b''.join(resets))
         self.assertEqual(end, CLOSED)
         self.assertIsNone(rings.named(master))
+        self.assertEqual(master.sentinel.ask('SENTINEL', 'REPLICAS', 'mymaster')[0], 'closed')
         self.assertEqual(master.sentinel.ask('SENTINEL', 'MASTERS'), ('*', []))
         self.assertRegex(master.sentinel.ask('SENTINEL', 'CKQUORUM', 'mymaster')[1], b'^NOQUORUM')
 
@@ -81,11 +82,12 @@ class RealSentinelTests(unittest.TestCase):
     def test_master_is_killed(self):
         master = self.start(['repl-diskless-sync-delay 0'])
         replica = self.start([f'replicaof {HOST} {master.port}'])
-        until(lambda: b'state=online' in master.info(), 60, 'the replica is online')
+        self.start([f'replicaof {HOST} {master.port}', 'replica-priority 0'])
+        until(lambda: master.info().count(b'state=online') == 2, 60, 'the replicas are online')
         sentinels = [self.start([f'sentinel monitor mymaster {HOST} {master.port} 1'], '--sentinel') for _ in range(3)]
         proxy = haproxy.HAProxy(haproxy.QUICK, [master, replica], sentinels)
         self.addCleanup(proxy.end)
-        until(lambda: all(b'slaves=1,sentinels=3' in sentinel.info() for sentinel in sentinels), 60, 'the sentinels know each other')
+        until(lambda: all(b'slaves=2,sentinels=3' in sentinel.info() for sentinel in sentinels), 60, 'the sentinels know each other')
         proxy.await_route(master)
         self.assertEqual(stackexchange.default_server_type(master.address), 'standalone')
         writers = [Writer(name, commands, sentinels, 1) for name, commands in (TRANSCRIPTIONS | {proxy.name: proxy.client}).items()]

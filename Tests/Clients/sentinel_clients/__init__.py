@@ -15,23 +15,24 @@ PROGRAMS = {
     'redis-py': [[sys.executable, 'with_redis_py.py']],
     'celery': [[sys.executable, 'with_celery.py', role] for role in ('work', 'produce')],
     'redis-rb': [['ruby', 'with_redis_rb.rb']],
+    'redis-rb-replica': [['ruby', 'with_redis_rb.rb', 'replica']],
     'sidekiq': [['sidekiq', '-c', '1', '-r', './with_sidekiq.rb'], ['ruby', 'with_sidekiq.rb', 'produce']],
     'predis': [['php', 'with_predis.php']],
     'phpredis': [['php', 'with_phpredis.php']],
 }
 TRANSCRIPTIONS = {
     name: [['env', '-C', '..', sys.executable, '-m', 'sentinel_clients.transcribed', name]]
-    for name in ('ioredis', 'go-redis', 'jedis', 'lettuce', 'lettuce-master-replica', 'stackexchange')
+    for name in ('ioredis', 'go-redis', 'jedis', 'lettuce', 'lettuce-master-replica', 'stackexchange', 'rueidis', 'node-redis')
 }
 
 
 class Writer:
     """The running processes of one client."""
 
-    def __init__(self, name, commands, sentinels, database, is_sharded=False):
+    def __init__(self, name, commands, sentinels, database):
         self.name, self.processes = name, [Server(0) for _ in commands]
         environment = {'SENTINELS': ' '.join(str(sentinel.port) for sentinel in sentinels), 'DATABASE': str(database),
-                       'SHARDED': 'yes' if is_sharded else '', 'PYTHONDONTWRITEBYTECODE': '1'}
+                       'PYTHONDONTWRITEBYTECODE': '1'}
         for process, command in zip(self.processes, commands):
             process.launch(['env', '-C', HERE, *command], folder(f'torc-{name}.'), environment)
 

@@ -23,7 +23,6 @@ class Failover(contextlib.ExitStack):
         # The proxies that cut links accept connections for a dead node, so the others would notice a kill a second late.
         self.ring = rings.start('-db0', layout, kind=rings.QuickCuttableRing if fault is Failover.cut else Ring, database=database)
         self.callback(self.ring.close)
-        self.is_sharded = database == 0 and layout == 'sharded'
         self.master = rings.await_whole(self.ring)
         self.others = [node for node in self.ring.nodes if node is not self.master]
 
@@ -38,7 +37,7 @@ class Failover(contextlib.ExitStack):
             else: self.add_writer(name, (PROGRAMS | TRANSCRIPTIONS)[name], sentinels)
 
     def add_writer(self, name, commands, sentinels=()):
-        self.writers.append(Writer(name, commands, sentinels, self.database, self.is_sharded))
+        self.writers.append(Writer(name, commands, sentinels, self.database))
         self.callback(self.writers[-1].end)
 
     def run(self):

@@ -16,8 +16,6 @@ app.conf.broker_channel_error_retry = True
 app.conf.broker_transport_options = {
     'master_name': 'mymaster', 'socket_timeout': 2, 'socket_connect_timeout': 2, 'health_check_interval': 1,
     'sentinel_kwargs': {'socket_timeout': 0.5}}
-# A worker waits on several lists at once, which a sharded database 0 allows only for keys with one tag.
-if os.environ['SHARDED']: app.conf.broker_transport_options['global_keyprefix'] = '{celery}'
 master = redis.Sentinel([('127.0.0.1', port) for port in PORTS], socket_timeout=0.5).master_for('mymaster', db=DATABASE)
 
 

@@ -1,5 +1,5 @@
 """What the transcriptions share."""
-from .connection import FAILURES
+from .connection import FAILURES, ErrorReply
 
 NAME = 'mymaster'
 GET_MASTER = ('SENTINEL', 'get-master-addr-by-name', NAME)
@@ -39,3 +39,15 @@ class Client:
     def select(self, connection):
         if self.database: assert connection.call('SELECT', self.database) == ('+', b'OK')
         return connection
+
+
+class ReplicaReader:
+    """For a client whose `connect` also fills `replicas`."""
+
+    def read(self, *command):
+        """The reply of each replica."""
+        if not self.replicas: raise ErrorReply('no replica to read from')
+        try: return [replica.call(*command) for replica in self.replicas]
+        except OSError:
+            self.master = None
+            raise

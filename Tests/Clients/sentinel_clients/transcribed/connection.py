@@ -2,6 +2,7 @@
 from wire import CLOSED, SILENT, Errand, Link, encode, exchange, tree
 
 TIMEOUT = 1
+PUSHES = {('subscribe', 3), ('psubscribe', 3), ('message', 3), ('pmessage', 4)}
 
 
 class ErrorReply(Exception): pass
@@ -35,9 +36,9 @@ class Connection:
 
     def call(self, *command): return checked(self.pipeline(command)[0])
 
-    def subscribe(self, *channels):
+    def subscribe(self, *channels, command='SUBSCRIBE'):
         """Does not wait: `messages` checks the confirmations."""
-        self.send(['SUBSCRIBE', *channels])
+        self.send([command, *channels])
         self.unread -= 1
 
     def messages(self):
@@ -48,8 +49,8 @@ class Connection:
                 self.unread -= 1
                 continue
             kind, items = tree(reply)
-            assert kind in '*>' and len(items) == 3 and text(items[0]) in ('subscribe', 'message'), reply
-            if text(items[0]) == 'message': yield text(items[1]), text(items[2])
+            assert kind in '*>' and (text(items[0]), len(items)) in PUSHES, reply
+            if text(items[0]).endswith('message'): yield text(items[-2]), text(items[-1])
 
 
 def checked(reply):

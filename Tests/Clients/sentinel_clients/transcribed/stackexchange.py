@@ -1,4 +1,4 @@
-"""StackExchange.Redis 2 with `serviceName` and `$cluster=`: ConnectionMultiplexer.Sentinel, ServerEndPoint and ResultProcessor.
+"""StackExchange.Redis 2 with `serviceName`: ConnectionMultiplexer.Sentinel, ServerEndPoint and ResultProcessor.
 
 The real client keeps a connection whose commands time out. Here the timeout stands for its heartbeat giving up.
 """
@@ -17,8 +17,8 @@ def server_type(masters, replication, server, nodes=('-', b'not asked')):
 
 
 def default_server_type(address):
-    """What the client takes a server for without `$cluster=` in its configuration."""
-    return server_type(*Connection(address).pipeline(*DETECT, ['CLUSTER', 'NODES']))
+    """What the client takes a server for."""
+    return server_type(*Connection(address).pipeline(*set_info('SE.Redis'), *DETECT, ['CLUSTER', 'NODES'])[2:])
 
 
 class StackExchange(Client):
@@ -47,12 +47,12 @@ class StackExchange(Client):
 
     def dial_master(self, address):
         master, token = Connection(address), uuid.uuid4().hex
-        *_, databases, masters, replication, server, _, tracer = master.pipeline(
+        *_, databases, masters, replication, server, nodes, _, tracer = master.pipeline(
             ['CLIENT', 'SETNAME', 'host(SE.Redis-v2)'], *set_info('SE.Redis'), ['CLIENT', 'ID'], ['CONFIG', 'GET', 'replica-read-only'],
-            ['CONFIG', 'GET', 'databases'], *DETECT, ['GET', '__Booksleeve_TieBreak'], ['ECHO', token])
+            ['CONFIG', 'GET', 'databases'], *DETECT, ['CLUSTER', 'NODES'], ['GET', '__Booksleeve_TieBreak'], ['ECHO', token])
         assert text(tracer) == token
         # It selects a database only on a standalone server.
-        assert server_type(masters, replication, server) == 'standalone', server
+        assert server_type(masters, replication, server, nodes) == 'standalone', server
         assert self.database < int(text(pairs(databases)['databases']))
         if info(replication)['role'] != 'master': raise ErrorReply('not a master')
         return master
