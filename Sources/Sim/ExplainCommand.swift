@@ -1,4 +1,5 @@
 import Glibc
+import TorcCluster
 import TorcFlags
 import TorcSimulator
 
@@ -15,6 +16,9 @@ enum ExplainCommand {
                 .value("time", "TIME", \.time, .duration, "as in that run"),
                 .value("faults", "all|none|NAME,…", \.faults, .faults, "as in that run"),
                 .value("defect", "NAME", \.defect, .defect, "as in that run"),
+                .value(
+                    "trials", "N", \.trials, .integer(in: 1...100_000), "runs for each pass over the faults or the operations"),
+                .value("save", "FILE", \.savePath, .text, "writes the shrunk plan, for -plan and Tests/Plans"),
                 .toggle("trace", \.showsTrace, "shows what happens in what is left"),
             ])
     }
@@ -24,7 +28,7 @@ enum ExplainCommand {
             SimulatorCommand.complain("\(SimulatorCommand.program) explain: needs -seed N, the run to explain")
             return 2
         }
-        let shrinker = PlanShrinker { Terminal.write("\r\u{1B}[K\($0)", to: STDERR_FILENO) }
+        let shrinker = PlanShrinker(trialsMax: options.trials) { Terminal.write("\r\u{1B}[K\($0)", to: STDERR_FILENO) }
         guard let result = shrinker.shrink(Plan.made(by: options.request(seed: seed))) else {
             print("seed \(seed): every check holds, there is nothing to explain")
             return 0
@@ -32,6 +36,12 @@ enum ExplainCommand {
         Terminal.write("\n", to: STDERR_FILENO)
         if options.showsTrace { World(result.plan, print: { print($0) }).run() }
         show(result)
+        let file: PlanFile = PlanFile(result.plan, defect: options.defect.flatMap { Defect(rawValue: $0.name) })
+        if let path = options.savePath, !TextFile.write("# Breaks: \(result.failure.law.rawValue)\n" + file.text, to: path) {
+            SimulatorCommand.complain(
+                "\(SimulatorCommand.program) explain: cannot write \(path); name a file in a writable folder")
+            return 2
+        }
         return 1
     }
 

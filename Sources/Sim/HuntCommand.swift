@@ -26,7 +26,7 @@ enum HuntCommand {
 
     static func run(_ options: Options) -> Int32 {
         guard ReplicatorSettings.hasDefects else { return refuse("this build has no defects; build with -Xswiftc -DDEFECTS") }
-        guard let record = readRecord() else {
+        guard let record = TextFile.read(DefectHunt.recordPath) else {
             return refuse("cannot read \(DefectHunt.recordPath); run it in the root of the repository")
         }
         let all: [DefectHunt]
@@ -41,7 +41,7 @@ enum HuntCommand {
         let seeds = found.withLock { $0 }
         var updated = all
         for index in updated.indices { updated[index].seed = seeds[all[index].defect] ?? all[index].seed }
-        if options.records, !writeRecord(DefectHunt.record(of: updated)) {
+        if options.records, !TextFile.write(DefectHunt.record(of: updated), to: DefectHunt.recordPath) {
             return refuse("cannot write \(DefectHunt.recordPath)")
         }
         print("\(seeds.count) of \(hunts.count) defects found")
@@ -51,19 +51,5 @@ enum HuntCommand {
     private static func refuse(_ reason: String) -> Int32 {
         SimulatorCommand.complain("\(program): \(reason)")
         return 2
-    }
-
-    private static func readRecord() -> String? {
-        guard let file = fopen(DefectHunt.recordPath, "r") else { return nil }
-        defer { fclose(file) }
-        var bytes: [UInt8] = []
-        while let byte = UInt8(exactly: fgetc(file)) { bytes.append(byte) }
-        return String(decoding: bytes, as: UTF8.self)
-    }
-
-    private static func writeRecord(_ text: String) -> Bool {
-        guard let file = fopen(DefectHunt.recordPath, "w") else { return false }
-        let isWritten = fputs(text, file) >= 0
-        return fclose(file) == 0 && isWritten
     }
 }

@@ -17,6 +17,7 @@ enum RunCommand {
                 .value("seeds", "N", \.seeds, .integer(in: 1...100_000_000), "so many runs, one seed after the other"),
                 .value("from", "N", \.from, .seed, "the first of them (default: drawn)"),
                 .value("replay", "N", \.replay, .seed, "the run of that seed again, bit for bit"),
+                .value("plan", "FILE", \.planPath, .text, "runs a plan that explain -save wrote; -seed changes its timing"),
                 .value("nodes", "N", \.nodes, .integer(in: 1...nodesMax), "nodes at the beginning (default: the seed's choice)"),
                 .value("gateways", "N", \.gateways, .integer(in: 0...nodesMax), "gateways beside them"),
                 .value("time", "TIME", \.time, .duration, "for how long things go wrong (default: the seed's choice)"),
@@ -40,13 +41,29 @@ enum RunCommand {
             return 2
         }
         if let seeds = options.seeds { return SweepCommand(options, seeds: seeds).run() }
+        if let path = options.planPath { return runPlan(at: path, options) }
         let seed = options.replay ?? options.seed ?? .random(in: 0..<1_000_000_000)
-        return single(options, seed: seed)
+        return single(Plan.made(by: options.request(seed: seed)), options)
     }
 
-    private static func single(_ options: RunOptions, seed: UInt64) -> Int32 {
-        let world = World(
-            Plan.made(by: options.request(seed: seed)), print: options.showsTrace ? { print($0) } : nil)
+    private static func runPlan(at path: String, _ options: RunOptions) -> Int32 {
+        guard let text = TextFile.read(path) else {
+            SimulatorCommand.complain("\(SimulatorCommand.program): cannot read \(path); name a file that explain -save wrote")
+            return 2
+        }
+        do {
+            var plan: Plan = try PlanFile(text: text).plan(with: options.defect.flatMap { Defect(rawValue: $0.name) })
+            plan.seed = options.replay ?? options.seed ?? plan.seed
+            return single(plan, options)
+        } catch {
+            SimulatorCommand.complain("\(SimulatorCommand.program): \(path): \(error.message)")
+            return 2
+        }
+    }
+
+    private static func single(_ plan: Plan, _ options: RunOptions) -> Int32 {
+        let seed: UInt64 = plan.seed
+        let world = World(plan, print: options.showsTrace ? { print($0) } : nil)
         world.run()
         let result = RunResult(of: world)
         if options.showsHash { print("trace \(String(result.traceHash, radix: 16))") }

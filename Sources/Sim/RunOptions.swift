@@ -11,6 +11,9 @@ struct RunOptions {
     var time: Duration?
     var faults: FaultList?
     var defect: DefectName?
+    var planPath: String?
+    var savePath: String?
+    var trials: Int = 400
     var jobs: Int?
     var limit: Duration?
     var showsTrace = false
@@ -21,6 +24,9 @@ struct RunOptions {
     var complaint: String? {
         if seeds != nil, seed != nil || replay != nil {
             return "-seeds runs many seeds, -seed and -replay one: give one of them (-from N is the first of many)"
+        }
+        if planPath != nil, seeds != nil || nodes != nil || time != nil || faults != nil || gateways > 0 {
+            return "-plan has its own nodes, time and faults: combine it only with -seed, -defect, -trace or -hash"
         }
         if let time, time > .seconds(24 * 3_600) { return "-time must be at most 24h of virtual time" }
         return nil
@@ -40,6 +46,7 @@ struct RunOptions {
     /// The same again, as it is typed.
     func replayLine(seed: UInt64) -> String {
         var words = ["\(SimulatorCommand.program) -replay \(seed)"]
+        if let planPath { words.append("-plan \(planPath)") }
         if let nodes { words.append("-nodes \(nodes)") }
         if gateways > 0 { words.append("-gateways \(gateways)") }
         if let time { words.append("-time \(time.wholeMilliseconds)ms") }

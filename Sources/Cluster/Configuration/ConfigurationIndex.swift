@@ -13,6 +13,7 @@ struct ConfigurationIndex {
     private(set) var led = LeadIndex()
     /// By slot. A walk over these touches far less memory than one over the replicas.
     private var epochs: [Epoch] = [Epoch](repeating: 0, count: Slot.count)
+    private(set) var highestEpoch: Epoch = 0
     /// Nil if an epoch has changed since they were computed.
     private var knownDigests: [UInt64]?
     /// The number of slots that have each list of members.
@@ -30,6 +31,7 @@ struct ConfigurationIndex {
         slotCounts[configuration.members, default: 0] += 1
         slots.insert(replica.slot)
         epochs[replica.slot.index] = configuration.epoch
+        highestEpoch = max(highestEpoch, configuration.epoch)
         knownDigests = nil
         replica.configuration = lists.shared(configuration)
     }

@@ -69,7 +69,7 @@ struct Planner {
     }
 
     /// Whether `next` can follow `present` now, where everything is committed: who comes and who shall lead has everything, and so
-    /// has a majority. Of the others those may lag that are away.
+    /// has a majority. Of the others those may lag that are away, or any if the members stay as they are.
     func mayFollow(_ next: [Member], _ present: [Member], _ standing: (Member) -> Standing) -> Bool {
         var complete = 0
         for member in next {
@@ -77,7 +77,9 @@ struct Planner {
                 complete += 1
                 continue
             }
-            guard present.contains(member), member != next[0], !standing(member).contains(.isAlive) else { return false }
+            guard present.contains(member), member != next[0], next == present || !standing(member).contains(.isAlive) else {
+                return false
+            }
         }
         return complete > next.count / 2
     }

@@ -83,7 +83,8 @@ extension Replicator {
         }
         if configuration.epoch > replica.ledBefore { replica.ledBefore = 0 }
         replica.leadership = Leadership(
-            of: replica, flows: configuration.members.filter { $0 != me }.map { flow(to: $0, isMember: true) })
+            of: replica, flows: configuration.members.filter { $0 != me }.map { flow(to: $0, isMember: true) },
+            ticketCount: reservations.ticketCount)
         replica.votes = nil
         // Who had a copy before asks soon whether those of the members are equal. Otherwise not while everything that
         // was lost is taken over at once.

@@ -28,7 +28,7 @@ extension Replicator {
     }
 
     private func mayPropose(_ members: [Member], for replica: Replica) -> Bool {
-        replica.isComplete && replica.isMember(me) && replica.proposer.proposal == nil && replica.epoch < Version.epochMax
+        replica.isComplete && replica.isMember(me) && replica.proposer.proposal == nil && replica.epoch < EpochBudget.lastEpoch
             && members.count <= Configuration.membersMax && areDistinct(members)
     }
 

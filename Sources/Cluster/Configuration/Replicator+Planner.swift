@@ -33,6 +33,13 @@ extension Replicator {
     private func isUneventful(_ replica: Replica, _ leadership: Leadership) -> Bool {
         !census.unsettled.contains(replica.slot) && now < replica.nextVouchAt && !isStopping && targets.readers.isEmpty
             && replica.sparse == nil && leadership.sparse == nil && leadership.flows.allSatisfy { $0.isMember && $0.isDeclared }
+            && !isEpochSpent(in: replica)
+    }
+
+    /// True if this node leads the slot and should start a new epoch, even with the same members.
+    package func isEpochSpent(in replica: Replica) -> Bool {
+        replica.leadership?.budget.isSpent(
+            in: replica.epoch, position: replica.log.position, ticketCount: reservations.ticketCount) ?? false
     }
 
     /// Looks at one slot: takes the next step of whatever is under way, and sees to it that the slot is
@@ -142,8 +149,11 @@ extension Replicator {
     // MARK: The next configuration
 
     private func plan(_ replica: Replica, _ leadership: Leadership) {
-        guard let present = replica.configuration?.members,
-            let next = planner(for: replica).successors(of: present, { standing(of: $0, in: replica, leadership) })
+        // The last epoch has no successor, so closing it would only stop its writes.
+        guard let present = replica.configuration?.members, replica.epoch < EpochBudget.lastEpoch else { return }
+        // A renewal goes first, since a change of members can wait for a slow node indefinitely.
+        let renewal: [Member]? = isEpochSpent(in: replica) && !has(.neverRenewEpochs) ? present : nil
+        guard let next = renewal ?? planner(for: replica).successors(of: present, { standing(of: $0, in: replica, leadership) })
         else { return }
         // A slot must not lose a copy because this node has yet to hear of a member. New targets bring it here again.
         guard next.count >= present.count || present.allSatisfy({ next.contains($0) || areTargetsCurrent($0) }) else { return }

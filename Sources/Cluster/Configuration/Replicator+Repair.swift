@@ -87,7 +87,9 @@ extension Replicator {
     /// Whether the operator has given that word, to this start of the node or before: it stands in what was accepted.
     func mayRepair(_ replica: Replica) -> Bool { now < replica.repairUntil || hasAcceptedRepair(replica) }
 
-    private func hasAcceptedRepair(_ replica: Replica) -> Bool { replica.acceptor.accepted?.value.repair != nil }
+    private func hasAcceptedRepair(_ replica: Replica) -> Bool {
+        replica.acceptor.accepted?.value.repair != nil && !has(.abandonAcceptedRepairs)
+    }
 
     /// The first of those that are left proposes; where nobody is, whose copy it begins with decides. Who has accepted a
     /// repair carries it on when the operator's word is over: it may have been decided, and forgotten by all who were

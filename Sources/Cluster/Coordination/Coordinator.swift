@@ -398,7 +398,7 @@ package final class Coordinator {
         sequels.mayBeMisplaced = true
         let numbers = inFlight.numbers { $0.target == node }
         for number in numbers {
-            inFlight[number]?.noteLoss()
+            inFlight[number]?.noteLoss(replicator.settings)
             if replicator.has(.interruptUnasked), case .procedure(let procedure) = inFlight[number]?.operation,
                 procedure.isInquiry, procedure.isWrite
             {

@@ -125,11 +125,12 @@ final class RequestInFlight {
     }
 
     /// The node that it was sent to has vanished, perhaps by it.
-    func noteLoss() {
+    func noteLoss(_ settings: ReplicatorSettings) {
         guard case .submitted(let key, .procedure(var procedure)) = contents, !procedure.isInquiry else { return }
         procedure.lossesMax -= min(procedure.lossesMax, 1)
         // If the answer tells a blocking command to wait, its next tries use the inquiry's database and RESP version.
-        let inquiry: Procedure = .inquiry(in: procedure.database, procedure.version, isWrite: isWrite)
+        let database: Database = settings.has(.inquireInDatabaseZero) ? .zero : procedure.database
+        let inquiry: Procedure = .inquiry(in: database, procedure.version, isWrite: isWrite)
         contents = .submitted(key, .procedure(procedure.lossesMax > 0 ? procedure : inquiry))
     }
 

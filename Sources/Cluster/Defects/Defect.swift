@@ -168,6 +168,15 @@ package enum Defect: String, CaseIterable, Sendable {
     case skipTheScrub = "skip-the-scrub"
     case mendOverNewer = "mend-over-newer"
 
+    // Counters
+    case neverRenewEpochs = "never-renew-epochs"
+
+    // Bugs that the simulator found. Each has a plan in Tests/Plans.
+    case applyStaleDifferences = "apply-stale-differences"
+    case inquireInDatabaseZero = "inquire-in-database-zero"
+    case abandonAcceptedRepairs = "abandon-accepted-repairs"
+    case keepCorruptRecentWrites = "keep-corrupt-recent-writes"
+
     // Checksums
     case computeFromCorruptEntries = "compute-from-corrupt-entries"
     case expireCorruptEntries = "expire-corrupt-entries"

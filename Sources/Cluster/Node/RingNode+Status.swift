@@ -39,7 +39,9 @@ extension RingNode {
 
     package var networkWarnings: [String] { reachWarnings + addressWarnings + replicator.lagWarnings }
     package var clockWarnings: [String] { ownClock.warnings }
-    package var configurationWarnings: [String] { settingsWarnings + parameterWarnings }
+    package var configurationWarnings: [String] {
+        settingsWarnings + parameterWarnings + EpochBudget.warnings(highestEpoch: replicator.configurations.highestEpoch)
+    }
 
     private var gatewayFigures: [StatusNotes.Figure] {
         linkedGateways.isEmpty ? [] : [StatusNotes.Figure(name: "gateways", value: Int64(linkedGateways.count))]

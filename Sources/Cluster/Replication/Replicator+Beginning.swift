@@ -7,13 +7,13 @@ extension Replicator {
     /// Makes this the first node of a new ring: it leads every slot, at epoch 1.
     /// - Parameter slots: fewer than all only where a test wants a small ring.
     package func found(_ slots: some Sequence<Slot> = Slot.all) {
-        let configuration = Configuration(epoch: 1, members: [me], base: .zero)
+        let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero)
         for replica in slots.map(replica) {
             configurations.set(configuration, of: replica)
-            replica.bases.add(.zero, of: 1, after: 0)
+            replica.bases.add(.zero, of: configuration.epoch, after: 0)
             replica.holding = .whole
-            replica.heldEpoch = 1
-            replica.leadership = Leadership(of: replica, flows: [])
+            replica.heldEpoch = configuration.epoch
+            replica.leadership = Leadership(of: replica, flows: [], ticketCount: reservations.ticketCount)
             configurations.noteChange(of: replica.slot)
             saveRecord(of: replica)
             deferHeld(replica)

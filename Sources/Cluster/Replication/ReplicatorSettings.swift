@@ -99,6 +99,8 @@ package struct ReplicatorSettings: Sendable {
     package var slicePause: Duration = .zero
     /// How long requests wait for a script before they get `BUSY`, as in Redis.
     package var busyAfter: Duration = .seconds(5)
+    /// The epoch in which a lone founder begins. Only the simulator changes it.
+    package var firstEpoch: Epoch = 1
 
     package init() {}
 

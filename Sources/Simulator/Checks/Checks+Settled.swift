@@ -91,6 +91,9 @@ extension Checks {
         }
         guard replica.isComplete else { return "\(node) is not complete in slot \(slot)" }
         guard !replica.isChangingHands, !replica.mustReopen else { return "\(node) is about to change slot \(slot)" }
+        if node.process?.replicator.isEpochSpent(in: replica) == true {
+            return "\(node) has not renewed the epoch of slot \(slot)"
+        }
         checkTable(of: replica, node)
         if rot.unrepaired(in: slot, at: node) != nil { return "\(node) has a copy of slot \(slot) that has rotted" }
         checkRequests(of: replica, node)

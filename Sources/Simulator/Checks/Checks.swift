@@ -56,6 +56,10 @@ final class Checks {
         return nil
     }
 
+    func start(_ slot: Slot, at position: Version) {
+        if let index = index(of: slot) { models[index].start(at: position) }
+    }
+
     private func index(of slot: Slot) -> Int? { world.slots.firstIndex(of: slot) }
 
     private func fail(_ problem: (Failure.Law, String)?) {
@@ -147,7 +151,7 @@ final class Checks {
     /// A majority of the members before have accepted it, on disk.
     private func checkDeciders(of configuration: Configuration, _ index: Int) {
         guard let before = models[index].configurations[configuration.predecessor] else {
-            if configuration.epoch > 1 {
+            if configuration.epoch > 1, configuration.epoch != world.settings.replication.firstEpoch {
                 world.fail(.chain, "\(configuration.words) of slot \(models[index].slot) follows nothing")
             }
             return

@@ -54,6 +54,9 @@ struct SlotModel {
         self.cachePolicy = cachePolicy
     }
 
+    /// The first write of the slot follows `position`.
+    mutating func start(at position: Version) { committedEnd = position }
+
     /// A decided configuration was seen.
     /// - Returns: what is wrong with it.
     mutating func decide(_ configuration: Configuration) -> (Failure.Law, String)? {
@@ -121,6 +124,7 @@ struct SlotModel {
                 .order, "\(member) has \(entry.version) of slot \(slot), which its primary \(primary) never gave"
             )
         }
+        guard !entry.version.isTicket else { return (.version, "\(entry.version) of slot \(slot) is also a ticket") }
         issued[entry.version] = entry
         let place = issuedOrder.lastIndex { $0 < entry.version }.map { $0 + 1 } ?? 0
         issuedOrder.insert(entry.version, at: place)

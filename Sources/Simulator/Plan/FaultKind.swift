@@ -67,4 +67,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case tracking
     /// No fault: clients run transactions and scripts on keys of several more slots.
     case across
+    /// No fault: epochs, sequence numbers and tickets start near their limits.
+    case aged
 }

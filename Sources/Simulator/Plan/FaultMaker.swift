@@ -28,7 +28,7 @@ struct FaultMaker {
         let happening = kinds.filter {
             ![
                 .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-                .across,
+                .across, .aged,
             ]
             .contains($0)
         }
@@ -83,7 +83,7 @@ struct FaultMaker {
         case .partition: cut(one, other, at)
         case .breaks: add(.breakConnection(one, other), at)
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across:
+            .across, .aged:
             break
         case .slow: add(.slowWay(from: one, to: other, factor: Int.random(in: 2...200, using: &random)), at)
         case .clock:

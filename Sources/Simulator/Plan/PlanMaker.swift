@@ -10,6 +10,7 @@ struct PlanMaker {
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
         (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100), (.tracking, 100), (.across, 150),
+        (.aged, 100),
     ]
 
     private let request: PlanRequest
@@ -104,9 +105,20 @@ struct PlanMaker {
         if kinds.contains(.lease) { drawLeases(&settings.replication) }
         if kinds.contains(.long) { drawSlices(&settings) }
         if kinds.contains(.async) { prepareAsyncDatabase(&settings) }
+        if kinds.contains(.aged) { drawAge(&settings) }
         // With so few changes in a log entry, the effects on lists are staged.
         if kinds.contains(.across), request.seed % 2 == 0 { settings.replication.stagedChangesMax = 3 }
         return settings
+    }
+
+    /// Close enough to the limits that epochs are renewed, or tickets wrap, in the midst of the faults.
+    private func drawAge(_ settings: inout WorldSettings) {
+        var random: Random = Random(seed: request.seed, purpose: 90)
+        // This leaves room for some twenty forced reconfigurations.
+        settings.replication.firstEpoch = EpochBudget.lastEpoch - 1 << 21
+        settings.firstSequence = EpochBudget.writesMax - UInt64.random(in: 1...200, using: &random)
+        settings.firstTicket =
+            EpochBudget.ticketsMax * (random.chance(permille: 200) ? 2 : 1) - UInt64.random(in: 2...50, using: &random)
     }
 
     /// From scripts of some milliseconds to those that outlast a request's timeout and make others hear `BUSY`.

@@ -9,11 +9,12 @@ package struct DefectHunt: Sendable {
     package static let recordPath = "Tests/Seeds/defects.txt"
     /// Within so many seeds each defect must show.
     package static let seedsMax: UInt64 = 1_000
-    /// These have tests of their own, in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests` and `GatewayTests`.
+    /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests` and `GatewayTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
-        .keepCutsSecret, .reopenForgottenCuts,
+        .keepCutsSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero, .abandonAcceptedRepairs,
+        .keepCorruptRecentWrites,
     ]
 
     package let defect: Defect

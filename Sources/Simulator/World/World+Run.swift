@@ -8,6 +8,7 @@ extension World {
     @discardableResult
     package func run() -> Failure? {
         begin()
+        age()
         startGateways()
         guard failure == nil else { return failure }
         if settings.gatewaysFail { planFaultsOfGateways() }

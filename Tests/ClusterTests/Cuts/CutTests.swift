@@ -56,6 +56,16 @@ final class CutTests: XCTestCase {
         XCTAssertEqual(values(0, at: cut), ["1"])
     }
 
+    func test_snapshot_ofAClosedCut_doesNotCountWhenAnotherCutOpens() {
+        var cuts = Cuts(now: .zero)
+        _ = cuts.note(Cut(number: 1), now: .zero)
+        cuts[1]?.snapshots[slots[0]] = SlotSnapshot(at: .zero, flush: nil)
+        XCTAssertTrue(cuts.hasSnapshot(of: slots[0]))
+        _ = cuts.note(Cut(number: 1, slotsDone: Slot.count), now: .zero)
+        _ = cuts.note(Cut(number: 2), now: .zero)
+        XCTAssertFalse(cuts.hasSnapshot(of: slots[0]))
+    }
+
     func test_snapshot_survivesItsLeader() {
         set("old")
         let cut = openCut()

@@ -72,6 +72,10 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings[keyPath: isOn] })
                 continue
             }
+            if kind == .aged {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.firstSequence > 0 })
+                continue
+            }
             if kind == .founding {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isFoundedFromList })
                 continue
@@ -115,7 +119,7 @@ final class PlanTests: XCTestCase {
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across:
+            .across, .aged:
             []
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]

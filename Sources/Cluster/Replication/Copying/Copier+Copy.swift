@@ -19,7 +19,9 @@ extension Copier {
 
     func take(_ piece: Difference, into replica: Replica, _ pull: Pull) {
         // The answer refers to entries by their index, and the stream may have changed a held table since they were named.
-        if replica.isHeld, let namedAt = pull.namedAt, namedAt != replica.log.commit { return failPull(of: replica) }
+        if replica.isHeld, let namedAt = pull.namedAt, namedAt != replica.log.commit, !settings.has(.applyStaleDifferences) {
+            return failPull(of: replica)
+        }
         guard let cursor = cursor(of: replica, at: piece.applied, pull) else { return }
         apply(piece, after: cursor.after, to: replica, pull)
         advance(replica, from: cursor, through: piece.through, applied: piece.applied, tail: piece.tail, pull)

@@ -166,6 +166,7 @@ extension Integrity {
         }
         let range = KeyRange(after: scrub.cursor, through: piece.through)
         for (key, new) in written.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) where range.contains(key) {
+            let new: Entry? = settings.has(.keepCorruptRecentWrites) ? there[key] : new
             if there[key] != new {
                 host.change(key, from: there[key], to: new, in: replica)
                 scrub.mended += 1

@@ -38,11 +38,13 @@ package final class Leadership {
     var becameUnsound = false
     /// Whether the ballot that belongs to the primary of the epoch has been used.
     var hasProposed = false
+    let budget: EpochBudget
 
     /// Keeps this as its leadership.
     unowned let replica: Replica
 
-    init(of replica: Replica, flows: [Flow]) {
+    init(of replica: Replica, flows: [Flow], ticketCount: UInt64) {
+        budget = EpochBudget(ticketCount: ticketCount)
         self.replica = replica
         self.flows = flows
     }

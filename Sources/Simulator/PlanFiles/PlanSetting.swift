@@ -1,0 +1,80 @@
+/// A setting that the generator draws, under its name in plan files. A file that leaves one out gets the default.
+struct PlanSetting {
+    let name: String
+    let text: (Plan) -> String
+    let read: (inout PlanLine, inout Plan) throws -> Void
+
+    private init<Value: PlanValue>(_ name: String, _ path: WritableKeyPath<Plan, Value>) {
+        self.name = name
+        text = { $0[keyPath: path].planText }
+        read = { line, plan in plan[keyPath: path] = try line.read() }
+    }
+
+    static var all: [PlanSetting] {
+        [
+            PlanSetting("seed", \.seed),
+            PlanSetting("nodes", \.nodes),
+            PlanSetting("members", \.members),
+            PlanSetting("span", \.span),
+            PlanSetting("replicas", \.settings.replicas),
+            PlanSetting("slots", \.settings.slots),
+            PlanSetting("keysPerSlot", \.settings.keysPerSlot),
+            PlanSetting("hasSettings", \.settings.hasSettings),
+            PlanSetting("hasScripts", \.settings.hasScripts),
+            PlanSetting("hasCollections", \.settings.hasCollections),
+            PlanSetting("hasRelocations", \.settings.hasRelocations),
+            PlanSetting("hasCrossSlot", \.settings.hasCrossSlot),
+            PlanSetting("hasFlushes", \.settings.hasFlushes),
+            PlanSetting("hasLongCommands", \.settings.hasLongCommands),
+            PlanSetting("hasColdEntries", \.settings.hasColdEntries),
+            PlanSetting("isFoundedFromList", \.settings.isFoundedFromList),
+            PlanSetting("hasChannels", \.settings.hasChannels),
+            PlanSetting("hasTracking", \.settings.hasTracking),
+            PlanSetting("cachePolicy", \.settings.cachePolicy),
+            PlanSetting("reader", \.settings.reader),
+            PlanSetting("gateways", \.settings.gateways),
+            PlanSetting("gatewaysFail", \.settings.gatewaysFail),
+            PlanSetting("watchesReach", \.settings.watchesReach),
+            PlanSetting("firstSequence", \.settings.firstSequence),
+            PlanSetting("firstTicket", \.settings.firstTicket),
+            PlanSetting("evictAfter", \.settings.evictAfter),
+            PlanSetting("latency", \.settings.latency),
+            PlanSetting("packetLossPermille", \.settings.packetLossPermille),
+            PlanSetting("packetTwicePermille", \.settings.packetTwicePermille),
+            PlanSetting("syncTime", \.settings.syncTime),
+            PlanSetting("turnDelay", \.settings.turnDelay),
+            PlanSetting("skewMax", \.settings.skewMax),
+            PlanSetting("missetsClock", \.settings.missetsClock),
+            PlanSetting("failoverAfter", \.settings.replication.failoverAfter),
+            PlanSetting("failoverRankDelay", \.settings.replication.failoverRankDelay),
+            PlanSetting("leaseTime", \.settings.replication.leaseTime),
+            PlanSetting("alwaysUsesLeases", \.settings.replication.alwaysUsesLeases),
+            PlanSetting("alwaysAsync", \.settings.replication.alwaysAsync),
+            PlanSetting("pullsMax", \.settings.replication.pullsMax),
+            PlanSetting("closingMax", \.settings.replication.closingMax),
+            PlanSetting("changeRate", \.settings.replication.changeRate),
+            PlanSetting("closingTimeout", \.settings.replication.closingTimeout),
+            PlanSetting("proposalsMax", \.settings.replication.proposalsMax),
+            PlanSetting("startsPerTurnMax", \.settings.replication.startsPerTurnMax),
+            PlanSetting("proposalTimeout", \.settings.replication.proposalTimeout),
+            PlanSetting("sealedPatience", \.settings.replication.sealedPatience),
+            PlanSetting("pullTimeout", \.settings.replication.pullTimeout),
+            PlanSetting("chunkBytesMax", \.settings.replication.chunkBytesMax),
+            PlanSetting("transferRate", \.settings.replication.transferRate),
+            PlanSetting("supplyBytesPerTurnMax", \.settings.replication.supplyBytesPerTurnMax),
+            PlanSetting("appendBytesMax", \.settings.replication.appendBytesMax),
+            PlanSetting("antiEntropyInterval", \.settings.replication.antiEntropyInterval),
+            PlanSetting("scrubInterval", \.settings.replication.scrubInterval),
+            PlanSetting("backlogBytesMax", \.settings.replication.backlogBytesMax),
+            PlanSetting("garbagePagesMax", \.settings.replication.garbagePagesMax),
+            PlanSetting("flushedKeysPerWriteMax", \.settings.replication.flushedKeysPerWriteMax),
+            PlanSetting("relocationEntriesMax", \.settings.replication.relocationEntriesMax),
+            PlanSetting("stagedChangesMax", \.settings.replication.stagedChangesMax),
+            PlanSetting("slice", \.settings.replication.slice),
+            PlanSetting("slicePause", \.settings.replication.slicePause),
+            PlanSetting("busyAfter", \.settings.replication.busyAfter),
+            PlanSetting("firstEpoch", \.settings.replication.firstEpoch),
+            PlanSetting("suspicionMin", \.settings.membership.suspicionMin),
+        ]
+    }
+}

@@ -1,0 +1,21 @@
+import TorcCluster
+import TorcModel
+
+extension World {
+    /// Moves the counters of a ring that has just settled to where the plan starts them.
+    func age() {
+        guard settings.firstSequence > 0 || settings.firstTicket > 0, failure == nil else { return }
+        // No message about the old positions may still be under way.
+        run(for: .seconds(2))
+        let replicators: [Replicator] = nodes.compactMap { $0.process?.replicator }
+        for replicator in replicators { CounterLeap.skipTickets(settings.firstTicket, in: replicator) }
+        for slot in slots where settings.firstSequence > 0 {
+            guard let model = checks.model(of: slot), model.issued.isEmpty, let epoch = model.latest?.epoch else { continue }
+            let position: Version = Version(epoch: epoch, sequence: settings.firstSequence)
+            for replicator in replicators { CounterLeap.advance(slot, to: position, in: replicator) }
+            schedule(after: .milliseconds(900)) { [unowned self] in checks.start(slot, at: position) }
+        }
+        // The model follows once the disks have the new positions.
+        run(for: .seconds(1))
+    }
+}
