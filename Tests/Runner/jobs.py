@@ -3,18 +3,14 @@ import collections
 import contextlib
 import dataclasses
 import os
-import re
 import signal
 import subprocess
 import tempfile
 import threading
 import time
 
-PASSED = re.compile(r"^Test Case '.*' passed |^passed |✔\S* Test (?!run )", re.MULTILINE)
-FAILED = re.compile(r"^Test Case '.*' failed |^FAILED ", re.MULTILINE)
-REASON = re.compile(r'^.*(?:error: |recorded an issue|FAILED|Error: |Fatal error|DIFFERS).*$', re.MULTILINE)
-# A job that lacks a tool may succeed with such a line, which must not be hidden.
-UNCHECKED = re.compile(r'^.*nothing was checked.*$', re.MULTILINE)
+from outcome import Outcome
+
 # Each worker's servers get ports that no other worker uses, so nobody takes the port of a node while it restarts.
 FIRST_PORT, PORTS, WORKERS_MAX = 10_000, 1_250, 8
 
@@ -25,6 +21,8 @@ class Job:
     command: list[str]
     # Generous, since a job that runs when the processor is idle may wait for most of the others.
     seconds_max: int = 3600
+    # True for a script whose exit code is its whole result. Any other job must name the tests that it ran.
+    is_one_test: bool = False
 
 
 def run_when_idle() -> None:
@@ -40,7 +38,7 @@ def signal_group(process: subprocess.Popen, number: int) -> None:
 
 class Runner:
     def __init__(self) -> None:
-        self.passed, self.failed = 0, 0
+        self.passed, self.failed, self.skipped = 0, 0, 0
         self.reasons: list[str] = []
         self.workers: list[threading.Thread] = []
         self.running: set[subprocess.Popen] = set()
@@ -66,7 +64,7 @@ class Runner:
             for process in self.running: signal_group(process, signal.SIGTERM)
             return 130
         if self.reasons: print('\nFailed:', *self.reasons, sep='\n')
-        print(f'{self.passed} passed, {self.failed} failed', flush=True)
+        print(f'{self.passed} passed, {self.failed} failed, {self.skipped} skipped', flush=True)
         return 1 if self.failed or not self.passed else 0
 
     def work(self, queue: collections.deque, number: int, when_idle: bool) -> None:
@@ -99,14 +97,13 @@ class Runner:
         return process.returncode, text, time.monotonic() - began, usage.ru_utime + usage.ru_stime
 
     def report(self, job: Job, code: int, output: str, seconds: float, processor_seconds: float) -> None:
-        """A job that names no tests counts as one."""
-        passed, failed = len(PASSED.findall(output)), len(FAILED.findall(output))
+        outcome = Outcome.of(code, output, is_one_test=job.is_one_test, is_strict=bool(os.environ.get('CI')))
         with self.lock:
-            if code:
+            if outcome.failed:
                 print(output.rstrip())
-                self.reasons += [f'{job.name} (exit code {code})', *(f'    {line[:400]}' for line in REASON.findall(output)[:10])]
-            else:
-                for line in UNCHECKED.findall(output): print(line)
-            self.passed += passed if code else max(passed, 1)
-            self.failed += max(failed, 1) if code else 0
-            print(f'{"FAILED" if code else "ok":6} {seconds:6.1f} s {processor_seconds:6.1f} s CPU  {job.name}', flush=True)
+                self.reasons += [f'{job.name} (exit code {code})', *(f'    {line[:400]}' for line in outcome.reasons[:10])]
+            self.passed += outcome.passed
+            self.failed += outcome.failed
+            self.skipped += len(outcome.skips)
+            print(f'{outcome.verdict:7} {seconds:6.1f} s {processor_seconds:6.1f} s CPU  {job.name}',
+                  *(f'        skipped {name}: {reason}' for name, reason in outcome.skips), sep='\n', flush=True)

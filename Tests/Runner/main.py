@@ -1,7 +1,8 @@
 """Decides which tests run, and which run side by side: scripts/test runs this once it has built them.
 
     main.py units DEBUG_FOLDER     the unit tests
-    main.py all RELEASE_FOLDER     the others, on the programs as they are shipped
+    main.py quick DEBUG_FOLDER     those, the main tests of real nodes, and a few seeds of the simulator
+    main.py all RELEASE_FOLDER     all but the unit tests, on the programs as they are shipped
 """
 import glob
 import os
@@ -23,6 +24,12 @@ LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
 BUSY = re.compile(r'clients\.test_(routing|helm|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
 # Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, and 16 ms for a frame of the page.
 ALONE = ('Integration.PauseTests', 'clients.test_board')
+# Forwarding, a join, a hand-off and kill -9, which the quick run tests on the debug build.
+REAL_NODES = ('Integration.DistributionTests/test_keysOfOtherNodes_throughANodeWithoutACopy_areForwarded',
+              'Integration.RingChangeTests/test_join_underLoad_movesItsShareAndFailsNothing',
+              'Integration.RingChangeTests/test_leave_underLoad_handsEverythingOverAndFailsNothing',
+              'Integration.CrashTests/test_kill_oneOfThreeUnderLoad_livingNodesFailNothingAndLoseNothing',
+              'Integration.CrashTests/test_killAll_restartAll_everythingIsThere')
 CORES = len(os.sched_getaffinity(0))
 
 
@@ -43,33 +50,44 @@ def client_modules(folder: str) -> list[Job]:
     return [Job(f'clients.{name}', ['scripts/test-clients', '-short', '-seed', '1', '-bin', folder, '-only', name]) for name in names]
 
 
+def unit_jobs(folder: str) -> list[Job]:
+    own = Job('the runner', [sys.executable, '-B', 'Tests/Runner/test_outcome.py'], is_one_test=True)
+    return longest_first([own, *(job for job in swift_classes(folder) if not OPTIMIZED.match(job.name))])
+
+
 def start_units(runner: Runner, folder: str) -> None:
-    runner.start(longest_first([job for job in swift_classes(folder) if not OPTIMIZED.match(job.name)]), workers=CORES)
+    runner.start(unit_jobs(folder), workers=CORES)
 
 
-def if_prepared(job: Job) -> Job:
-    """The mixed ring needs the last release, which takes about ten minutes to build."""
-    if job.name != 'Integration.MixedRingTests' or subprocess.run(['scripts/build-release', '-check']).returncode == 0: return job
-    return Job(job.name, ['echo', f'{job.name}: nothing was checked; run scripts/build-release once on this machine'])
+def start_quick(runner: Runner, folder: str) -> None:
+    bundle = os.path.join(folder, 'torcPackageTests.xctest')
+    runner.start([Job(name, ['env', f'TORC_BIN={folder}', bundle, name]) for name in REAL_NODES], workers=1)
+    seeds = [Job(f'simulator, seed {seed}', [os.path.join(folder, 'torc-sim'), '-seed', str(seed), '-time', '10s'], is_one_test=True)
+             for seed in range(1, 7)]
+    # Unoptimized nodes need all the processor time that they can get.
+    runner.start([*unit_jobs(folder), *seeds], workers=CORES, when_idle=True)
 
 
 def start_all(runner: Runner, folder: str) -> None:
-    jobs = [*client_modules(folder), *(if_prepared(job) for job in swift_classes(folder) if OPTIMIZED.match(job.name))]
+    jobs = [*client_modules(folder), *(job for job in swift_classes(folder) if OPTIMIZED.match(job.name))]
     runner.run_alone([job for job in jobs if job.name in ALONE])
     virtual = [job for job in jobs if VIRTUAL_TIME.match(job.name)]
     real = [job for job in jobs if job not in virtual and job.name not in ALONE]
-    suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3'])
-    instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder])
+    suite = ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3']
+    real.insert(0, Job("Redis's suite, with collections in database 9", suite, is_one_test=True))
+    reference = Job("Redis's suite on the reference ring", [*suite, '-spread'], is_one_test=True)
+    instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder], is_one_test=True)
     # Tests in real time have timeouts, so only two run at once.
-    runner.start([suite, *sorted([instructions, *real], key=lambda job: not BUSY.match(job.name))], workers=2)
+    runner.start([reference, *sorted([instructions, *real], key=lambda job: not BUSY.match(job.name))], workers=2)
     runner.start(longest_first(virtual), workers=min(CORES, 4), when_idle=True)
 
 
 def main() -> int:
-    if len(sys.argv) != 3 or sys.argv[1] not in ('units', 'all'): sys.exit(__doc__)
+    starts = {'units': start_units, 'quick': start_quick, 'all': start_all}
+    if len(sys.argv) != 3 or sys.argv[1] not in starts: sys.exit(__doc__)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     runner = Runner()
-    (start_units if sys.argv[1] == 'units' else start_all)(runner, os.path.abspath(sys.argv[2]))
+    starts[sys.argv[1]](runner, os.path.abspath(sys.argv[2]))
     return runner.finish()
 
 

@@ -10,7 +10,7 @@ final class TakeoverTests: XCTestCase {
     private func primaryAndBackups(of slot: Slot, _ hosts: [TestHost]) throws -> (TestHost, TestHost, TestHost) {
         let members = try XCTUnwrap(hosts[0].node?.replicator.configuration(of: slot)).members
         let sorted = members.compactMap { member in hosts.first { $0.id == member.node } }
-        try XCTSkipUnless(sorted.count == 3)
+        _ = try XCTUnwrap(sorted.count == 3 ? sorted : nil, "the slot has \(sorted.count) members")
         return (sorted[0], sorted[1], sorted[2])
     }
 

@@ -26,7 +26,7 @@ final class OrderTests: XCTestCase {
 
     private func primary() throws -> TestHost {
         let leads = { (host: TestHost) in host.node?.replicator.replica(Slot(key: self.key)).leadership != nil }
-        guard let primary = nodes.hosts.first(where: leads) else { throw XCTSkip("nobody leads") }
+        let primary = try XCTUnwrap(nodes.hosts.first(where: leads), "nobody leads")
         return primary
     }
 

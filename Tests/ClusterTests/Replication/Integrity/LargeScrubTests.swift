@@ -19,7 +19,7 @@ final class LargeScrubTests: XCTestCase {
     private func makeRing() throws -> (ring: [TestHost], member: TestHost) {
         let ring = nodes.makeRing(3)
         guard case .written = nodes.ask(ring[0], .set(value: value, ttlMilliseconds: nil), key) else {
-            throw XCTSkip("not written")
+            throw StoreError("the large value was not written")
         }
         XCTAssertTrue(nodes.run(until: { self.nodes.areAtRest(ring) }))
         nodes.run(for: .seconds(1))
