@@ -125,7 +125,7 @@ def network_of(sandbox):
 class Pod:
     """Runs the first container of a template, at an IP that no pod had before."""
 
-    def __init__(self, cluster, name, template, subdomain=None, zone=''):
+    def __init__(self, cluster, name, template, subdomain=None, zone='', variables=None):
         self.cluster, self.name, self.template, self.subdomain, self.zone = cluster, name, template, subdomain, zone
         self.spec, number = template['spec'], next(cluster.numbers)
         self.container = (self.spec.get('initContainers') or self.spec['containers'])[0]
@@ -136,7 +136,7 @@ class Pod:
             f'ip link add eth0 type veth peer name pod{number} netns {cluster.switch.pid}',
             f'ip address add {self.ip}/24 dev eth0', 'ip link set eth0 up', *self._mounts()]), self.folder)
         shell(f'ip link set pod{number} master pods up', *cluster.switch.enter)
-        self.environment = self._environment()
+        self.environment = (variables or {}) | self._environment()
         cluster.pods[name] = self
         cluster.publish()
         self.start()

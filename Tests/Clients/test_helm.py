@@ -27,7 +27,7 @@ PROTECTED = {'auth': {'existingSecret': 'own'}, 'sentinel': {'auth': True}, 'tls
              'serviceMonitor': {'enabled': True, 'existingSecret': 'prometheus', 'labels': {'release': 'monitoring'}}}
 PLACED = {'spread': {'nodes': 'preferred', 'zones': 'required'}, 'nodeSelector': {'disk': 'ssd'}, 'priorityClassName': 'high',
           'tolerations': [{'operator': 'Exists'}], 'imagePullSecrets': [{'name': 'pull'}], 'podLabels': {'team': 'shop'},
-          'podAnnotations': {'owner': 'shop'}, 'persistence': {'storageClass': 'fast'}}
+          'podAnnotations': {'owner': 'shop'}, 'persistence': {'storageClass': 'fast'}, 'rbac': {'create': False}}
 QUICK = {'settings': {'transfer-rate': 0}, 'shutdown': {'drainSeconds': 0}}
 needs_helm = unittest.skipUnless(HELM, 'no helm: install micromamba, and run scripts/setup')
 
@@ -40,8 +40,8 @@ def helm(*arguments, values):
 
 
 def render(values, chart=CHART):
-    """The resources by 'Kind/name'."""
-    resources = yaml.safe_load_all(helm('template', 'torc', chart, values=values))
+    """The resources by 'Kind/name', with the hooks."""
+    resources = yaml.safe_load_all(helm('template', 'torc', chart, '--api-versions', 'apps/v1/StatefulSet', values=values))
     return {f'{item["kind"]}/{item["metadata"]["name"]}': item for item in resources if item}
 
 
@@ -70,6 +70,11 @@ class Manifests(unittest.TestCase):
     def test_settings_largeNumber_keepsItsDigits(self):
         spec = render({'settings': {'maxmemory': 10 ** 9}})['StatefulSet/torc']['spec']['template']['spec']
         self.assertIn({'name': 'TORC_MAXMEMORY', 'value': '1000000000'}, spec['containers'][0]['env'])
+
+    def test_clusterCommands_byDefault_areRefused(self):
+        for given, value in ({}, 'no'), ({'cluster-commands': 'yes'}, 'yes'):
+            spec = render({'settings': given})['StatefulSet/torc']['spec']['template']['spec']
+            self.assertIn({'name': 'TORC_CLUSTER_COMMANDS', 'value': value}, spec['containers'][0]['env'])
 
     def test_scaling_restartsNoPod(self):
         self.assertEqual(*(render({'replicaCount': count})['StatefulSet/torc']['spec']['template'] for count in (3, 7)))
@@ -127,9 +132,7 @@ class Writer(threading.Thread):
 
 
 @needs_helm
-class Pods(unittest.TestCase):
-    """The test plays Helm and the StatefulSet controller."""
-
+class PodCase(unittest.TestCase):
     def setUp(self):
         if settings.target != 'torc': self.skipTest('the chart runs Torc only')
         if os.geteuid() or processes.run(['unshare', '--net', '--mount', '--uts', 'ip', 'link', 'add', 'type', 'bridge'], 60)[0]:
@@ -138,11 +141,26 @@ class Pods(unittest.TestCase):
         self.cluster = Cluster()
         self.addCleanup(self.cluster.close)
 
+    def pod(self, ordinal): return self.cluster.pods[f'torc-{ordinal}']
+
+    def torc(self, *arguments):
+        code, output, errors = self.pod(1).run('torc', '-server', 'localhost:6379', '-timeout', f'{SECONDS}s', *arguments)
+        self.assertEqual(code, 0, errors + self.cluster.logs())
+        return output
+
+    def settled(self, count):
+        status = json.loads(self.torc('-json', 'STATUS', '-wait', 'settled', '-nodes', str(count), '-timeout', f'{SECONDS}s'))
+        self.assertEqual({node['id']: node['addr'] for node in status['nodes']},
+                         {pod.name: f'{pod.ip}:6379' for pod in map(self.pod, range(count))})
+        return status
+
+
+class Pods(PodCase):
+    """The test plays Helm and the StatefulSet controller."""
+
     def install(self, values):
         self.values, self.resources = values, render(values)
         self.cluster.apply(self.resources.values())
-
-    def pod(self, ordinal): return self.cluster.pods[f'torc-{ordinal}']
 
     def create(self, ordinal, zone=''):
         spec = self.resources['StatefulSet/torc']['spec']
@@ -164,17 +182,6 @@ class Pods(unittest.TestCase):
         self.assertEqual(pod.main.wait(), code, self.cluster.logs())
         pod.kill()
         return pod.main.output
-
-    def torc(self, *arguments):
-        code, output, errors = self.pod(1).run('torc', '-server', 'localhost:6379', '-timeout', f'{SECONDS}s', *arguments)
-        self.assertEqual(code, 0, errors + self.cluster.logs())
-        return output
-
-    def settled(self, count):
-        status = json.loads(self.torc('-json', 'STATUS', '-wait', 'settled', '-nodes', str(count), '-timeout', f'{SECONDS}s'))
-        self.assertEqual({node['id']: node['addr'] for node in status['nodes']},
-                         {pod.name: f'{pod.ip}:6379' for pod in map(self.pod, range(count))})
-        return status
 
     def port(self, service):
         [port] = self.resources[f'Service/{service}']['spec']['ports']

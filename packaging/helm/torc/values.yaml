@@ -1,6 +1,6 @@
 # The manual is docs/kubernetes.md.
 
-# Pods, at least 3. Change it with `helm upgrade`: `kubectl scale` removes pods without moving their keys.
+# Pods, at least 3.
 replicaCount: 3
 fullnameOverride: ""
 clusterDomain: cluster.local
@@ -14,6 +14,7 @@ image:
 imagePullSecrets: []
 
 # Flags of torc-node without the dash (docs/commands.md), such as `db0: single` or `sentinel-name: mymaster=1`.
+# A new ring refuses CLUSTER. For Redis Cluster clients, set `cluster-commands: "yes"`, with the quotes.
 settings: {}
 
 auth:
@@ -57,6 +58,14 @@ shutdown:
   holdSeconds: 600
   # How long it then serves on, so that Services stop sending it new connections first.
   drainSeconds: 5
+  # How long a node may take to move its keys to the others in a scale-down.
+  leaveSeconds: 3600
+  # How long after SIGTERM a node that hangs is killed.
+  stopSeconds: 60
+
+rbac:
+  # Lets the pods read their StatefulSet's size. Without that, only `helm upgrade` and `helm rollback` scale down safely.
+  create: true
 
 podDisruptionBudget:
   enabled: true

@@ -19,7 +19,8 @@ run_node() {
   exec 3> >(exec sed -u '/this node left the ring; start with an empty/w /run/torc/left' >&2)
   local log=$!
   if $stopping; then exit 0; fi
-  torc-node 2>&3 3>&- &
+  # Passes SIGTERM on, and kills a node that hangs: the pod's grace period is long enough for moving all keys.
+  timeout --foreground --kill-after="$STOP_SECONDS" 0 torc-node 2>&3 3>&- &
   node=$!
   exec 3>&-
   # A signal interrupts `wait`.

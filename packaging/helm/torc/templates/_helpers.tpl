@@ -24,6 +24,16 @@ have a ring when those three have lost their volumes. The list does not depend o
 {{ .Values.auth.existingSecret | default (include "torc.name" .) }}
 {{- end }}
 
+{{/* Empty in a plain `helm template`, whose hooks kubectl would apply as ordinary resources. Only a cluster's list of APIs has kinds. */}}
+{{- define "torc.runsHooks" -}}
+{{ if .Capabilities.APIVersions.Has "apps/v1/StatefulSet" }}true{{ end }}
+{{- end }}
+
+{{/* `helm upgrade --reuse-values` omits the defaults that the installed chart did not have. */}}
+{{- define "torc.rbac" -}}
+{{ if dig "create" true (.Values.rbac | default dict) }}true{{ end }}
+{{- end }}
+
 {{- define "torc.instance" -}}
 app.kubernetes.io/name: torc
 app.kubernetes.io/instance: {{ include "torc.name" . | quote }}
@@ -50,7 +60,6 @@ terminationMessagePolicy: FallbackToLogsOnError
 
 {{/* Fields that the pods of nodes and hooks share. */}}
 {{- define "torc.pod" -}}
-automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}

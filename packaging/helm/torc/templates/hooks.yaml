@@ -1,3 +1,4 @@
+{{- if include "torc.runsHooks" . }}
 {{- range $hook := list "pre-upgrade" "pre-rollback" }}
 {{- with $ }}
 ---
@@ -19,6 +20,7 @@ spec:
         app.kubernetes.io/component: hook
     spec:
       {{- include "torc.pod" . | nindent 6 }}
+      automountServiceAccountToken: false
       restartPolicy: Never
       containers:
         - name: prepare
@@ -58,5 +60,6 @@ spec:
             items: [{key: ca.crt, path: ca.crt}]
             optional: true
         {{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

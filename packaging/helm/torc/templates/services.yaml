@@ -35,3 +35,4 @@ spec:
   ports:
     - {name: data, port: 6379, targetPort: data}
     - {name: sentinel, port: 26379, targetPort: sentinel}
+    - {name: readonly, port: 26479, targetPort: readonly}

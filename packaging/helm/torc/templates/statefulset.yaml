@@ -1,6 +1,10 @@
 {{- if and .Values.tls.only (not .Values.tls.existingSecret) }}{{ fail "tls.only needs tls.existingSecret" }}{{ end }}
 {{- $service := printf "%s.%s" (include "torc.name" .) .Release.Namespace }}
 {{- $defaults := dict "http-host" (printf "%s,%s.svc,%s" $service $service (include "torc.host" .)) }}
+{{- $leaveSeconds := .Values.shutdown.leaveSeconds | default 3600 | int }}
+{{- $stopSeconds := .Values.shutdown.stopSeconds | default 60 | int }}
+{{- $_ := set $defaults "leave-timeout" (printf "%ds" $leaveSeconds) }}
+{{- $_ := set $defaults "cluster-commands" "no" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -23,7 +27,14 @@ spec:
       {{- end }}
     spec:
       {{- include "torc.pod" . | nindent 6 }}
-      terminationGracePeriodSeconds: {{ add .Values.shutdown.holdSeconds .Values.shutdown.drainSeconds 60 }}
+      {{- if include "torc.rbac" . }}
+      serviceAccountName: {{ include "torc.name" . }}-node
+      automountServiceAccountToken: true
+      {{- else }}
+      automountServiceAccountToken: false
+      {{- end }}
+      # An upper bound. The last minute is for the timeouts of the preStop hook.
+      terminationGracePeriodSeconds: {{ add (max .Values.shutdown.holdSeconds $leaveSeconds) .Values.shutdown.drainSeconds $stopSeconds 60 }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.spread.nodes "required" }}
@@ -62,8 +73,12 @@ spec:
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: MEMORY_LIMIT_MIB
               valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: 1Mi}}
+            - {name: STOP_SECONDS, value: {{ quote $stopSeconds }}}
+            - {name: TORC_READONLY_PORT, value: "26479"}
             - {name: TORC_JOIN, value: {{ include "torc.join" . | quote }}}
             - {name: TORC_DATA_DIR, value: /data/node}
+            # For `torc import` and `torc export`: the root is read-only.
+            - {name: TMPDIR, value: /data}
             - {name: TORC_INSECURE, value: "false"}
             - {name: TORC_SECRET_FILE, value: /run/secrets/torc/ring-secret}
             - {name: TORC_PASSWORD_FILE, value: /run/secrets/torc/password}
@@ -87,6 +102,7 @@ spec:
           ports:
             - {name: data, containerPort: 6379}
             - {name: sentinel, containerPort: 26379}
+            - {name: readonly, containerPort: 26479}
           # A node that waits for the others is alive: restarting it would not help.
           startupProbe:
             {{- include "torc.probe" (list 6379 "/livez") | nindent 12 }}
@@ -105,10 +121,11 @@ spec:
                 command:
                   - bash
                   - -c
-                  - | {{- .Files.Get "files/hold.sh" | trim | nindent 20 }}
-                  - hold
+                  - | {{- .Files.Get "files/pre-stop.sh" | trim | nindent 20 }}
+                  - pre-stop
                   - {{ .Values.shutdown.holdSeconds | int | quote }}
                   - {{ .Values.shutdown.drainSeconds | int | quote }}
+                  - {{ quote $leaveSeconds }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /data}
