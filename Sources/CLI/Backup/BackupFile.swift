@@ -93,12 +93,15 @@ final class BackupFile {
         return copy
     }
 
-    /// An empty file in `TMPDIR` that has no name there.
+    /// An empty file without a name, in `TMPDIR` or else on a disk: `/tmp` is often in memory.
     static func temporary(named name: String? = nil) throws(BackupError) -> BackupFile {
-        let folder: String = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+        let chosen: String = getenv("TMPDIR").map { String(cString: $0) } ?? ""
+        let disks: [String] = ["/var/tmp", "."]
+        let writable: String? = disks.first { (path: String) in access(path, W_OK) == 0 }
+        let folder: String = chosen.isEmpty ? writable ?? "/tmp" : chosen
         var template: [CChar] = Array("\(folder)/torc-XXXXXX".utf8CString)
         let descriptor: Int32 = mkstemp(&template)
-        guard descriptor >= 0 else { throw failure("cannot write to \(folder)") }
+        guard descriptor >= 0 else { throw failure("set TMPDIR to a writable folder on a disk; cannot write to \(folder)") }
         unlink(template)
         return BackupFile(name ?? "a temporary file in \(folder) (TMPDIR)", descriptor)
     }
