@@ -22,7 +22,7 @@ final class ImportTests: XCTestCase {
         let lines = [
             "", "a b", "http://:secret@a", "redis://:secret@", "redis://:secret@a,b", "redis://:secret%@a", "redis://:secret@a/x",
             "redis+sentinel://:secret@a", "f -follow", "f -map 1", "f -map 0:256", "f -map 0:1,0:2", "f -flush -merge",
-            "redis://a -follow -verify", "redis://a -source-tls-ca f",
+            "redis://a -follow -verify", "redis://a -source-tls-ca f", "redis:/secret@a", "redis://a?password=secret",
         ]
         for line in lines {
             XCTAssertThrowsError(try ImportOptions.read(words(line)), line) { XCTAssertFalse("\($0)".contains("secret")) }
@@ -49,16 +49,21 @@ final class ImportTests: XCTestCase {
     }
 
     func test_change_ofEachKindOfCommand() throws {
-        func replay(_ line: String, _ keys: String, _ check: Change.Check = .none) -> Change {
-            .replay(words(line), keys: words(keys), check)
+        func replay(_ line: String, _ keys: String, _ check: Replay.Check = .none) -> Change {
+            .replay(Replay(words(line), keys: words(keys), check))
         }
         let cases: [(String, [Change])] = [
             ("INCR a", [replay("INCR a", "a")]), ("PING", []), ("unlink a b", [replay("DEL a", "a"), replay("DEL b", "b")]),
             ("MSETNX a ex b 2", [replay("SET a ex", "a"), replay("SET b 2", "b")]), ("SET a 1 EX 5", [.copy(key("a"))]),
-            ("PEXPIREAT a 5 GT", [replay("PEXPIREAT a 5 XX", "a", .notZero)]), ("EXPIRE a 5", [.copy(key("a"))]),
+            ("PEXPIREAT a 5 GT", [replay("PEXPIREAT a 5", "a", .notZero)]), ("EXPIRE a 5", [.copy(key("a"))]),
             ("LMOVE a b LEFT LEFT", [replay("LMOVE a b LEFT LEFT", "a b")]), ("ZUNIONSTORE a 2 b c", [.copy(key("a"))]),
             ("SORT a BY w* STORE b", [.copy(key("b"))]), ("COPY a b REPLACE DB 2", [.copy(key("b", in: 2))]),
             ("XCLAIM a g c 0 1-1", [replay("XCLAIM a g c 0 1-1", "a", .notEmpty)]),
+            (
+                "XADD limit NOMKSTREAM LIMIT 5 MAXLEN = 9 1-1 LIMIT 2",
+                [replay("XADD limit NOMKSTREAM MAXLEN = 9 1-1 LIMIT 2", "limit")]
+            ),
+            ("XADD a KEEPREF IDMP p i 1-1 f v", [replay("XADD a 1-1 f v", "a")]), ("RENAMENX a b", [replay("RENAME a b", "a b")]),
             ("MOVE a 2", [.copy(key("a")), .copy(key("a", in: 2))]), ("JSON.SET a . 1", [.unknown(words("JSON.SET a . 1"))]),
         ]
         for (line, changes) in cases { XCTAssertEqual(try Change.all(of: words(line), in: 0), changes, line) }
@@ -96,11 +101,32 @@ final class ImportTests: XCTestCase {
                 }
                 for index in names.indices where states.stale.contains(names[index]) {
                     ring[index] = source[index]
-                    states.noteCopy(of: names[index], at: Int64(log.count))
+                    let (early, late) = round < 20 ? (draw(3), draw(3)) : (0, 0)
+                    states.noteCopy(of: names[index], between: Int64(log.count - early)...Int64(log.count + late))
                 }
                 states.advance(to: Int64(offset))
             }
             XCTAssertEqual(ring, source, "seed \(seed)")
+        }
+    }
+
+    func test_failoverWindow_explainsOnlyRecentLosses_ofAServerThatKeptRunning() {
+        var (window, now) = (FailoverWindow(), ContinuousClock.now)
+        for second in 0...100 { window.note(received: Int64(second), at: now + .seconds(second)) }
+        now += .seconds(110)
+        XCTAssertTrue(window.explainsLoss(after: 70, uptime: .seconds(500), at: now))
+        XCTAssertFalse(window.explainsLoss(after: 69, uptime: .seconds(500), at: now))
+        XCTAssertFalse(window.explainsLoss(after: 99, uptime: .seconds(10), at: now))
+    }
+
+    func test_reply_isTakenOnlyWhenWhole() {
+        let whole = Array("*2\r\n$2\r\na\n\r\n:1\r\n".utf8)
+        for cut in whole.indices {
+            var bytes = Array(whole[..<cut])
+            XCTAssertNil(RedisReply(takenFrom: &bytes))
+            bytes += whole[cut...] + [0x2B]
+            XCTAssertEqual(RedisReply(takenFrom: &bytes), .array([.bulk([0x61, 0x0A]), .integer(1)]))
+            XCTAssertEqual(bytes, [0x2B])
         }
     }
 

@@ -341,7 +341,7 @@ class Follower:
     def await_state(self, state):
         while line := self.lines.get(timeout=90):
             self.states.append(json.loads(line)['state'])
-            if self.states[-1] == state: return
+            if self.states[-1] == state: return json.loads(line)
         raise AssertionError(f'it ended without {state}: {self.states}')
 
     def finish(self, state='done'):
@@ -350,13 +350,32 @@ class Follower:
         return self.process.wait(30)
 
 
-class Following(Case):
-    def follow(self, address, *flags):
+class FollowCase(Case):
+    def start(self, address, *flags):
         follower = Follower(self.command('-json', 'import', address, '-follow', *flags))
         self.addCleanup(processes.kill, follower.process)
+        return follower
+
+    def follow(self, address, *flags):
+        follower = self.start(address, *flags)
         follower.await_state('imported')
         return follower
 
+    def sentinel(self, master, down_after=30_000):
+        sentinel = processes.Server(processes.free_ports(1)[0])
+        configuration = os.path.join(self.folder, 'sentinel.conf')
+        with open(configuration, 'w') as file:
+            file.write(f'port {sentinel.port}\nbind {HOST}\nsentinel monitor main {HOST} {master.port} 1\nsentinel down-after-milliseconds main {down_after}\n')
+        sentinel.launch(['redis-server', configuration, '--sentinel'], self.folder)
+        self.addCleanup(sentinel.end)
+
+        def knows_replica():
+            with contextlib.suppress(OSError): return ('$', b'ok') in [item for row in sentinel.ask('SENTINEL', 'REPLICAS', 'main')[1] for item in row[1]]
+        until(knows_replica, 30, 'Sentinel knows the replica')
+        return sentinel
+
+
+class Following(FollowCase):
     def test_each_server_is_followed_through_a_broken_connection_and_a_dead_node(self):
         for number, (name, ours) in enumerate([('debian', (0, 3)), ('redis', (1, 0)), ('valkey', (0, 1))]):
             with self.subTest(name):
@@ -383,7 +402,8 @@ class Following(Case):
     def test_the_usual_commands_of_queues_and_sessions_are_replayed_and_not_copied(self):
         lines = ['INCR n', 'SET s v EX 100', 'PEXPIRE s 200000', 'HSET h f v', 'RPUSH {q}a 1 2', 'LMOVE {q}a {q}b LEFT LEFT', 'ZADD z 1 a 2 b',
                  'ZPOPMIN z', 'MSET a 1 b 2', 'DEL a n', 'XGROUP CREATE x g 0 MKSTREAM', 'XADD x 1-1 f v', 'XADD x MAXLEN ~ 10 * f v',
-                 'XREADGROUP GROUP g c STREAMS x >', 'XACK x g 1-1', 'XTRIM x MAXLEN 1']
+                 'XREADGROUP GROUP g c STREAMS x >', 'XACK x g 1-1', 'XTRIM x MAXLEN 1', 'XADD x MAXLEN ~ 10 LIMIT 5 * LIMIT 1',
+                 'XTRIM x MAXLEN ~ 0 LIMIT 100', 'XAUTOCLAIM x g d 0 0', 'EXPIRE h 100', 'HINCRBY h n 1', 'RENAMENX {q}b {q}c']
         for name in 'debian', 'redis', 'valkey':
             with self.subTest(name):
                 self.node.ask('FLUSHALL')
@@ -402,7 +422,7 @@ class Following(Case):
             for key in 'session', 'kept': ask('HSET', key, 'user', 'ada')
             end = int(time.time() * 1000) + 2000
             for key in 'session', 'kept': ask('PEXPIREAT', key, end)
-            self.assertEqual(ask('WAIT', 1, 1500), 1)
+            until(lambda: self.node.ask('PEXPIRETIME', 'kept') == (':', b'%d' % end), 10, 'the ring has the expiry')
             follower.process.send_signal(signal.SIGSTOP)
             for key in 'session', 'kept': ask('HSET', key, 'seen', 'now')
             self.assertEqual([ask('PEXPIRE', 'session', HOUR), ask('PERSIST', 'kept')], [1, 1])
@@ -414,7 +434,7 @@ class Following(Case):
     def test_flushes_and_swaps_are_followed_with_the_permissions_of_the_manual(self):
         source = self.source()
         fill(source)
-        with open(os.path.join(settings.ROOT, 'docs/import.md')) as page: rules = re.search(r'needs `(\+psync.*?)`', page.read())[1]
+        with open(os.path.join(settings.ROOT, 'docs/import-follow.md')) as page: rules = re.search(r'needs `(\+psync.*?)`', page.read())[1]
         source.ask('ACL', 'SETUSER', 'mover', 'on', '>secret', *rules.split())
         follower = self.follow(url(source, 'mover:secret@'))
         with writing(source) as await_more:
@@ -451,17 +471,9 @@ class Following(Case):
         replica = self.source('--replicaof', HOST, str(master.port))
         fill(master)
         until(lambda: b'master_link_status:up' in replica.ask('INFO')[1], 30, 'the replica is there')
-        sentinel = processes.Server(processes.free_ports(1)[0])
-        configuration = os.path.join(self.folder, 'sentinel.conf')
-        with open(configuration, 'w') as file:
-            file.write(f'port {sentinel.port}\nbind {HOST}\nsentinel monitor main {HOST} {master.port} 1\nsentinel down-after-milliseconds main 500\n')
-        sentinel.launch(['redis-server', configuration, '--sentinel'], self.folder)
-        self.addCleanup(sentinel.end)
-
-        def knows_replica():
-            with contextlib.suppress(OSError): return ('$', b'ok') in [item for row in sentinel.ask('SENTINEL', 'REPLICAS', 'main')[1] for item in row[1]]
-        until(knows_replica, 30, 'Sentinel knows the replica')
+        sentinel = self.sentinel(master, down_after=500)
         self.assertIn('is a Sentinel', self.torc('import', url(sentinel), code=2))
+        until(lambda: int(re.search(rb'uptime_in_seconds:(\d+)', replica.ask('INFO')[1])[1]) >= 3, 30, 'the replica is clearly older than the import')
         follower = self.follow(f'redis+sentinel://{HOST}:{processes.free_ports(1)[0]},{HOST}:{sentinel.port}/main')
         with writing(master) as await_more:
             await_more()

@@ -10,11 +10,16 @@ struct Pace {
     init(bytesPerSecond: Int) { self.bytesPerSecond = bytesPerSecond }
 
     mutating func pass(_ bytes: Int) {
-        guard bytesPerSecond > 0 else { return }
+        let wait: Double = delay(for: bytes) / .milliseconds(1)
+        if wait >= 1 { poll(nil, 0, Int32(clamping: Int(wait))) }
+    }
+
+    /// As `pass`, but leaves the waiting to the caller.
+    mutating func delay(for bytes: Int) -> Duration {
+        guard bytesPerSecond > 0 else { return .zero }
         let now = ContinuousClock.now
         // What was not used is not made up for.
         due = max(due, now) + .microseconds(Int64(Double(bytes) / Double(bytesPerSecond) * 1_000_000))
-        let wait = (due - now) / .milliseconds(1)
-        if wait >= 1 { poll(nil, 0, Int32(clamping: Int(wait))) }
+        return due - now
     }
 }

@@ -73,6 +73,6 @@ final class RingLine {
         guard error.isPassing, now - since < Self.troubleMax else { throw error }
         line = nil
         servers.append(servers.removeFirst())
-        poll(nil, 0, Self.pauseMilliseconds)
+        if let loop { loop.run(atMost: .milliseconds(Self.pauseMilliseconds)) } else { poll(nil, 0, Self.pauseMilliseconds) }
     }
 }

@@ -15,7 +15,7 @@ final class ServerLine {
     /// What came; up to `taken` it has been read.
     private var buffer: [UInt8] = []
     private var taken = 0
-    private var failure: BackupError?
+    private(set) var failure: BackupError?
     /// If set, it gets all input in place of the buffer.
     private var sink: ((UnsafeRawBufferPointer) -> Void)?
     private var isWaiting: Bool = false
@@ -53,6 +53,14 @@ final class ServerLine {
     deinit {
         (stream.onRead, stream.onDrained, stream.onClose) = (nil, nil, nil)
         if ownsLoop { loop.close() } else { stream.close() }
+    }
+
+    /// Ends the connection at once. Waiting for it throws `reason` from now on.
+    func close(because reason: BackupError? = nil) {
+        failure = failure ?? reason ?? .unreachable("the connection to \(address) has ended")
+        stream.onClose = nil
+        stream.close()
+        wake()
     }
 
     private func wake() { if isWaiting { loop.stop() } }

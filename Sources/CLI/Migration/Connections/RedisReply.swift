@@ -26,8 +26,41 @@ enum RedisReply: Equatable {
     }
 }
 
-extension ServerLine {
-    private static let depthMax: Int = 16
+extension RedisReply {
+    /// Removes the first reply from the bytes.
+    /// - Returns: nil if it has not arrived whole.
+    init?(takenFrom bytes: inout [UInt8]) {
+        let input: ArrivedBytes = ArrivedBytes(bytes)
+        guard let reply = try? input.readReply() else { return nil }
+        bytes = Array(input.rest)
+        self = reply
+    }
+}
+
+private final class ArrivedBytes: ReplyInput {
+    let sender: String = "the server"
+    private(set) var rest: ArraySlice<UInt8>
+
+    init(_ bytes: [UInt8]) { rest = bytes[...] }
+
+    func readLine() throws(BackupError) -> [UInt8] { Array(try read(rest.prefix { $0 != 0x0A }.count + 1).dropLast(2)) }
+
+    func read(_ count: Int) throws(BackupError) -> [UInt8] {
+        guard count <= rest.count else { throw .unreachable("the reply is incomplete") }
+        defer { rest.removeFirst(count) }
+        return Array(rest.prefix(count))
+    }
+}
+
+/// What replies are read from.
+protocol ReplyInput {
+    var sender: String { get }
+    func readLine() throws(BackupError) -> [UInt8]
+    func read(_ count: Int) throws(BackupError) -> [UInt8]
+}
+
+extension ReplyInput {
+    private static var depthMax: Int { 16 }
 
     func readReply(depth: Int = 0) throws(BackupError) -> RedisReply {
         let line: [UInt8] = try readLine()
@@ -45,9 +78,13 @@ extension ServerLine {
             var items: [RedisReply] = []
             for _ in 0..<count { items.append(try readReply(depth: depth + 1)) }
             return .array(items)
-        default: throw .refused("\(address) does not speak the protocol of Redis; check the port, and whether it needs TLS")
+        default: throw .refused("\(sender) does not speak the protocol of Redis; check the port, and whether it needs TLS")
         }
     }
+}
+
+extension ServerLine: ReplyInput {
+    var sender: String { "\(address)" }
 
     func post(_ requests: [RedisRequest]) { post(requests.reduce(into: []) { $0 += $1.bytes }) }
 

@@ -4,6 +4,8 @@ import TorcRDB
 protocol RedisServer: AnyObject {
     /// What messages call it.
     var name: String { get }
+    /// How many bytes of values to ask for at once.
+    var groupBytesMax: Int64 { get }
     /// Sends a pipeline, and returns one reply for each request.
     func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply]
 }
@@ -42,12 +44,12 @@ extension RedisServer {
         }
     }
 
-    /// Cuts keys into groups whose values can be held in memory together. Sizes that the server does not tell count as 1 MiB.
+    /// Cuts keys into groups whose values can be held in memory together. If the server tells no sizes, a group has 32 keys.
     func groups(of keys: [[UInt8]], in database: Int) throws(BackupError) -> [[[UInt8]]] {
-        let (bytesMax, countMax): (Int64, Int) = (32 << 20, 250)
+        let (bytesMax, countMax): (Int64, Int) = (groupBytesMax, 250)
         var (groups, bytes): ([[[UInt8]]], Int64) = ([], 0)
         for (key, reply) in zip(keys, try exchange(keys.map { RedisRequest("MEMORY USAGE", $0) }, in: database)) {
-            let size: Int64 = reply == .null ? 0 : min(reply.number ?? 1 << 20, bytesMax)
+            let size: Int64 = reply == .null ? 0 : min(reply.number ?? bytesMax / 32, bytesMax)
             if groups.last?.count ?? countMax == countMax || bytes + size > bytesMax {
                 groups.append([])
                 bytes = 0

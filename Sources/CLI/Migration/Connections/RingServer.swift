@@ -5,12 +5,14 @@ import TorcUV
 /// The ring, spoken to in the protocol of Redis through any node that answers.
 final class RingServer: RedisServer {
     let name: String = "the ring"
+    let groupBytesMax: Int64 = 32 << 20
+    let loop: Loop
     /// Nodes that stopped answering while they had requests. A node that was only paused carries them out when it goes on.
     private(set) var silentNodes: Set<NodeAddress> = []
     private let line: RingLine
     private var selected: (connection: Int, database: Int)?
 
-    init(_ place: RingPlace, on loop: Loop) { line = place.connectAsRedis(on: loop) }
+    init(_ place: RingPlace, on loop: Loop) { (self.loop, line) = (loop, place.connectAsRedis(on: loop)) }
 
     /// Repeats the requests that fail for a passing reason, so each must be safe to repeat and independent of the others.
     func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply] {

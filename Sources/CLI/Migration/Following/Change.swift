@@ -4,19 +4,16 @@ import TorcRedis
 
 /// What the ring has to do for one command of a replication stream (docs/design/import.md).
 enum Change: Equatable {
-    /// Which replies show that the ring's key was not what the source's key was. An error or nil always does.
-    enum Check: Equatable { case none, notZero, notEmpty, noNegativeItem }
-
     /// The ring runs the command.
-    case replay([[UInt8]], keys: [[UInt8]], Check)
+    case replay(Replay)
     /// The key is read from the source again.
     case copy(KeyName)
     case select(Int)
     case flush(database: Int)
     case flushAll
     case libraries
-    /// The import begins again with a new snapshot.
-    case reload
+    /// The import begins again with a new snapshot, if it includes one of these databases.
+    case swap([Int])
     /// Torc does not know the command, so the source has to say which keys it names.
     case unknown([[UInt8]])
 
@@ -39,12 +36,13 @@ enum Change: Equatable {
         case "select": return number(1).map { [.select($0)] } ?? []
         case "flushdb": return [.flush(database: database)]
         case "flushall": return [.flushAll]
-        case "swapdb": return [.reload]
+        case "swapdb": return [.swap([1, 2].compactMap(number))]
         case "function": return [.libraries]
         case "eval", "evalsha":
             throw .refused(
                 "the source replicates scripts instead of their effects: set lua-replicate-commands yes there, and import again")
-        case "del", "unlink": return words.dropFirst().map { .replay([word("DEL"), $0], keys: [$0], .none) }
+        case "del", "unlink": return words.dropFirst().map { .replay(Replay([word("DEL"), $0], keys: [$0])) }
+        case "renamenx": return onKeys("rename", [word("RENAME")] + words.dropFirst(), in: database)
         case "mset", "msetnx":
             return try stride(from: 2, to: words.count, by: 2).map { index throws(BackupError) in
                 try all(of: [word("SET"), words[index - 1], words[index]], in: database)
@@ -69,25 +67,34 @@ enum Change: Equatable {
             words.allSatisfy({ $0.count <= Limits.valueBytesMax })
         else { return info.writtenKeys(of: command).map { .copy(KeyName(database, $0)) } }
         switch name {
-        // If the ring's key has no expiry, it may have expired there and been created anew by a later command.
-        case "pexpireat": return [.replay(words.prefix(3) + [word("XX")], keys: keys, .notZero)]
-        case "persist", "smove": return [.replay(words, keys: keys, .notZero)]
+        // The source has checked the condition.
+        case "pexpireat": return [.replay(Replay(Array(words.prefix(3)), keys: keys, .notZero))]
+        case "persist", "smove", "hsetex": return [.replay(Replay(words, keys: keys, .notZero))]
         // Redis 6 keeps an entry pending that the stream no longer has, and the ring does not.
-        case "xclaim": return [.replay(words, keys: keys, .notEmpty)]
-        case "hpexpireat", "hexpireat", "hpersist": return [.replay(words, keys: keys, .noNegativeItem)]
-        default: return [.replay(words, keys: keys, .none)]
+        case "xclaim": return [.replay(Replay(words, keys: keys, .notEmpty))]
+        case "hpexpireat", "hexpireat", "hpersist": return [.replay(Replay(words, keys: keys, .notNegative))]
+        case "xadd", "xtrim": return [.replay(Replay(withoutSpentOptions(words), keys: keys))]
+        default: return [.replay(Replay(words, keys: keys))]
         }
     }
-}
 
-extension Change.Check {
-    func isMet(by reply: RedisReply) -> Bool {
-        guard reply.errorText == nil, reply != .null else { return false }
-        switch self {
-        case .none: return true
-        case .notZero: return reply != .integer(0)
-        case .notEmpty: return !reply.items.isEmpty
-        case .noNegativeItem: return reply.items.allSatisfy { $0.number ?? 0 >= 0 }
+    /// Redis replicates XADD and XTRIM with an exact bound and id, but leaves in options that then have no effect on the entries.
+    /// The ring refuses those, as Redis refuses `= 10 LIMIT 5` from a client.
+    private static func withoutSpentOptions(_ words: [[UInt8]]) -> [[UInt8]] {
+        var (kept, rest): ([[UInt8]], ArraySlice<[UInt8]>) = (Array(words.prefix(2)), words.dropFirst(2))
+        while let option = rest.first {
+            switch Command.text(option).lowercased() {
+            case "keepref": rest = rest.dropFirst()
+            case "limit", "idmpauto": rest = rest.dropFirst(2)
+            case "idmp": rest = rest.dropFirst(3)
+            case "nomkstream": kept.append(rest.removeFirst())
+            case "maxlen", "minid":
+                let count: Int = rest.dropFirst().first == word("=") ? 3 : 2
+                kept += rest.prefix(count)
+                rest = rest.dropFirst(count)
+            default: return kept + rest
+            }
         }
+        return kept
     }
 }

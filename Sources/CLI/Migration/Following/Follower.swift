@@ -5,15 +5,15 @@ import TorcRedis
 /// Applies a replication stream to the ring. It replays what it can, and copies a key again whenever a replay may have gone wrong. So
 /// no command is ever sent twice, and a failure of a node costs only copies (docs/design/import.md).
 final class Follower {
-    private struct Replay {
-        let request: RedisRequest
-        let keys: [KeyName]
-        let check: Change.Check
-    }
-
     /// How many commands have changed data, and how many of them may have been the source's own removal of what had expired.
     private(set) var writeCount: Int = 0
     private(set) var removalCount: Int = 0
+    /// The offset up to which the ring has the source's writes.
+    private(set) var applied: Int64
+    /// The offset behind the last command that changed data.
+    private(set) var lastWrite: Int64
+    /// Set once it has stopped at a SWAPDB.
+    private(set) var swapOffset: Int64?
     private let source: SourceServer
     private let stream: ReplicationStream
     private let loader: KeyLoader
@@ -25,9 +25,13 @@ final class Follower {
     private var backlog: ArraySlice<(words: [[UInt8]], end: Int64)> = []
     private var areLibrariesStale: Bool = false
 
-    init(_ source: SourceServer, _ stream: ReplicationStream, _ loader: KeyLoader, after snapshot: FileSnapshot) {
-        (self.source, self.stream, self.loader, database) = (source, stream, loader, snapshot.streamDatabase)
+    /// - Parameter database: the one that the stream had selected at the snapshot.
+    init(_ source: SourceServer, _ stream: ReplicationStream, _ loader: KeyLoader, in database: Int) {
+        (self.source, self.stream, self.loader, self.database) = (source, stream, loader, database)
+        (applied, lastWrite) = (stream.offset, stream.offset)
     }
+
+    var staleKeys: Set<KeyName> { states.stale }
 
     func onReconnected() {
         states.distrustCopies()
@@ -37,21 +41,46 @@ final class Follower {
     /// Applies one batch of what has arrived.
     /// - Returns: false if there was nothing.
     func step() throws(BackupError) -> Bool {
+        let hasCommands: Bool = try replayBatch()
+        try copyStaleKeys()
+        if areLibrariesStale {
+            let libraries: [[UInt8]] = try source.libraries()
+            try stream.checkHistory(of: source.status())
+            try loader.setLibraries(libraries)
+            areLibrariesStale = false
+        }
+        states.advance(to: stream.offset)
+        applied = stream.offset
+        return hasCommands
+    }
+
+    /// Replays what has arrived, and copies nothing from the source.
+    /// - Returns: false if some is left.
+    @discardableResult
+    func drain(until end: ContinuousClock.Instant? = nil) throws(BackupError) -> Bool {
+        do throws(BackupError) {
+            while try replayBatch() { if let end, end < .now { return false } }
+            return true
+        } catch {
+            guard error.isPassing else { throw error }
+            try sendReplays()
+            return false
+        }
+    }
+
+    private func replayBatch() throws(BackupError) -> Bool {
         if backlog.isEmpty { backlog = try stream.takeCommands(atMost: KeyLoader.batchCountMax)[...] }
         let hasCommands: Bool = !backlog.isEmpty
         while let (words, end) = backlog.first {
             let changes: [Change] = try Change.all(of: words, in: database)
             for change in changes { try take(change, endingAt: end) }
-            if changes.contains(where: { if case .select = $0 { false } else { true } }) { writeCount += 1 }
+            if changes.contains(where: { if case .select = $0 { false } else { true } }) {
+                (writeCount, lastWrite) = (writeCount + 1, end)
+            }
             if words[0][...].means("del") || words[0][...].means("unlink") || words[0][...].means("hdel") { removalCount += 1 }
             backlog.removeFirst()
         }
         try sendReplays()
-        try copyStaleKeys()
-        if areLibrariesStale { try loader.setLibraries(source.libraries()) }
-        areLibrariesStale = false
-        states.advance(to: stream.offset)
-        if exchange(&stream.acknowledged, with: stream.offset) != stream.offset { stream.acknowledge() }
         return hasCommands
     }
 
@@ -60,13 +89,15 @@ final class Follower {
         case .select(let number): database = number
         case .libraries: areLibrariesStale = true
         case .copy(let key): if loader.databases.includes(key.database) { states.miss(key, at: offset) }
-        case .replay(let words, let names, let check):
+        case .replay(var replay):
             guard loader.databases.includes(database) else { return }
-            let keys: [KeyName] = names.map { KeyName(database, $0) }
+            let keys: [KeyName] = replay.keys.map { KeyName(database, $0) }
             guard states.admits(keys, at: offset) else { return }
             // A replay would create a part of a key that was left out.
             if loader.hasSkipped(anyOf: keys) { return keys.forEach { states.miss($0, at: offset) } }
-            replays[database, default: []].append(Replay(request: RedisRequest(words: words), keys: keys, check: check))
+            // From Redis 7 on, an XCLAIM that claims nothing does the same on both sides.
+            if replay.check == .notEmpty, source.hasExpireTime { replay.check = .none }
+            replays[database, default: []] += loader.volatileKeys[database, default: VolatileKeys()].guarded(replay)
         case .unknown(let words):
             guard loader.databases.includes(database) else { return }
             let reply: RedisReply? = try source.exchange(
@@ -77,8 +108,9 @@ final class Follower {
             for key in keys { states.miss(KeyName(database, key), at: offset) }
         case .flush(let number): try flush { $0 == number }
         case .flushAll: try flush { _ in true }
-        case .reload:
-            stream.forgetHistory()
+        case .swap(let numbers):
+            guard numbers.contains(where: loader.databases.includes) else { return }
+            swapOffset = offset
             throw .unreachable("the source has swapped two databases")
         }
     }
@@ -90,10 +122,11 @@ final class Follower {
     }
 
     private func sendReplays() throws(BackupError) {
-        for (database, batch) in exchange(&replays, with: [:]) {
-            let replies: [RedisReply] = try loader.replay(batch.map(\.request), of: database)
+        for (database, commands) in exchange(&replays, with: [:]) {
+            let batch: [Replay] = commands + (loader.volatileKeys[database]?.takeProbes() ?? [])
+            let replies: [RedisReply] = try loader.replay(batch.map { RedisRequest(words: $0.words) }, of: database)
             for (replay, reply) in zip(batch, replies) {
-                states.noteReplay(of: replay.keys, hasSucceeded: replay.check.isMet(by: reply))
+                states.noteReplay(of: replay.keys.map { KeyName(database, $0) }, hasSucceeded: replay.hasSucceeded(reply))
             }
         }
     }
@@ -104,10 +137,12 @@ final class Follower {
 
     private func copy(_ names: [[UInt8]], in database: Int) throws(BackupError) {
         for group in try source.groups(of: names, in: database) {
-            let (keys, offset): ([RDBKey?], Int64) = try source.read(group, in: database, withOffset: true)
+            let (keys, before, after): ([RDBKey?], SourceStatus, SourceStatus) = try source.readWithStatus(group, in: database)
+            for status in [before, after] { try stream.checkHistory(of: status) }
             for (name, key) in zip(group, keys) {
                 try loader.replace(KeyName(database, name), with: key)
-                states.noteCopy(of: KeyName(database, name), at: offset)
+                if key == nil, before.master != nil { loader.volatileKeys[database]?.noteHidden(name) }
+                states.noteCopy(of: KeyName(database, name), between: before.offset...max(before.offset, after.offset))
             }
         }
         try loader.send()

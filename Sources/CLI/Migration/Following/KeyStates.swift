@@ -4,13 +4,15 @@
 /// and is *ahead*. A command is replayed only if all its keys are of the first kind.
 struct KeyStates {
     private(set) var stale: Set<KeyName> = []
-    /// The offset at which each key was copied.
-    private var ahead: [KeyName: Int64] = [:]
+    /// The offsets between which each key was copied.
+    private var ahead: [KeyName: ClosedRange<Int64>] = [:]
 
     private var isLevel: Bool { stale.isEmpty && ahead.isEmpty }
 
     /// A command that ends at `offset` has changed the key, and the ring does not repeat it.
-    mutating func miss(_ key: KeyName, at offset: Int64) { if !isAhead(key, of: offset) { stale.insert(key) } }
+    mutating func miss(_ key: KeyName, at offset: Int64) {
+        if ahead[key]?.lowerBound ?? .min < offset { stale.insert(key) }
+    }
 
     /// Whether a command is to be replayed. If not, the keys that lack its effect become stale.
     mutating func admits(_ keys: [KeyName], at offset: Int64) -> Bool {
@@ -24,9 +26,10 @@ struct KeyStates {
         if !hasSucceeded || !stale.isEmpty && keys.contains(where: stale.contains) { stale.formUnion(keys) }
     }
 
-    mutating func noteCopy(of key: KeyName, at offset: Int64) {
+    /// The copy may or may not hold a command that ends within `offsets`, so such a command makes the key stale again.
+    mutating func noteCopy(of key: KeyName, between offsets: ClosedRange<Int64>) {
         stale.remove(key)
-        ahead[key] = offset
+        ahead[key] = offsets
     }
 
     /// For a flush, which removes copies, and for a new master, which may lack the writes that they hold.
@@ -35,7 +38,7 @@ struct KeyStates {
         ahead = [:]
     }
 
-    mutating func advance(to offset: Int64) { if !ahead.isEmpty { ahead = ahead.filter { $0.value > offset } } }
+    mutating func advance(to offset: Int64) { if !ahead.isEmpty { ahead = ahead.filter { $0.value.upperBound > offset } } }
 
-    private func isAhead(_ key: KeyName, of offset: Int64) -> Bool { ahead[key].map { $0 >= offset } ?? false }
+    private func isAhead(_ key: KeyName, of offset: Int64) -> Bool { ahead[key].map { $0.upperBound >= offset } ?? false }
 }

@@ -20,9 +20,12 @@ struct LagReport {
     ///   - source: the offset of the source's replication stream.
     ///   - applied: the offset up to which the ring has it.
     ///   - writes: how many have been applied in all.
-    mutating func note(source: Int64, applied: Int64, writes: Int, at now: ContinuousClock.Instant) -> News {
+    ///   - isInDoubt: there may be writes that the stream does not have.
+    mutating func note(source: Int64, applied: Int64, writes: Int, isInDoubt: Bool = false, at now: ContinuousClock.Instant)
+        -> News
+    {
         let wasCaughtUp: Bool = isCaughtUp
-        isCaughtUp = applied >= last?.source ?? source
+        isCaughtUp = !isInDoubt && applied >= last?.source ?? source
         bytes = max(0, source - applied)
         if let last, now > last.time { writesPerSecond = Int(Double(writes - last.writes) / ((now - last.time) / .seconds(1))) }
         (last, sampleCount) = ((source, writes, now), sampleCount + 1)

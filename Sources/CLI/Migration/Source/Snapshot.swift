@@ -19,7 +19,7 @@ struct ScannedSnapshot: Snapshot {
         for (database, _) in counts {
             try source.scan(database) { page throws(BackupError) in
                 for group in try source.groups(of: page, in: database) {
-                    for case let key? in try source.read(group, in: database, withOffset: false).keys {
+                    for case let key? in try source.read(group, in: database) {
                         (done, all) = (done + 1, max(all, done + 1))
                         try take(.key(key), Double(done) / Double(all))
                     }

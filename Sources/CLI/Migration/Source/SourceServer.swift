@@ -11,9 +11,12 @@ final class SourceServer: RedisServer {
 
     let url: SourceURL
     let loop: Loop
-    var name: String { "\(line.address)" }
+    let sentinels: SourceSentinels?
+    /// Replies count towards its `maxmemory`, so large ones would evict keys.
+    let groupBytesMax: Int64 = 1 << 20
+    var address: NodeAddress { line.address }
+    var name: String { "\(address)" }
     private let access: Access
-    private let sentinelAccess: Access
     private var line: ServerLine
     private var selected: Int = 0
     /// False before Redis 7.
@@ -23,46 +26,48 @@ final class SourceServer: RedisServer {
 
     init(_ url: SourceURL, _ options: ImportOptions, on loop: Loop) throws(BackupError) {
         (self.url, self.loop) = (url, loop)
-        do throws(TorcError) {
-            let given: (server: [ClientOptions], sentinels: Access) = try options.access(to: url)
-            (access, sentinelAccess) = (try Access(given.server[given.server.count - 1]), given.sentinels)
-        } catch {
-            throw .refused(error.message)
-        }
-        line = try Self.open(Self.address(in: url, sentinelAccess, on: loop), access, on: loop)
+        let given: (server: [ClientOptions], sentinels: Access)
+        do throws(TorcError) { given = try options.access(to: url) } catch { throw .refused(error.message) }
+        sentinels = url.master.map { SourceSentinels(url.addresses, masterName: $0, given.sentinels, on: loop) }
+        let master: NodeAddress? = try sentinels?.findMaster().master
+        (line, access) = try Self.logIn(at: master ?? url.addresses[0], trying: given.server, on: loop)
         try examine()
     }
 
     /// Finds the master anew.
     func reconnect() throws(BackupError) {
-        line = try Self.open(Self.address(in: url, sentinelAccess, on: loop), access, on: loop)
+        let master: NodeAddress? = try sentinels?.findMaster().master
+        line = try Self.open(master ?? address, access, on: loop)
         selected = 0
         try examine()
     }
 
     /// Another connection to the same server.
-    func openLine() throws(BackupError) -> ServerLine { try Self.open(line.address, access, on: loop) }
+    func openLine() throws(BackupError) -> ServerLine { try Self.open(address, access, on: loop) }
 
     private static func open(_ address: NodeAddress, _ access: Access, on loop: Loop) throws(BackupError) -> ServerLine {
         try ServerLine(to: address, access, patience: patience, speaking: .resp, on: loop)
     }
 
-    private static func address(in url: SourceURL, _ access: Access, on loop: Loop) throws(BackupError) -> NodeAddress {
-        guard let master = url.master else { return url.addresses[0] }
-        var failures: [String] = []
-        for sentinel in url.addresses {
-            do throws(BackupError) {
-                let line: ServerLine = try ServerLine(to: sentinel, access, patience: .seconds(3), speaking: .resp, on: loop)
-                let reply: RedisReply = try line.ask(RedisRequest("SENTINEL GET-MASTER-ADDR-BY-NAME", word(master)))
-                if let host = reply.items.first?.text, let port = reply.items.last?.number.flatMap(UInt16.init(exactly:)) {
-                    return NodeAddress(host: host, port: port)
-                }
-                failures.append("\(sentinel): \(reply.errorText ?? "it does not know that name")")
-            } catch {
-                failures.append(error.message)
-            }
+    /// The error never names the user, since what a URL has in its place may be a password.
+    private static func logIn(at address: NodeAddress, trying logins: [ClientOptions], on loop: Loop) throws(BackupError)
+        -> (ServerLine, Access)
+    {
+        func access(_ login: ClientOptions) throws(BackupError) -> Access {
+            do throws(TorcError) { return try Access(login) } catch { throw .refused(error.message) }
         }
-        throw .unreachable("no Sentinel names the master \(master) (\(failures.joined(separator: "; ")))")
+        let line: ServerLine = try open(address, access(ClientOptions(tls: logins.first?.tls)), on: loop)
+        var logins: [ClientOptions] = logins
+        // A default user without a password accepts any, which would hide a login by name.
+        if logins.count > 1, try line.ask(RedisRequest("PING")).errorText?.hasPrefix("NOAUTH") != true { logins.reverse() }
+        for candidate in try logins.map(access) {
+            guard let request = candidate.login(in: .resp) else { return (line, candidate) }
+            try line.send(request)
+            guard let refusal = try line.readReply().errorText else { return (line, candidate) }
+            // Redis quotes the arguments of a command that it does not know.
+            guard refusal.hasPrefix("WRONGPASS") else { throw .unreachable("\(address) says: \(refusal.prefix { $0 != "," })") }
+        }
+        throw .unreachable("\(address): wrong user or password; write redis://user:password@host, or use -source-password-file")
     }
 
     private func examine() throws(BackupError) {
@@ -77,6 +82,8 @@ final class SourceServer: RedisServer {
         guard fields["loading"] != "1" else { throw .unreachable("\(name) is still loading its data") }
         if fields["master_link_status"] == "down" { warning = "\(name) has lost its master, so it may lack the latest writes" }
         hasExpireTime = try exchange([RedisRequest("PEXPIRETIME", [])], in: 0).first?.errorText == nil
+        // From Redis 7.2 on this keeps the import's reads from changing which keys are evicted.
+        _ = try exchange([RedisRequest("CLIENT NO-TOUCH ON")], in: 0)
     }
 
     func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply] {
@@ -97,31 +104,52 @@ final class SourceServer: RedisServer {
         }.sorted { $0.database < $1.database }
     }
 
-    /// How many bytes its replication stream has had.
-    func offset() throws(BackupError) -> Int64 { try offset(in: ask(RedisRequest("INFO replication"), in: selected)) }
-
-    private func offset(in info: RedisReply) throws(BackupError) -> Int64 {
-        guard let offset = try checked(info).infoFields["master_repl_offset"].flatMap({ Int64($0) }) else {
-            throw .refused("\(name) shows no master_repl_offset in INFO")
-        }
-        return offset
+    func status() throws(BackupError) -> SourceStatus {
+        try Self.status(in: ask(RedisRequest("INFO"), in: selected), of: address)
     }
 
-    /// Reads keys in one transaction.
-    /// - Returns: nil for each key that is not there, and the offset of the replication stream at that moment, if it was asked for.
-    func read(_ keys: [[UInt8]], in database: Int, withOffset: Bool) throws(BackupError) -> (keys: [RDBKey?], offset: Int64) {
-        let reads: [RedisRequest] = keys.flatMap {
+    /// Asks its master or one of the replicas, with the same login.
+    func status(ofPeer peer: NodeAddress) throws(BackupError) -> SourceStatus {
+        let line: ServerLine = try ServerLine(to: peer, access, patience: .seconds(3), speaking: .resp, on: loop)
+        return try Self.status(in: line.ask(RedisRequest("INFO")), of: peer)
+    }
+
+    private static func status(in info: RedisReply, of server: NodeAddress) throws(BackupError) -> SourceStatus {
+        guard let status = SourceStatus(info.infoFields) else {
+            throw .refused("\(server) \(info.errorText.map { "says: \($0)" } ?? "shows no replication ID and offset in INFO")")
+        }
+        return status
+    }
+
+    /// It uses no MULTI, in which a Redis above its `maxmemory` refuses even reads.
+    /// - Returns: nil for each key that is not there.
+    func read(_ keys: [[UInt8]], in database: Int) throws(BackupError) -> [RDBKey?] {
+        try decode(exchange(reads(of: keys), in: database), as: keys, in: database)
+    }
+
+    /// As `read`. Redis runs a short pipeline without other commands in between, so both offsets are mostly the same.
+    func readWithStatus(_ keys: [[UInt8]], in database: Int) throws(BackupError)
+        -> (keys: [RDBKey?], before: SourceStatus, after: SourceStatus)
+    {
+        let info: RedisRequest = RedisRequest("INFO replication")
+        var replies: [RedisReply] = try exchange([info] + reads(of: keys) + [info], in: database)
+        let before: SourceStatus = try Self.status(in: replies.removeFirst(), of: address)
+        let after: SourceStatus = try Self.status(in: replies.removeLast(), of: address)
+        return (try decode(replies, as: keys, in: database), before, after)
+    }
+
+    private func reads(of keys: [[UInt8]]) -> [RedisRequest] {
+        keys.flatMap {
             [RedisRequest("DUMP", $0), RedisRequest(hasExpireTime ? "PEXPIRETIME" : "PTTL", $0), RedisRequest("TIME")]
         }
-        let last: RedisRequest = RedisRequest(withOffset ? "INFO replication" : "PING")
-        let all: [RedisReply] = try exchange([RedisRequest("MULTI")] + reads + [last, RedisRequest("EXEC")], in: database)
-        let replies: [RedisReply] = try all.map(checked).last?.items.map(checked) ?? []
-        guard replies.count == reads.count + 1 else { throw .refused("\(name) did not run a transaction") }
-        let found: [RDBKey?] = try keys.indices.map { index throws(BackupError) in
+    }
+
+    private func decode(_ replies: [RedisReply], as keys: [[UInt8]], in database: Int) throws(BackupError) -> [RDBKey?] {
+        for reply in replies { _ = try checked(reply) }
+        return try keys.indices.map { index throws(BackupError) in
             let expiry: Int64? = expiry(replies[3 * index + 1], at: replies[3 * index + 2])
             return try DumpedKey(keys[index], dump: replies[3 * index], expiry: expiry)?.decoded(in: database)
         }
-        return (found, withOffset ? try offset(in: replies[reads.count]) : 0)
     }
 
     private func expiry(_ reply: RedisReply, at time: RedisReply) -> Int64? {

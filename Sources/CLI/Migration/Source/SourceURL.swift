@@ -2,8 +2,8 @@ import TorcModel
 
 /// Where a running Redis is.
 ///
-///     redis[s]://[[user]:password@]host[:port][/database]
-///     redis[s]+sentinel://[[user]:password@]host[:port][,host[:port]…]/master[/database]
+///     redis[s]://[[[user]:]password@]host[:port][/database]
+///     redis[s]+sentinel://[[[user]:]password@]host[:port][,host[:port]…]/master[/database]
 ///
 /// No message repeats the URL, since it may hold a password.
 struct SourceURL: Equatable {
@@ -21,10 +21,13 @@ struct SourceURL: Equatable {
 
     /// - Returns: nil if the text is not a URL.
     init?(_ text: String) throws(UsageError) {
-        guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else { return nil }
+        guard let colon = text.firstIndex(of: ":") else { return nil }
         let hasSentinels: Bool = text[..<colon].hasSuffix("+sentinel")
         let scheme: Substring = text[..<colon].dropLast(hasSentinels ? "+sentinel".count : 0)
-        guard Self.schemes.contains(scheme) else {
+        let hasSlashes: Bool = text[colon...].hasPrefix("://")
+        // A mistyped URL with a login must not pass for a file, whose name messages repeat.
+        guard hasSlashes || Self.schemes.contains(scheme) && text.contains("@") else { return nil }
+        guard hasSlashes, Self.schemes.contains(scheme) else {
             throw UsageError("a URL begins with redis://, rediss:// or redis+sentinel://")
         }
         usesTLS = scheme == "rediss" || scheme == "valkeys"
@@ -32,6 +35,9 @@ struct SourceURL: Equatable {
         if let end = rest.lastIndex(of: "@") {
             try takeLogin(rest[..<end])
             rest = rest[end...].dropFirst()
+        }
+        guard !rest.contains("?") else {
+            throw UsageError("the URL takes no options after a ?; give a password with -source-password-file")
         }
         for host in rest.prefix(while: { $0 != "/" }).split(separator: ",") {
             let hasPort: Bool = host.contains(":") && !host.hasSuffix("]")

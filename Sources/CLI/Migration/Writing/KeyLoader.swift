@@ -11,6 +11,8 @@ final class KeyLoader {
     static let batchBytesMax: Int = 4 << 20
 
     private(set) var databases: DatabaseMap
+    /// For each database, with `-follow`.
+    var volatileKeys: [Int: VolatileKeys] = [:]
     private let ring: RingServer
     private let options: ImportOptions
     private let report: (String) -> Void
@@ -22,26 +24,37 @@ final class KeyLoader {
     private var skippedKeys: Set<KeyName> = []
     private var skippedCommands: Set<String> = []
     private var libraryNames: Set<[UInt8]> = []
+    private var isStartingOver: Bool = false
 
     init(_ ring: RingServer, _ databases: DatabaseMap, _ options: ImportOptions, report: @escaping (String) -> Void) {
         (self.ring, self.databases, self.options, self.report) = (ring, databases, options, report)
         pace = Pace(bytesPerSecond: options.bytesPerSecond)
     }
 
-    /// Prepares the ring's databases for these. It checks all before it flushes any.
-    func claim(_ sources: [Int]) throws(BackupError) {
-        let targets: [Int] = try sources.map { source throws(BackupError) in try databases.use(source) }.filter(\.isNew).map(
-            \.target)
-        for target in targets where !options.merges {
-            if options.flushes {
-                _ = try ring.ask(RedisRequest("FLUSHDB"), in: target)
-            } else if case let count = try ring.keyCount(in: target), count > 0 {
-                throw .refused(
-                    "database \(target) of the ring is not empty (\(Amount.count(count, "key"))): -flush deletes its keys, -merge keeps them, -map names another"
-                )
-            }
+    /// Throws if `claim` would. It changes nothing.
+    func checkTargets(of sources: [Int]) throws(BackupError) {
+        var planned: DatabaseMap = databases
+        let uses: [(target: Int, isNew: Bool)] = try sources.map { source throws(BackupError) in try planned.use(source) }
+        for (target, isNew) in uses where isNew && !options.merges && !options.flushes {
+            guard case let count = try ring.keyCount(in: target), count > 0 else { continue }
+            throw .refused(
+                "database \(target) of the ring is not empty (\(Amount.count(count, "key"))): -flush deletes its keys, -merge keeps them, -map names another"
+            )
         }
     }
+
+    /// Prepares the ring's databases for these. It checks all before it flushes any.
+    func claim(_ sources: [Int]) throws(BackupError) {
+        try checkTargets(of: sources)
+        if exchange(&isStartingOver, with: false) { try flush { _ in true } }
+        for source in sources {
+            let (target, isNew): (Int, Bool) = try databases.use(source)
+            if isNew, options.flushes { _ = try ring.ask(RedisRequest("FLUSHDB"), in: target) }
+        }
+    }
+
+    /// Has the next `claim` remove all that was imported. So the old keys stay until the new snapshot has passed its checks.
+    func startOver() { isStartingOver = true }
 
     private func target(of database: Int) throws(BackupError) -> Int {
         try claim([database])
@@ -50,6 +63,7 @@ final class KeyLoader {
 
     func flush(where isFlushed: (Int) -> Bool) throws(BackupError) {
         try send()
+        volatileKeys = volatileKeys.filter { !isFlushed($0.key) }
         for (target, source) in databases.used where isFlushed(source) { _ = try ring.ask(RedisRequest("FLUSHDB"), in: target) }
     }
 
@@ -57,6 +71,7 @@ final class KeyLoader {
 
     /// - Parameter key: nil removes it.
     func replace(_ name: KeyName, with key: RDBKey?) throws(BackupError) {
+        if options.follows { volatileKeys[name.database, default: VolatileKeys()].noteCopy(of: name.bytes, key) }
         let wasSkipped: Bool = !skippedKeys.isEmpty && skippedKeys.remove(name) != nil
         if let obstacle = key?.obstacle {
             guard options.skipsUnsupported else {
@@ -95,7 +110,12 @@ final class KeyLoader {
         if batch.count >= Self.batchCountMax || batchBytes >= bytesAtOnce { try send() }
     }
 
-    /// With a low rate the batches are small, so the loop runs often.
+    /// Waits in the loop, which goes on reading the replication stream.
+    private func throttle(_ bytes: Int) {
+        if case let delay = pace.delay(for: bytes), delay >= .milliseconds(1) { ring.loop.run(atMost: delay) }
+    }
+
+    /// With a low rate the batches are small, so the load is even.
     private var bytesAtOnce: Int {
         options.bytesPerSecond > 0 ? min(Self.batchBytesMax, options.bytesPerSecond / 10) : Self.batchBytesMax
     }
@@ -104,7 +124,7 @@ final class KeyLoader {
     func send() throws(BackupError) {
         let items: [(key: KeyName, request: RedisRequest)] = exchange(&batch, with: [])
         guard let database = items.first?.key.database else { return }
-        pace.pass(exchange(&batchBytes, with: 0))
+        throttle(exchange(&batchBytes, with: 0))
         for (item, reply) in zip(items, try ring.exchange(items.map(\.request), in: target(of: database))) {
             try check(reply, for: item.key)
         }
@@ -120,7 +140,7 @@ final class KeyLoader {
         let target: Int = try target(of: name.database)
         var (pieces, bytes, hasFailed): ([RedisRequest], Int, Bool) = ([], 0, false)
         func sendPieces() throws(BackupError) {
-            pace.pass(exchange(&bytes, with: 0))
+            throttle(exchange(&bytes, with: 0))
             let replies: [RedisReply] = try ring.attempt(exchange(&pieces, with: []), in: target)
             hasFailed = hasFailed || replies.contains(where: \.isPassingError)
             for reply in replies where !hasFailed { try check(reply, for: name) }
