@@ -107,7 +107,7 @@ class Disconnects(unittest.TestCase):
         self.check(lambda: self.connect(ring().nodes[0]), {'JSON': lines, 'HTTP': posts})
 
     def test_commands_that_wait_in_the_kernel_behind_unread_replies_run(self):
-        small = self.enterContext(contextlib.closing(Ring(settings.binaries, 1, '-replicas', '1', '-output-buffer', '64MiB')))
+        small = self.enterContext(contextlib.closing(Ring(settings.binaries, 1, '-replicas', '1', '-output-buffer', '128MiB')))
         node = small.nodes[0]
         node.ask('SET', 'large', bytes(200_000))
         link = self.connect(node)
