@@ -20,7 +20,8 @@ enum NodeCommand {
                 .value(
                     "memory", "SIZE", \.memoryBytes, .bytes,
                     "what the entries may take of memory; beyond, those not used lately are on disk only, and with -storage "
-                        + "memory no more data is taken; 0: three quarters of the machine's"),
+                        + "memory no more data is taken; 0: three quarters of the machine's. 1GiB is 2^30 bytes; "
+                        + "1gb is 10^9 here, but 2^30 in maxmemory"),
                 .value(
                     "replicas", "N", \.replicas, .integer(in: 1...7), "copies of each key in a new ring; torc REPLICAS changes it"
                 ),

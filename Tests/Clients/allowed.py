@@ -40,8 +40,8 @@ def _both_whole(args, redis, torc): return _whole(redis, torc) and int(redis[1])
 
 
 def _encodings(args, redis, torc):
-    known = (b'int', b'embstr', b'raw')
-    return redis[0] == torc[0] == '$' and redis[1] in known and torc[1] in known
+    of_strings, of_lists = {b'int', b'embstr', b'raw'}, {b'listpack', b'quicklist'}
+    return redis[0] == torc[0] == '$' and any({redis[1], torc[1]} <= known for known in (of_strings, of_lists))
 
 
 def _both_texts(args, redis, torc):

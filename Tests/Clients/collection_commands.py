@@ -13,7 +13,7 @@ TYPES = {
         HGET|HEXISTS|HSTRLEN key member; HLEN|HGETALL|HKEYS|HVALS key; HINCRBY key member whole; HINCRBYFLOAT key member real;
         HRANDFIELD key; HRANDFIELD key count WITHVALUES?; HSCAN key scan"""),
     'list': _patterns("""LPUSH|RPUSH|LPUSH|RPUSH|LPUSHX|RPUSHX key members; LPOP|RPOP key count?; LLEN key; LINDEX key index;
-        LRANGE key index index; LTRIM key most; LSET key index element; LINSERT key BEFORE|AFTER member element;
+        LRANGE key index index; LTRIM key most; LSET key position element; LINSERT key BEFORE|AFTER member element;
         LREM key index member; LPOS key member positions; LMOVE key key LEFT|RIGHT LEFT|RIGHT; RPOPLPUSH key key;
         LMPOP counted LEFT|RIGHT popped"""),
     'set': _patterns("""SADD|SADD|SADD|SADD|SREM|SMISMEMBER key members; SISMEMBER key member; SCARD|SMEMBERS key;
@@ -40,8 +40,8 @@ ON_ANY_KEY = _patterns("""DEL|UNLINK|TYPE|TTL|PERSIST|GET|GETDEL|GETEX|STRLEN|IN
 FILLING = {'hash': 'HSET key fields', 'list': 'RPUSH key members', 'set': 'SADD key members', 'zset': 'ZADD key scored',
            'names': 'ZADD key scored'}
 # With a word more or less these would draw, or end a scan early.
-# Redis 7.0 counts the arguments of ZRANK and ZREVRANK without WITHSCORE; later_commands.py has their wrong forms.
-NEVER_BENT = ('ZRANK', 'ZREVRANK', 'SPOP', 'HSCAN', 'SSCAN', 'ZSCAN', 'HRANDFIELD', 'SRANDMEMBER', 'ZRANDMEMBER')
+# LSET could get an element as its index: see `position`.
+NEVER_BENT = ('LSET', 'SPOP', 'HSCAN', 'SSCAN', 'ZSCAN', 'HRANDFIELD', 'SRANDMEMBER', 'ZRANDMEMBER')
 
 
 class Words:
@@ -97,6 +97,11 @@ class Words:
         return self.one([b'-', b'+']) if self.chance(0.3) else self.one([b'(', b'[']) + self.member()
 
     def index(self): return self.pool.index() if self.chance(0.6) else self.number(-self.size, self.size)
+
+    def position(self):
+        """LSET in Redis 7.2 cuts its index to 32 bits."""
+        return next(index for index in iter(self.index, None) if len(index) < 10)
+
     def most(self): return self.fill(['index', 'index']) if self.chance(0.3) else [self.number(0, 2), self.number(-3, -1)]
 
     def count(self):

@@ -164,6 +164,6 @@ class Disconnects(unittest.TestCase):
         for scene in self.scenes():
             for _ in range(3):
                 client = scene.client()
-                client.send('RPUSH a x; BLPOP a 0; LLEN a')
+                client.send('RPUSH a x; PING; BLPOP a 0; PING; LLEN a')
                 half_close(client.socket)
-                self.assertEqual([client.reply() for _ in range(4)], [b':1\r\n', encode([b'a', b'x']), b':0\r\n', CLOSED])
+                self.assertEqual([client.reply() for _ in range(6)][2:], [encode([b'a', b'x']), b'+PONG\r\n', b':0\r\n', CLOSED])

@@ -29,6 +29,8 @@ IDLE_WRITES = {
     'SADD k a; SADD other a': 'SADD k a|SREM k x|SPOP k 0|SMOVE k k a|SMOVE k other x|SMOVE other k a|SUNIONSTORE k k',
     'ZADD k 1 a': '''ZADD k 1 a|ZADD k NX 2 a|ZADD k GT 0 a|ZINCRBY k 0 a|ZREM k x|ZPOPMIN k 0|ZREMRANGEBYSCORE k 5 6
         |ZREMRANGEBYRANK k 5 6|ZREMRANGEBYLEX k [x [y|ZUNIONSTORE k 1 k|ZRANGESTORE k k 0 -1''',
+    'SADD k a': 'SADD k' + ' a' * 200,
+    'ZADD k 2 a': 'ZADD k' + ' 2 a' * 200,
     'GEOADD k 1 1 a': 'GEOADD k 1 1 a',
     'PFADD k a; PFCOUNT k': 'PFADD k a|PFADD k|PFCOUNT k|PFMERGE k|PFMERGE k k',
     STREAM: '''XDEL k 9-9|XTRIM k MAXLEN 9|XSETID k 9-9|XGROUP CREATE k h $|XGROUP CREATE k h $ MKSTREAM|XGROUP SETID k g 0
@@ -103,14 +105,30 @@ class AsRedis(unittest.TestCase):
                     *zip(words, map(str, tree(client.ask(b'EVAL', script, b'0', *words))[1]))}
         self.compare(play)
 
-    def test_encodings_of_lists_and_sets(self):
+    def test_encodings_of_collections(self):
         fillings = ['RPUSH k a', 'RPUSH k' + ' element' * 500, 'RPUSH k' + ' element' * 2_000, 'RPUSH k ' + 'x' * 9_000, 'SADD k 1',
                     'SADD k a', 'SADD k ' + 'x' * 65, *('SADD k' + ''.join(f' m{at}' for at in range(count)) for count in (128, 129))]
+        fillings += ['SADD k' + ' a' * 129, 'SADD k' + ' 1' * 129, 'SADD k' + ' 1' * 513, 'ZADD k' + ' 1 a' * 129, 'HSET k' + ' f v' * 513]
         self.compare(lambda scene: [scene.run(f'{filling}; OBJECT ENCODING k; DEL k') for filling in fillings])
 
     def test_client_flags(self):
         steps = ('CLIENT NO-TOUCH ON', 'CLIENT NO-EVICT ON', 'CLIENT NO-TOUCH OFF', 'CLIENT NO-TOUCH ON; RESET')
         self.compare(lambda scene: [re.findall(rb'flags=\w+', scene.run(f'{step}; CLIENT INFO')[-1]) for step in steps])
+
+    def test_denials_name_the_user_and_are_counted(self):
+        def counts(client): return [int(count) for count in re.findall(rb'acl_access_denied_\w+:(\d+)', client.run('INFO stats')[0])]
+
+        def play(scene):
+            scene.callback(scene.run, 'ACL DELUSER limited')
+            scene.run('ACL SETUSER limited on nopass ~k +@all -incr')
+            lines = ['AUTH limited x', 'AUTH nobody x']
+            lines += [form for denied in ('INCR k', 'GET other', 'PUBLISH news x') for form in (denied, calling(denied))]
+            said = []
+            for client in [scene.client() for _ in range(3)]:
+                before = counts(client)
+                said += [client.run(line) for line in lines] + [new - old for old, new in zip(before, counts(client))]
+            return said
+        self.compare(play)
 
     def test_memory_stats_has_the_same_fields(self):
         def play(scene):

@@ -77,8 +77,8 @@ class Rules(unittest.TestCase):
             commands = [self.command(RUN + ONLY_DRY) for _ in range(25)]
             verdicts = self.same(self.admins, [['acl', 'dryrun', 'u', *words] for words in commands], rules)
             line = next(line for line in texts(tree(self.admins[0].ask(b'ACL', b'LIST'))) if line.startswith('user u '))
-            again = [['acl', 'setuser', 'copy', 'reset', *line.split()[2:]]] + [['acl', 'dryrun', 'copy', *words] for words in commands]
-            self.assertEqual(replies(self.admins[0], again), [b'+OK\r\n', *verdicts], line)
+            again = [['acl', 'setuser', 'c', 'reset', *line.split()[2:]]] + [['acl', 'dryrun', 'c', *words] for words in commands]
+            self.assertEqual([reply.replace(b'User c ', b'User u ') for reply in replies(self.admins[0], again)], [b'+OK\r\n', *verdicts], line)
 
     def test_commands_in_pipelines_transactions_and_scripts(self):
         users, denied = self.links(), 0

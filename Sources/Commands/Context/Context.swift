@@ -170,6 +170,14 @@ package final class Context {
         attempt == .first ? waiters?(Wait.Line(name: Array(key.name), purpose: purpose)) ?? 0 : 0
     }
 
+    /// Makes changes that neither abort a WATCH nor invalidate a client's cache.
+    @inline(__always)
+    func quietly(_ change: () throws(RedisFault) -> Void) throws(RedisFault) {
+        draft.beginQuietChanges()
+        defer { draft.endQuietChanges() }
+        try change()
+    }
+
     /// A copy of its words.
     package var command: RESPCommand { RESPCommand(count: count) { words[$0] } }
 }

@@ -86,6 +86,12 @@ struct Hash {
         if length > Members.shortBytesMax, !head.isLarge { try makeLarge() }
     }
 
+    /// As `SortedSet.prepare`.
+    @inline(__always)
+    func prepare(forCount count: Int) throws(RedisFault) {
+        if count > Self.smallCountMax, !head.isLarge { try makeLarge() }
+    }
+
     private func makeLarge() throws(RedisFault) {
         try fields.reorder(to: .hashed)
         head.setLarge()

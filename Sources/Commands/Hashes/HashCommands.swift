@@ -27,6 +27,7 @@ enum HashCommands {
     private static func set(_ context: Context, named name: StaticString) throws(RedisFault) -> Int {
         guard context.count % 2 == 0 else { throw .arity("\(name)") }
         let hash = try Hash(orNewAt: context.key(1), in: context)
+        try hash.prepare(forCount: context.count / 2 - 1)
         for index in 2..<context.count { try hash.prepare(forLength: context[index].count) }
         var added = 0
         for index in stride(from: 2, to: context.count, by: 2) {

@@ -40,13 +40,25 @@ struct MemberSet {
         let place = try members.find(key: key)
         guard !place.isFound else { return false }
         if members.order != .hashed, case let order = try order(with: member), order != members.order {
-            try members.reorder(to: order)
-            head.editFields()[0] = order.rawValue
-            head.setLarge()
+            try reorder(to: order)
             return try add(member)
         }
         try tree.insert(key, .empty, at: place)
         return true
+    }
+
+    /// As `SortedSet.prepare`.
+    @inline(__always)
+    func prepare(forCount count: Int, startingWith first: Bytes) throws(RedisFault) {
+        guard count > Self.insertedCountMax, members.order != .hashed else { return }
+        if members.order == .numeric, count <= Self.numericCountMax, try self.count > 0 || first.integer != nil { return }
+        try head.context.quietly { () throws(RedisFault) in try reorder(to: .hashed) }
+    }
+
+    private func reorder(to order: Members.Order) throws(RedisFault) {
+        try members.reorder(to: order)
+        head.editFields()[0] = order.rawValue
+        head.setLarge()
     }
 
     private func order(with member: Bytes) throws(RedisFault) -> Members.Order {

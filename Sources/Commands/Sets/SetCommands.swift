@@ -23,6 +23,7 @@ enum SetCommands {
 
     private static func add(_ context: Context) throws(RedisFault) {
         let set = try MemberSet(orNewAt: context.key(1), in: context)
+        try set.prepare(forCount: context.count - 2, startingWith: context[2])
         var added = 0
         for index in 2..<context.count where try set.add(context[index]) { added += 1 }
         if added > 0 { set.head.note(.sadd) }

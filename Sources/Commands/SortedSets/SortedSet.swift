@@ -119,6 +119,12 @@ struct SortedSet: Poppable {
         try byScore.insert(key, score == 0 && head.isLarge ? value(score) : .empty, at: byScore.find(key), borrowing: overflow)
     }
 
+    /// Redis picks the large encoding by the number of members that a command names, even if none of them is new.
+    @inline(__always)
+    func prepare(forCount count: Int) throws(RedisFault) {
+        if count > Self.smallCountMax, !head.isLarge { try head.context.quietly(makeLarge) }
+    }
+
     func makeLarge() throws(RedisFault) {
         for (member, score) in try elements(in: 0..<count) { try byMember.tree.set(byMember.key(for: member), value(score)) }
         head.setLarge()

@@ -55,6 +55,7 @@ extension SortedSetCommands {
         var (added, changed, last) = (0, 0, Double?.none)
         if entry.isThere || !options.onlyOld {
             let set = try SortedSet(at: entry, in: context) ?? SortedSet(newAt: entry, in: context)
+            try set.prepare(forCount: count)
             for pair in 0..<count {
                 let found = try set.find(context[options.first + 2 * pair + 1])
                 last = try options.score(scores[pair], over: found.score)

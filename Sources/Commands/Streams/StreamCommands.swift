@@ -17,11 +17,7 @@ enum StreamCommands {
 
     /// For commands that leave the messages alone. In Redis they neither abort a WATCH nor invalidate a client's cache.
     private static func quiet(_ handler: @escaping Handler) -> Handler {
-        { c throws(RedisFault) in
-            c.draft.beginQuietChanges()
-            defer { c.draft.endQuietChanges() }
-            try handler(c)
-        }
+        { c throws(RedisFault) in try c.quietly { () throws(RedisFault) in try handler(c) } }
     }
 
     /// What XADD is told of the id.

@@ -153,8 +153,8 @@ package final class CrossSlotRun {
             return batch.run(items)
         }
         guard procedure.expectations.allSatisfy({ Self.isFetchable($0.key) }) else { return .refused(.otherSlot) }
-        // For a stream, `isWatchBroken` decides.
-        let unmet: WriteAnswer? = batch.unmet(procedure.expectations) { view.draft.outdatedStreamVersion(of: $0) != nil }
+        // For a collection, `isWatchBroken` decides.
+        let unmet: WriteAnswer? = batch.unmet(procedure.expectations) { view.draft.outdatedVersion(of: $0) != nil }
         if let answer = unmet ?? (fetched.isWatchBroken ? .aborted(at: 0, .conflict(.nothing)) : nil) { return answer }
         do { return .written(.reply(try runner.run(procedure, on: view))) } catch { return .refused(error) }
     }

@@ -63,7 +63,7 @@ extension Draft {
 
     // MARK: Quiet changes
 
-    /// Until `endQuietChanges`, changes do not count for WATCH and client-side caching. Only streams may change so.
+    /// Until `endQuietChanges`, changes do not count for WATCH and client-side caching. Only collections may change so.
     package func beginQuietChanges() { (isQuiet, mayHaveQuietChanges) = (true, true) }
 
     package func endQuietChanges() { isQuiet = false }
@@ -73,10 +73,10 @@ extension Draft {
         forEachChanged { if $0.cell.pointee.state.isQuiet, $0.kind == .collection { body($0.name, $0.cell.pointee.version) } }
     }
 
-    /// The version at which a stream was watched, if it has a later one now. Only its leader knows whether that aborts the WATCH.
-    package func outdatedStreamVersion(of watch: KeyedWrite) -> Version? {
+    /// The version at which a collection was watched, if it has a later one now. Its leader knows if the writes were quiet.
+    package func outdatedVersion(of watch: KeyedWrite) -> Version? {
         guard case .version(let watched) = watch.write.condition, case let entry = entry(watch.key) else { return nil }
-        return entry.cell.pointee.version > watched && entry.head?.kind == .stream ? watched : nil
+        return entry.cell.pointee.version > watched && entry.kind == .collection ? watched : nil
     }
 
     // MARK: Taking back

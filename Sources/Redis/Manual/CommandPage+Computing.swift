@@ -37,7 +37,7 @@ extension CommandPage {
         [
             Self(
                 "lcs", -3, "7.0.0", flags: "readonly", keys: [.all("RO access", last: 1)], cost: "O(N M)",
-                takes: "key1:key key2:key [LEN] [IDX] [MINMATCHLEN min-match-len:integer] [WITHMATCHLEN]",
+                takes: "key1:key key2:key#0 [LEN] [IDX] [MINMATCHLEN min-match-len:integer] [WITHMATCHLEN]",
                 "The longest subsequence that two values share.")
         ])
 
@@ -49,7 +49,7 @@ extension CommandPage {
                 keys: [.one("RO access"), .patterns("RO access"), .storedBySort("OW update")], cost: "O(N log N)",
                 takes: """
                     key [BY by-pattern:pattern#1] [LIMIT limit(offset:integer count:integer)] [GET get-pattern:pattern#1...!] \
-                    [order(ASC|DESC)] [sorting=ALPHA] [STORE destination:key]
+                    [order(ASC|DESC)] [sorting=ALPHA] [STORE destination:key#2]
                     """, "The elements of a list, set or sorted set in order."),
             Self(
                 "sort_ro", -2, "7.0.0", flags: "readonly movablekeys", categories: "set sortedset list dangerous",

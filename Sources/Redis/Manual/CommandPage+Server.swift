@@ -169,7 +169,7 @@ extension CommandPage {
                         "To which nodes this one is connected."),
                     .init("myid", 2, "3.0.0", flags: "stale", "What this node is called in the cluster."),
                     .init(
-                        "myshardid", 2, "7.2.0", flags: "loading stale", tips: "nondeterministic_output",
+                        "myshardid", 2, "7.2.0", flags: "stale", tips: "nondeterministic_output",
                         "The id of this node's shard, which is the node's id."),
                     .init(
                         "nodes", 2, "3.0.0", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",

@@ -26,7 +26,10 @@ extension CommandPage {
                     .init(
                         "log", -2, "6.0.0", flags: ofAdministrators, cost: "O(N)", takes: "[operation(count:integer|RESET)]",
                         "What this node has denied lately."),
-                    .init("save", 2, "6.0.0", flags: ofAdministrators, "Does nothing: every change is kept already."),
+                    .init(
+                        "save", 2, "6.0.0", flags: ofAdministrators,
+                        tips: "request_policy:all_nodes response_policy:all_succeeded",
+                        "Does nothing: every change is kept already."),
                     .init(
                         "setuser", -3, "6.0.0", flags: ofAdministrators,
                         tips: "request_policy:all_nodes response_policy:all_succeeded", cost: "O(N)", takes: "username [rule...]",

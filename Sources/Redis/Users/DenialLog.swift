@@ -26,6 +26,8 @@ package struct DenialLog {
     package var length = 128
     private var items: [Item] = []
     private var nextID: Int64 = 0
+    /// For INFO. As in Redis, nothing resets them.
+    package private(set) var counts: [Denial.Reason: UInt64] = [:]
 
     package init() {}
 
@@ -36,6 +38,7 @@ package struct DenialLog {
     package mutating func add(
         _ denial: Denial, in context: Context, user: [UInt8], client: String, at time: UInt64, wallTime: UInt64
     ) {
+        counts[denial.reason, default: 0] += 1
         var item: Item = Item(
             denial: denial, context: context, user: Array(user.prefix(User.nameBytesMax)), client: client, time: time,
             id: nextID, created: wallTime, updated: wallTime)

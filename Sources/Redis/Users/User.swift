@@ -15,7 +15,7 @@ package struct User: Sendable {
     package private(set) var needsPassword = true
     package private(set) var passwords: [PasswordHash] = []
     /// A flag of Redis that means nothing here, and is shown as it was set.
-    private var sanitizesPayload: Bool?
+    private var sanitizesPayload: Bool = true
     /// The first selector is that of the rules outside of parentheses.
     private(set) var rules: Rights
 
@@ -78,7 +78,7 @@ package struct User: Sendable {
         if rule.means("clearselectors") { return selectors = [selectors[0]] }
         if rule.means("reset") {
             (self, selectors) = (User(name), [RuleSelector()])
-            return sanitizesPayload = true
+            return
         }
         switch rule.first.map(Unicode.Scalar.init) {
         case ">", "#":
@@ -124,7 +124,7 @@ package struct User: Sendable {
     // MARK: As he is shown and kept
 
     var flags: [String] {
-        let payload = sanitizesPayload.map { [$0 ? "sanitize-payload" : "skip-sanitize-payload"] } ?? []
+        let payload: [String] = [sanitizesPayload ? "sanitize-payload" : "skip-sanitize-payload"]
         return [isOn ? "on" : "off"] + (needsPassword ? [] : ["nopass"]) + payload
     }
 

@@ -1,8 +1,8 @@
 import CTorcXXHash
 import TorcModel
 
-/// The latest writes to each stream that changed only its consumer groups. They give the key a new version, but must neither abort
-/// a WATCH nor invalidate a client's cache. The leader keeps them in memory.
+/// The latest writes that changed only a stream's consumer groups or a collection's encoding. They give the key a new version, but
+/// must neither abort a WATCH nor invalidate a client's cache. The leader keeps them in memory.
 ///
 /// Invariant: it errs only by forgetting, and a forgotten write counts as a change.
 struct QuietWrites {

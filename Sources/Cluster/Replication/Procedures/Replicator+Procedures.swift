@@ -91,7 +91,7 @@ extension Replicator {
 
     private func unmetExpectation(of procedure: Procedure, _ replica: Replica) -> WriteAnswer? {
         func hasOnlyQuietWrites(_ watch: KeyedWrite) -> Bool {
-            view.draft.outdatedStreamVersion(of: watch).map { !wasThere(watch.key, since: $0, in: replica) } ?? false
+            view.draft.outdatedVersion(of: watch).map { !wasThere(watch.key, since: $0, in: replica) } ?? false
         }
         if let answer = view.batch.unmet(procedure.expectations, isExcused: hasOnlyQuietWrites) { return answer }
         for (index, (item, since)) in zip(procedure.expectations, procedure.watchedAt).enumerated()

@@ -3,7 +3,7 @@ import TorcModel
 import TorcRedis
 import TorcUV
 
-/// INFO: the sections and names of Redis 7.0, which boards and exporters read, and what a node of a ring has to say. All of
+/// INFO: the sections and names of Redis 7.2, which boards and exporters read, and what a node of a ring has to say. All of
 /// it is about this node, but for the counts of clients and keys and the fields of the section Torc that begin with `ring_`.
 /// What Torc has not is shown as Redis shows none.
 extension RedisNode {
@@ -53,6 +53,7 @@ extension RedisNode {
             ("uptime_in_seconds", "\(uptime)"), ("uptime_in_days", "\(uptime / 86_400)"), ("hz", "20"),
             ("configured_hz", "20"), ("lru_clock", "\(time / 1_000 & 0xFF_FFFF)"), ("executable", Process.path),
             ("config_file", ""), ("io_threads_active", "0"),
+            ("listener0", "name=tcp,bind=\(parameter("bind") ?? "*"),port=\(parameter("port") ?? "0")"),
         ]
     }
 
@@ -72,7 +73,8 @@ extension RedisNode {
             ("client_recent_max_input_buffer", "\(conversations.map(\.pendingBytes).max() ?? 0)"),
             ("client_recent_max_output_buffer", "\(conversations.map(\.answerBytes).max() ?? 0)"),
             ("blocked_clients", "\(all.sum(1))"), ("tracking_clients", "\(tracking.trackers.count)"),
-            ("clients_in_timeout_table", "0"), ("pubsub_clients", "\(all.sum(2))"),
+            ("clients_in_timeout_table", "0"), ("total_blocking_keys", "0"), ("total_blocking_keys_on_nokey", "0"),
+            ("pubsub_clients", "\(all.sum(2))"),
             ("clients_connected_here", "\(own[0])"), ("clients_blocked_here", "\(own[1])"),
             ("clients_subscribed_here", "\(own[2])"),
         ]

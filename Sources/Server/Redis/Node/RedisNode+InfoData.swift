@@ -80,7 +80,8 @@ extension RedisNode {
             "current_eviction_exceeded_time", "latest_fork_usec",
             "total_forks", "migrate_cached_sockets", "slave_expires_tracked_keys", "active_defrag_hits",
             "active_defrag_misses", "active_defrag_key_hits", "active_defrag_key_misses", "total_active_defrag_time",
-            "current_active_defrag_time", "unexpected_error_replies",
+            "current_active_defrag_time", "unexpected_error_replies", "eventloop_cycles", "eventloop_duration_sum",
+            "eventloop_duration_cmd_sum", "instantaneous_eventloop_cycles_per_sec", "instantaneous_eventloop_duration_usec",
         ]
         return [
             ("total_connections_received", "\(connections)"), ("total_commands_processed", "\(counters.total)"),
@@ -92,7 +93,14 @@ extension RedisNode {
             ("tracking_total_keys", "\(tracking.keys.count)"), ("tracking_total_items", "\(tracking.keys.itemCount)"),
             ("tracking_total_prefixes", "\(tracking.broadcasts.count)"),
             ("total_error_replies", "\(counters.errors.total)"),
-        ] + trafficFields + crossSlotFields + none(missing)
+        ] + trafficFields + crossSlotFields + denialFields + none(missing)
+    }
+
+    private var denialFields: [(String, String)] {
+        let reasons: [(String, Denial.Reason)] = [
+            ("auth", .wrongPassword), ("cmd", .command), ("key", .key), ("channel", .channel),
+        ]
+        return reasons.map { ("acl_access_denied_\($0)", "\(clients?.access.log.counts[$1] ?? 0)") }
     }
 
     private var crossSlotFields: [(String, String)] {
