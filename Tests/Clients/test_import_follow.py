@@ -126,6 +126,15 @@ class Ending(Case):
         follower.await_state('done')
         self.assert_same(replica)
 
+    def test_an_application_that_only_deletes_is_still_writing(self):
+        source, fields = self.source(), iter(range(0, 10_000, 2))
+        source.ask('HSET', 'jobs', *range(10_000))
+        follower = self.follow(url(source))
+        self.await_write(source, self.node)
+        follower.process.send_signal(signal.SIGINT)
+        until(lambda: source.ask('HDEL', 'jobs', next(fields)) and follower.process.poll() is not None, 60, 'it ends')
+        self.assertEqual(follower.process.returncode, 1)
+
     def end_in_doubt(self, follower, words):
         follower.process.send_signal(signal.SIGINT)
         while words not in follower.await_state('behind').get('reason', ''): pass
