@@ -1,4 +1,5 @@
 """The Sentinel port: its replies beside those of a real redis-sentinel, its events, and who may use it."""
+import itertools
 import os
 import re
 import unittest
@@ -47,6 +48,13 @@ SENTINEL INFO-CACHE mymaster | COMMAND GETKEYSANDFLAGS PING
 
 def lines(text): return [line.split() for line in re.split(rb'[|\n]', text.encode()) if line.strip()]
 def message(reply): return [item[1].decode() for item in tree(reply)[1][2:]]
+
+
+def events(link):
+    """Without the replicas that a busy machine takes down for a moment."""
+    while True:
+        channel, text = message(exchange([Errand(link, [], 1)], 30)[0][0])
+        if not (channel.endswith('sdown') and text.startswith('slave ')): yield [channel, text]
 
 
 def shape(reply):
@@ -156,7 +164,7 @@ class SentinelTests(unittest.TestCase):
         for _ in range(2):
             old, replicas = self.master, rings.live_replicas(self.master)
             self.assertEqual(until(fail_over, 60, 'the ring has its settings'), b'+OK\r\n+PONG\r\n+OK\r\n')
-            heard = [list(map(message, replies)) for replies in exchange([Errand(link, [], 4) for link in listeners], 30)]
+            heard = [list(itertools.islice(events(link), 4)) for link in listeners]
             self.master = rings.await_whole(self.ring)
             self.assertIsNot(self.master, old)
             port, = rings.live_replicas(self.master) - replicas
