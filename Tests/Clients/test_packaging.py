@@ -122,7 +122,7 @@ class InitTests(unittest.TestCase):
         manager.settimeout(60)
         node = Server(port)
         node.launch([os.path.join(settings.binaries, 'torc-node'), '-config', 'torc.toml', '-id', name, '-transfer-rate', '0',
-                     '-addr', f'{machine.name}:{port}', '-sentinel-addr', f'{HOST}:0'], place,
+                     '-storage', 'memory', '-addr', f'{machine.name}:{port}', '-sentinel-addr', f'{HOST}:0'], place,
                     {'NOTIFY_SOCKET': str(place / 'notify'), 'TORC_READONLY_PORT': 'auto'})
         self.addCleanup(node.end)
         self.assertEqual(manager.recv(100), b'READY=1')
@@ -137,6 +137,7 @@ class InitTests(unittest.TestCase):
         self.assertEqual(self.torc(*login, 'status', '-wait', 'settled', '-nodes', 3)[0], 0)
         self.assertEqual(self.torc(*login, 'mset', 'a', 1, 'b', 2)[0], 0)
         self.assertEqual(self.torc(*server, 'get', 'a')[0], 2)
+        self.assertIn('cluster support disabled', self.torc(*login, 'cluster', 'slots')[2])
         login[1] = f'127.0.0.2:{ports[3]}'
         self.assertEqual(self.torc('init', '-add', login[1], '-out', out)[0], 0)
         self.assertEqual({path.stat().st_mode & 0o077 for path in [out, *out.rglob('*')]}, {0})
@@ -166,7 +167,7 @@ class InitTests(unittest.TestCase):
         for words in ['a'], ['e', '-zone', 'rack2']: self.assertEqual(self.torc(*add, *words, '-ca-key', key)[0], 0)
         self.assertIn('-zone', self.torc(*add, 'f', '-ca-key', key)[2])
         self.assertLessEqual(before.items(), contents().items())
-        expected = tomllib.loads(first.read_text()) | {'id': 'node5'}
+        expected = tomllib.loads(first.read_text()) | {'id': 'node5', 'readonly-port': 26479, 'cluster-commands': 'no'}
         del expected['advertise']
         expected['nodes'] += [{'id': 'node4', 'address': 'a:8081'}, {'id': 'node5', 'address': 'e:8081', 'zone': 'rack2'}]
         self.assertEqual(tomllib.loads((out / 'e' / 'torc.toml').read_text()), expected)

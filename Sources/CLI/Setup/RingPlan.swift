@@ -22,7 +22,9 @@ struct RingPlan {
 
     init(layout: DatabaseLayout, masterName: String) {
         settings = [
-            "db0 = \"\(layout)\"", "sentinel-name = [\"\(masterName)\"]", "", "secret-file = \"/etc/torc/ring.secret\"",
+            "db0 = \"\(layout)\"", "sentinel-name = [\"\(masterName)\"]",
+            "cluster-commands = \"no\"    # so that no client takes the ring for a Redis Cluster", "",
+            "secret-file = \"/etc/torc/ring.secret\"",
             "password-file = \"/etc/torc/password\"", "tls-cert = \"/etc/torc/node.crt\"", "tls-key = \"/etc/torc/node.key\"",
             "# tls-only = true    # refuses clients without TLS; they verify the nodes with ca.crt",
         ]
@@ -109,7 +111,10 @@ struct RingPlan {
     }
 
     private static func sentinelPorts(on host: String, rank: Int) -> [String] {
-        ["sentinel-addr = \"\(NodeAddress(host: host, port: UInt16(clamping: 26_379 + rank)))\""]
+        [
+            "sentinel-addr = \"\(NodeAddress(host: host, port: UInt16(clamping: 26_379 + rank)))\"",
+            "readonly-port = \(26_479 + rank)",
+        ]
     }
 
     /// For torc-backup.service.
