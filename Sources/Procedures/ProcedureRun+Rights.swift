@@ -9,7 +9,7 @@ extension ProcedureRun {
 
     @inline(never)
     func check(_ words: Words, by rights: Rights) throws(RedisFault) {
-        guard let denial = rights.denial(of: RESPCommand(words)) else { return }
+        guard let denial = rights.denial(of: RESPCommand(words), in: database) else { return }
         if denials.count < Self.denialsMax { denials.append(denial) }
         throw denial.faultInScript
     }
@@ -18,6 +18,6 @@ extension ProcedureRun {
     func allows(_ words: Words) -> Bool? {
         guard !words.isEmpty, words.reduce(0, { $0 + $1.count }) <= Limits.procedureBytesMax else { return nil }
         let command = RESPCommand(words)
-        return CommandTable.find(command)?.place(of: command).map { rights?.denial(of: command, at: $0) == nil }
+        return CommandTable.find(command)?.place(of: command).map { rights?.denial(of: command, at: $0, in: database) == nil }
     }
 }

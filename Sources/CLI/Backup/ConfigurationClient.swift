@@ -25,9 +25,12 @@ struct ConfigurationClient {
     }
 
     /// Stops at the first error: a later user may be `default off`, which relies on an earlier one to administer the ring.
-    func set(_ users: [SavedUser]) throws(BackupError) {
+    func set(_ users: [SavedUser], over existing: [SavedUser]) throws(BackupError) {
         let line: RingLine = place.connectAsRedis()
-        for user in users { _ = try send(user.request, needing: "acl|setuser", on: line) }
+        for user in users {
+            let isLimited: Bool = existing.contains { $0.name == user.name && $0.limitsDatabases }
+            _ = try send(user.request(resetsDatabases: isLimited), needing: "acl|setuser", on: line)
+        }
     }
 
     private func send(_ request: RedisRequest, needing permission: String, on line: RingLine) throws(BackupError) -> RedisReply {

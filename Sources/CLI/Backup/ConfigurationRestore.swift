@@ -61,9 +61,10 @@ struct ConfigurationRestore {
 
     private func applyUsers() throws(BackupError) -> Int {
         guard !users.isEmpty else { return 0 }
+        let existing: [SavedUser] = try ring.users()
         let plan: UserPlan = UserPlan(
-            saved: users, existing: try ring.users(), operatorName: operatorName, replaces: question.replacesUsers)
-        try ring.set(plan.changes)
+            saved: users, existing: existing, operatorName: operatorName, replaces: question.replacesUsers)
+        try ring.set(plan.changes, over: existing)
         for warning in plan.warnings { RingConfiguration.warn(warning) }
         return plan.changes.count
     }

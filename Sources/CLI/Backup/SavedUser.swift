@@ -5,11 +5,11 @@ import TorcRedis
 struct SavedUser: Equatable {
     private static let space: UInt8 = 0x20
     /// Like `reset`, which would also set the flag `sanitize-payload`.
-    private static let clearingRules: [String] = ["resetpass", "resetkeys", "resetchannels", "nocommands", "clearselectors"]
+    static let clearingRules: [String] = ["resetpass", "resetkeys", "resetchannels", "nocommands", "clearselectors"]
 
     let name: [UInt8]
     /// Each selector is one rule, since a pattern inside it may end with a parenthesis.
-    private var rules: [[UInt8]] = []
+    private(set) var rules: [[UInt8]] = []
 
     /// - Returns: nil if the line is not `user NAME RULE…`.
     init?(line: [UInt8]) {
@@ -27,10 +27,11 @@ struct SavedUser: Equatable {
 
     var isDefault: Bool { name == User.defaultName }
     var acceptsAnyPassword: Bool { has("on") && has("nopass") }
+    var limitsDatabases: Bool { has("resetdbs") || rules.contains { $0.starts(with: "db=".utf8) } }
 
     /// True for the default user of a new ring: no password, and every permission.
     var isUnrestrictedDefault: Bool {
-        isDefault && acceptsAnyPassword && has("~*") && has("&*") && rules.last == word("+@all")
+        isDefault && acceptsAnyPassword && has("~*") && has("&*") && rules.last == word("+@all") && !limitsDatabases
     }
 
     var disabled: SavedUser {
@@ -40,8 +41,9 @@ struct SavedUser: Equatable {
     }
 
     /// Creates or replaces the user in one step. Safe to repeat.
-    var request: RedisRequest {
-        let head: [[UInt8]] = [word("ACL"), word("SETUSER"), name]
+    /// - Parameter resetsDatabases: earlier releases refuse `alldbs`, so it is sent only for a user that `limitsDatabases` now.
+    func request(resetsDatabases: Bool) -> RedisRequest {
+        let head: [[UInt8]] = [word("ACL"), word("SETUSER"), name] + (resetsDatabases ? [word("alldbs")] : [])
         return RedisRequest(words: head + Self.clearingRules.map { word($0) } + rules)
     }
 

@@ -1,4 +1,4 @@
-/// Decides which users of a backup a restore writes, and in which order.
+/// Decides which users a restore or an import writes, and in which order.
 ///
 /// Invariants: a protected ring gains no login without a password. The operator's own user comes last, so every earlier step can
 /// still log in. No user is deleted.
@@ -8,7 +8,7 @@ struct UserPlan {
     private(set) var warnings: [String] = []
 
     /// - Parameter replaces: overwrite users that the ring already has. That can bring back a revoked password.
-    init(saved: [SavedUser], existing: [SavedUser], operatorName: [UInt8], replaces: Bool) {
+    init(saved: [SavedUser], existing: [SavedUser], operatorName: [UInt8], replaces: Bool, origin: String = "the backup") {
         let isProtected: Bool = !existing.contains(where: \.isUnrestrictedDefault)
         let byName: [[UInt8]: SavedUser] = Dictionary(existing.map { ($0.name, $0) }) { first, _ in first }
         var (kept, keptProtected, disabled): ([SavedUser], [SavedUser], [SavedUser]) = ([], [], [])
@@ -23,14 +23,14 @@ struct UserPlan {
         }
         var own: [SavedUser] = changes.filter { $0.name == operatorName }
         if !disabled.isEmpty || !keptProtected.isEmpty {
-            warn("your own user was kept, since the backup's administrator may be a user without a password", own)
+            warn("your own user was kept, since \(origin)'s administrator may be a user without a password", own)
             own = []
         }
         changes = disabled + changes.filter { $0.name != operatorName } + own
-        warn("users that differ from the backup were kept (-replace-users overwrites them)", kept)
-        warn("users that have no password in the backup were kept, so the ring stays protected", keptProtected)
+        warn("users that differ from \(origin) were kept (-replace-users overwrites them)", kept)
+        warn("users that have no password in \(origin) were kept, so the ring stays protected", keptProtected)
         warn("users without a password were restored as off, so the ring stays protected", disabled)
-        warn("your own user now has the passwords and permissions of the backup", own)
+        warn("your own user now has the passwords and permissions of \(origin)", own)
     }
 
     private mutating func warn(_ text: String, _ users: [SavedUser]) {

@@ -6,7 +6,7 @@ extension RedisSession {
     /// Whether `command` is to wait because the node is in no ring yet.
     package func mustAwaitRing(_ command: RESPCommand) -> Bool {
         guard let rights, rights.refusal == .tooEarly, let info = CommandTable.find(command), info.accepts(count: command.count),
-            let place = info.place(of: command), rights.denial(of: command, at: place) != nil
+            let place = info.place(of: command), rights.denial(of: command, at: place, in: database) != nil
         else { return false }
         switch info.kind {
         case .data, .script: return false

@@ -7,7 +7,7 @@ extension RedisSession {
     @inline(never)
     mutating func deny(_ command: RESPCommand, _ info: CommandInfo, by rights: Rights, _ writer: inout RESPWriter) -> Step? {
         let context: DenialLog.Context = queue == nil ? .toplevel : .multi
-        let denial = rights.denial(of: command, at: lastCommand)
+        let denial = rights.denial(of: command, at: lastCommand, in: queue?.database ?? database)
         guard case .session(.exec) = info.kind else {
             guard let denial else { return nil }
             queue?.isBroken = true
@@ -25,6 +25,7 @@ extension TransactionQueue {
     /// Rules may have changed since its commands were queued. Redis would run those that are still allowed: half a transaction.
     fileprivate func denial(by rights: Rights) -> Denial? {
         guard hasOtherRights, !isBroken else { return nil }
-        return rights.denial(of: transaction.items.map { Demand.command($0.command) })
+        return rights.denial(
+            of: transaction.items.map { Demand.command($0.command) }, in: transaction.items.first?.database ?? database)
     }
 }

@@ -124,7 +124,7 @@ package struct RedisSession: ~Copyable {
     /// - Precondition: `isQueueing`.
     /// - Returns: false if nothing was done, because `take` may refuse the command.
     package mutating func tryToQueue(_ command: RESPCommand, _ info: CommandInfo) -> Bool {
-        guard queue?.database == database, rights?.denial(of: command, at: info.place) == nil,
+        guard queue?.database == database, rights?.denial(of: command, at: info.place, in: database) == nil,
             queue?.appendIfRoom(command, info) == true
         else { return false }
         (lastCommand, hasRejected) = (info.place, false)

@@ -12,6 +12,7 @@ final class CommandNeeds: Sendable {
     /// Without an access: the command's options say it.
     let keys: [(positions: KeyPositions, access: KeyAccess?)]
     let channels: Channels
+    let databases: DatabaseRules.Use
     let isSort: Bool
     let isWrite: Bool
 
@@ -21,6 +22,7 @@ final class CommandNeeds: Sendable {
             ($0, $0.flags.contains("variable_flags") ? nil : KeyAccess(flags: $0.flags))
         }
         isWrite = page.flags.contains("write")
+        databases = DatabaseRules.Use(page)
         isSort = page.keys.contains { $0.search == .patterns }
         channels =
             switch page.name {

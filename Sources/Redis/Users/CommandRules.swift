@@ -26,7 +26,7 @@ struct CommandRules: Sendable {
         if let commands = CommandSet.named[name.text] {
             allowed.set(commands, to: allows)
             firstArguments.removeAll { commands.contains($0.place) }
-        } else if Unsupported.reason(name.text) == nil {
+        } else if !ForeignRuleNames.contains(name.text) {
             do { try allowFirstArgument(name, allows) } catch { if !isStored { throw error } }
         }
         if name.means("@all") { return words = [word] }

@@ -62,7 +62,7 @@ package enum Demand: Equatable, Sendable {
         }
     }
 
-    private static func all(in database: Database) -> [Demand] {
+    package static func all(in database: Database) -> [Demand] {
         database.number == 0 ? [] : [Demand("select", Array("\(database.number)".utf8))]
     }
 

@@ -17,6 +17,10 @@ package struct Denial: Error, Equatable, Sendable {
         case stranger = 9
         /// A write on the read-only port.
         case readOnly = 10
+        case database = 11
+
+        /// How far a selector's checks came. The database is checked first.
+        var rank: UInt8 { self == .database ? 0 : rawValue }
     }
 
     private static let earlyText = "this node is in no ring yet"
@@ -39,6 +43,7 @@ package struct Denial: Error, Equatable, Sendable {
         case .command: "command"
         case .key: "key"
         case .channel: "channel"
+        case .database: "database"
         case .wrongPassword: "auth"
         case .sortOption, .notLoggedIn, .tooEarly, .tooManyLogins, .stranger, .readOnly: nil
         }
@@ -52,6 +57,7 @@ package struct Denial: Error, Equatable, Sendable {
         case .key: RedisFault("NOPERM No permissions to access a key")
         case .channel: RedisFault("NOPERM No permissions to access a channel")
         case .sortOption: RedisFault("ERR ", object[...], " option of SORT denied due to insufficient ACL permissions.")
+        case .database: RedisFault("NOPERM No permissions to access database")
         case .notLoggedIn: RedisFault("NOAUTH Authentication required.")
         case .stranger:
             RedisFault("NOAUTH the default user has no password, so he is served on the node's machine only: see -password-file")
@@ -67,7 +73,7 @@ package struct Denial: Error, Equatable, Sendable {
 
     package var faultInScript: RedisFault {
         switch reason {
-        case .command, .key, .channel: return RedisFault(bytes: Array("ERR ACL failure in script: ".utf8) + fault.message)
+        case .command, .key, .channel, .database: return RedisFault(bytes: Array("ERR ACL failure in script: ".utf8) + fault.message)
         default: return fault
         }
     }
@@ -88,6 +94,7 @@ package struct Denial: Error, Equatable, Sendable {
     func explanation(for user: [UInt8]) -> [UInt8]? {
         guard let kind else { return nil }
         let subject: [UInt8] = user.isEmpty ? Array("This user".utf8) : Array("User ".utf8) + user
+        if reason == .database { return subject + Array(" has no permissions to access database ".utf8) + object }
         let verb: String = reason == .command ? "run" : "access"
         return subject + RedisFault(" has no permissions to \(verb) the '", object[...], "' \(kind)", upTo: object.count).bytes
     }

@@ -4,6 +4,7 @@ package struct PasswordHash: Equatable, Sendable {
     package static let hashBytes = 32
     /// Stands for the costs too: others get another name.
     private static let scheme = "scrypt1"
+    package static let cost: (logN: Int, r: Int, p: Int) = (14, 8, 1)
 
     package let salt: [UInt8]
     package let hash: [UInt8]

@@ -70,14 +70,14 @@ package final class Rights: Sendable {
     package var isOfGuest: Bool { selectors.isEmpty }
 
     /// - Parameter place: of its page; that of its subcommand, where it has one.
-    package func denial(of command: RESPCommand, at place: Int) -> Denial? {
+    package func denial(of command: RESPCommand, at place: Int, in database: Database) -> Denial? {
         let needs = CommandNeeds.all[place]
         guard !needs.isFree else { return nil }
         let lookUp = needs.isSort ? CommandNeeds.lookUp(ofSort: command) : nil
-        var furthest = (reason: Denial.Reason.command, word: 0)
+        var furthest = (reason: Denial.Reason.database, word: 0)
         for selector in selectors {
-            if let found = selector.objection(to: command, at: place, needs) {
-                if (found.reason.rawValue, found.word) > (furthest.reason.rawValue, furthest.word) { furthest = found }
+            if let found = selector.objection(to: command, at: place, in: database, needs) {
+                if (found.reason.rank, found.word) > (furthest.reason.rank, furthest.word) { furthest = found }
             } else if lookUp == nil || selector.allowsForAllKeys(.read) {
                 return nil
             } else {
@@ -94,34 +94,45 @@ package final class Rights: Sendable {
     }
 
     /// Of any words: what is no command is denied.
-    package func denial(of command: RESPCommand) -> Denial? {
+    package func denial(of command: RESPCommand, in database: Database) -> Denial? {
         guard let place = CommandTable.find(command)?.place(of: command) else {
             return Denial(refusal ?? .command, command.slice(0), user: user)
         }
-        return denial(of: command, at: place)
+        return denial(of: command, at: place, in: database)
     }
 
     /// False also where only `denial` can tell.
-    package func allows(_ command: PlainCommand, key: UnsafeRawBufferPointer) -> Bool {
-        allows(CommandTable.place(of: command), command.isWrite ? .write : .read, to: key)
+    package func allows(_ command: PlainCommand, key: UnsafeRawBufferPointer, in database: Database) -> Bool {
+        allows(CommandTable.place(of: command), command.isWrite ? .write : .read, to: key, in: database)
     }
 
-    package func allowsGet(of key: UnsafeRawBufferPointer) -> Bool { allows(Self.placeOfGet, .read, to: key) }
+    /// In database 0.
+    package func allowsGet(of key: UnsafeRawBufferPointer) -> Bool { allows(Self.placeOfGet, .read, to: key, in: .zero) }
 
-    private func allows(_ place: Int, _ access: KeyAccess, to key: UnsafeRawBufferPointer) -> Bool {
-        selectors.contains { $0.commands.allowed.contains(place) && $0.allows(access, to: key) }
+    private func allows(_ place: Int, _ access: KeyAccess, to key: UnsafeRawBufferPointer, in database: Database) -> Bool {
+        selectors.contains { $0.commands.allowed.contains(place) && $0.databases.allows(database) && $0.allows(access, to: key) }
     }
 
     package func allows(listeningTo topic: Topic) -> Bool {
         selectors.contains { $0.allows(channel: topic.name[...], isPattern: topic.kind == .pattern) }
     }
 
-    package func denial(of demands: [Demand]) -> Denial? { demands.lazy.compactMap(denial).first }
+    /// - Parameter database: that of the first demand. A SELECT among them changes it for the rest.
+    package func denial(of demands: [Demand], in database: Database = .zero) -> Denial? {
+        var database: Database = database
+        for demand in demands {
+            if let denial = denial(of: demand, in: database) { return denial }
+            if case .command(let command) = demand, command.count == 2, command.slice(0).means("select") {
+                database = (try? command.database(1)) ?? database
+            }
+        }
+        return nil
+    }
 
-    private func denial(of demand: Demand) -> Denial? {
+    private func denial(of demand: Demand, in database: Database) -> Denial? {
         switch demand {
         case .login: self === Self.ofEarlyUser ? nil : refusal.map { Denial($0) }
-        case .command(let command): denial(of: command)
+        case .command(let command): denial(of: command, in: database)
         case .backup: denial(of: "dump", at: CommandSet.placeOfDump, forAllKeys: .read)
         case .restoration: denial(of: "restore", at: CommandSet.placeOfRestore, forAllKeys: .write)
         }
@@ -130,6 +141,6 @@ package final class Rights: Sendable {
     private func denial(of name: String, at place: Int, forAllKeys access: KeyAccess) -> Denial? {
         let able = selectors.filter { $0.commands.allowed.contains(place) }
         guard !able.isEmpty else { return Denial(refusal ?? .command, name.utf8, user: user) }
-        return able.contains { $0.allowsForAllKeys(access) } ? nil : Denial(.key, "*".utf8)
+        return able.contains { $0.allowsForAllKeys(access) && $0.databases.allowsAll } ? nil : Denial(.key, "*".utf8)
     }
 }

@@ -5,6 +5,7 @@ enum RuleFault: String, Error {
     case firstArgumentBeneath = "Allowing first-arg of a subcommand is not supported"
     case noSuchPassword = "The password you are trying to remove from the user does not exist"
     case badHash = "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters"
+    case databaseOutOfRange = "The provided database ID is out of range"
     case hashFailed = "The password could not be hashed; this node may be short of memory"
     case afterAllKeys = """
         Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. \

@@ -1,14 +1,15 @@
 import TorcModel
 
-/// Commands, keys and channels that are allowed together. A command has to be allowed whole by one selector of its user.
+/// Commands, keys, channels and databases that are allowed together. A command has to be allowed whole by one selector of its user.
 struct RuleSelector: Sendable {
     private(set) var commands = CommandRules()
+    private(set) var databases: DatabaseRules = DatabaseRules()
     private var keys: [(pattern: NamePattern, access: KeyAccess)] = []
     private var channels: [NamePattern] = []
     private(set) var hasAllKeys = false
     private(set) var hasAllChannels = false
 
-    var allowsAll: Bool { hasAllKeys && hasAllChannels && commands.allowsAll }
+    var allowsAll: Bool { hasAllKeys && hasAllChannels && commands.allowsAll && databases.allowsAll }
 
     // MARK: Rules
 
@@ -34,7 +35,7 @@ struct RuleSelector: Sendable {
             guard !rule.hasBlank else { throw .syntax }
             let pattern = NamePattern(rule.dropFirst())
             if isStored || !channels.contains(where: { $0.text == pattern.text }) { channels.append(pattern) }
-        default: throw .syntax
+        default: try databases.apply(rule)
         }
     }
 
@@ -66,7 +67,10 @@ struct RuleSelector: Sendable {
     var channelWords: [[UInt8]] { hasAllChannels ? [Array("&*".utf8)] : channels.map { [UInt8(ascii: "&")] + $0.text } }
 
     /// Rules that make it.
-    var text: [UInt8] { (keyWords + (hasAllChannels ? [] : [Array("resetchannels".utf8)]) + channelWords + commands.words).line }
+    var text: [UInt8] {
+        let channels: [[UInt8]] = (hasAllChannels ? [] : [Array("resetchannels".utf8)]) + channelWords
+        return (keyWords + channels + databases.words + commands.words).line
+    }
 
     // MARK: Checks
 
@@ -84,7 +88,10 @@ struct RuleSelector: Sendable {
     }
 
     /// The first word that it does not allow.
-    func objection(to command: RESPCommand, at place: Int, _ needs: CommandNeeds) -> (reason: Denial.Reason, word: Int)? {
+    func objection(to command: RESPCommand, at place: Int, in database: Database, _ needs: CommandNeeds) -> (
+        reason: Denial.Reason, word: Int
+    )? {
+        if let word = databases.deniedArgument(of: command, in: database, needs.databases) { return (.database, word) }
         guard commands.allows(place, first: command.count > 1 ? command.slice(1) : nil) else { return (.command, 0) }
         if !hasAllKeys, let word = firstForeignKey(of: command, needs) { return (.key, word) }
         guard needs.channels != .none else { return nil }

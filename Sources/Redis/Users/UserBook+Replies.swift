@@ -5,18 +5,20 @@ import TorcProtocol
 extension UserBook {
     package func writeNames(to writer: inout RESPWriter) { writer.bulks(all.map(\.name)) }
 
-    package func writeList(to writer: inout RESPWriter) {
-        writer.array(all.count)
-        for user in all {
+    package func writeList(to writer: inout RESPWriter) { writer.bulks(lines) }
+
+    /// The lines of ACL LIST.
+    package var lines: [[UInt8]] {
+        all.map { user in
             let texts = user.rules.selectors.map(\.text)
             let others = texts.dropFirst().map { [UInt8(ascii: "(")] + $0 + [UInt8(ascii: ")")] }
-            writer.bulk(([Array("user".utf8), user.name, user.loginText, texts[0]] + others).line)
+            return ([Array("user".utf8), user.name, user.loginText, texts[0]] + others).line
         }
     }
 
     package func writeUser(_ name: [UInt8], to writer: inout RESPWriter) {
         guard let user = self[name] else { return writer.null() }
-        writer.map(6)
+        writer.map(3 + user.rules.selectors[0].fields.count)
         writer.bulk("flags")
         writer.set(user.flags.count)
         for flag in user.flags { writer.bulk(flag) }
@@ -26,19 +28,19 @@ extension UserBook {
         writer.bulk("selectors")
         writer.array(user.rules.selectors.count - 1)
         for selector in user.rules.selectors.dropFirst() {
-            writer.map(3)
+            writer.map(selector.fields.count)
             selector.writeFields(to: &writer)
         }
     }
 
-    package func writeDryRun(_ command: RESPCommand, to writer: inout RESPWriter) throws(RedisFault) {
+    package func writeDryRun(_ command: RESPCommand, in database: Database, to writer: inout RESPWriter) throws(RedisFault) {
         guard let user = self[command[2]] else { throw RedisFault("ERR User '", command.slice(2), "' not found") }
         let tried = RESPCommand((3..<command.count).map { command[$0] })
         guard let place = CommandTable.find(tried)?.place(of: tried) else {
             throw RedisFault("ERR Command '", tried.slice(0), "' not found")
         }
         guard CommandTable.pages[place].accepts(count: tried.count) else { throw .arity(CommandTable.pages[place].name) }
-        if let text = user.rules.denial(of: tried, at: place)?.explanation(for: user.name) {
+        if let text = user.rules.denial(of: tried, at: place, in: database)?.explanation(for: user.name) {
             writer.bulk(text)
         } else {
             writer.ok()
@@ -55,8 +57,15 @@ extension UserBook {
 }
 
 extension RuleSelector {
+    fileprivate var fields: [(name: String, words: [[UInt8]])] {
+        let usual: [(name: String, words: [[UInt8]])] = [
+            ("commands", commands.words), ("keys", keyWords), ("channels", channelWords),
+        ]
+        return databases.allowsAll ? usual : usual + [("databases", databases.words)]
+    }
+
     fileprivate func writeFields(to writer: inout RESPWriter) {
-        for (name, words) in [("commands", commands.words), ("keys", keyWords), ("channels", channelWords)] {
+        for (name, words) in fields {
             writer.bulk(name)
             writer.bulk(words.line)
         }

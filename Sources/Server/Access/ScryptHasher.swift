@@ -8,7 +8,10 @@ struct ScryptHasher: PasswordHasher {
     func newSalt() -> [UInt8] { Crypto.randomBytes(PasswordHash.saltBytes) }
 
     func hash(of digest: [UInt8], salt: [UInt8]) -> PasswordHash? {
-        Crypto.scrypt(digest, salt: salt, logN: 14, r: 8, p: 1, count: PasswordHash.hashBytes).map {
+        Crypto.scrypt(
+            digest, salt: salt, logN: PasswordHash.cost.logN, r: PasswordHash.cost.r, p: PasswordHash.cost.p,
+            count: PasswordHash.hashBytes
+        ).map {
             PasswordHash(salt: salt, hash: $0)
         }
     }

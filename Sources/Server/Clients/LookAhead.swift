@@ -138,7 +138,9 @@ struct LookAhead {
     @inline(never)
     private mutating func dropDenied(in bytes: UnsafeRawBufferPointer) {
         guard let rights else { return }
-        let denied = items.firstIndex { !rights.allows($0.command, key: UnsafeRawBufferPointer(rebasing: bytes[$0.command.key])) }
+        let denied = items.firstIndex {
+            !rights.allows($0.command, key: UnsafeRawBufferPointer(rebasing: bytes[$0.command.key]), in: database)
+        }
         if let denied { items.removeSubrange(denied...) }
     }
 }

@@ -28,7 +28,7 @@ final class HTTPCollectionJob: HTTPJob {
             let found = try HTTPCollectionPage.kind(by: outcome)
             kind = found
             let procedure = try page.procedure(for: found)
-            try conversation.gate.check(procedure.commands.map(Demand.command))
+            try conversation.gate.check(Demand.all(in: page.database) + procedure.commands.map(Demand.command))
             conversation.ask(.procedure(procedure), slot, tag: 0)
         } catch {
             conversation.finish(HTTPResponse(error), exchange)

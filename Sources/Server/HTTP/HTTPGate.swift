@@ -110,7 +110,7 @@ extension HTTPFault {
         switch denial.reason {
         case .notLoggedIn, .wrongPassword, .stranger: self.init(.unauthorized, denial.text)
         case .tooEarly, .tooManyLogins: self.init(.serviceUnavailable, denial.text, isPassing: true)
-        case .command, .key, .channel, .sortOption, .readOnly: self.init(.forbidden, denial.text)
+        case .command, .key, .channel, .database, .sortOption, .readOnly: self.init(.forbidden, denial.text)
         }
     }
 }

@@ -59,7 +59,10 @@ extension RedisConversation {
             script = proven
             if !kind.isReadOnly, !proven.isReadOnly { flags.insert(.writes) }
         } else if let rights = session.rights {
-            guard rights.denial(of: RESPCommand(count: arguments.count) { arguments[$0] }, at: info.place) == nil else {
+            guard
+                rights.denial(of: RESPCommand(count: arguments.count) { arguments[$0] }, at: info.place, in: session.database)
+                    == nil
+            else {
                 return nil
             }
         }

@@ -72,7 +72,7 @@ final class SentinelPortCommands {
         case "getuser": users.writeUser(command[2], to: &writer)
         case "cat": try UserBook.writeCategories(command, to: &writer)
         case "dryrun" where command[2] == User.defaultName && command.slice(3).means("sentinel"): writer.ok()
-        case "dryrun": try users.writeDryRun(command, to: &writer)
+        case "dryrun": try users.writeDryRun(command, in: .zero, to: &writer)
         case "genpass": writer.bulk(try RedisNode.password(bits: command.count > 2 ? command.integer(2) : 256))
         case "log": if DenialLog.isReset(command) { writer.ok() } else { writer.array(0) }
         case "deluser": writer.integer(try users.remove((2..<command.count).map { command[$0] }))

@@ -46,8 +46,8 @@ final class UserBookTests: XCTestCase {
     func test_commandOfALaterRelease_isKeptAndMeansNothing() {
         let text = Array("~* &* -@all +later +get".utf8)
         XCTAssertEqual(Rights(bytes: text).bytes, text)
-        XCTAssertNil(Rights(bytes: text).denial(of: RESPCommand(words("get a"))))
-        XCTAssertNotNil(Rights(bytes: text).denial(of: RESPCommand(words("later"))))
+        XCTAssertNil(Rights(bytes: text).denial(of: RESPCommand(words("get a")), in: .zero))
+        XCTAssertNotNil(Rights(bytes: text).denial(of: RESPCommand(words("later")), in: .zero))
     }
 
     func test_onlyWhoMayDoEverything_goesUnchecked() throws {

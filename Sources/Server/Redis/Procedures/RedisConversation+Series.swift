@@ -117,7 +117,7 @@ extension RedisConversation {
                 info.isForSeries, info.accepts(count: command.count), takesWrites || !info.isWrite,
                 let slot = try? info.slot(of: command, in: session.database),
                 procedure.spansSlots ? info.kind.isData && !info.mayWait : slot == series.slot && mayJoin(info, in: slot),
-                session.rights?.denial(of: command, at: info.place) == nil
+                session.rights?.denial(of: command, at: info.place, in: session.database) == nil
             else { return false }
             var script: Script?
             if case .script(let kind) = info.kind {

@@ -14,7 +14,7 @@ extension RedisConversation {
         guard let rights else { return true }
         var commands = [job, nextJob].flatMap { $0?.series?.commandsLeft ?? [] }.map(Demand.command)
         if session.listening.contains(.monitor) { commands.append(Demand("monitor")) }
-        return rights.denial(of: commands) == nil
+        return rights.denial(of: commands, in: session.database) == nil
             && subscriber?.topics.all.allSatisfy { rights.allows(listeningTo: $0.0) } != false
     }
 

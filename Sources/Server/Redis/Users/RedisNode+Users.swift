@@ -19,7 +19,7 @@ extension RedisNode {
         case ("getuser", 3): access.book.writeUser(command[2], to: &writer)
         case ("list", 2): access.book.writeList(to: &writer)
         case ("users", 2): access.book.writeNames(to: &writer)
-        case ("dryrun", 4...): try access.book.writeDryRun(command, to: &writer)
+        case ("dryrun", 4...): try access.book.writeDryRun(command, in: conversation.session.database, to: &writer)
         case ("whoami", 2): writer.bulk(conversation.user)
         case ("cat", 2...3): try UserBook.writeCategories(command, to: &writer)
         case ("genpass", 2...3): writer.bulk(try Self.password(bits: command.count == 3 ? command.integer(2) : 256))
