@@ -74,6 +74,7 @@ let package = Package(
         system("CTorcXXHash", "libxxhash-dev"),
         system("CTorcEdit", "libedit-dev"),
         system("CTorcZstd", "libzstd-dev"),
+        system("CTorcZlib", "zlib1g-dev"),
         system("CTorcLZF", "liblzf-dev"),
         face("CTorcSimdJSON", linker: [.linkedLibrary("simdjson")]),
         .systemLibrary(name: "CTorcProcessor", path: "Sources/System/CProcessor"),
@@ -140,9 +141,7 @@ let package = Package(
             "torc", in: "CLI",
             on: [
                 "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
-                "TorcCrypto",
-                "TorcFlags", "CTorcEdit",
-                "CTorcZstd",
+                "TorcCrypto", "TorcFlags", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcEdit", "CTorcZstd", "CTorcZlib",
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),

@@ -158,6 +158,7 @@ enum Command: Equatable {
 
         Moving in from Redis or Valkey, and out again:
         IMPORT dump.rdb              writes the keys and functions of an RDB file to the ring; -: from standard input
+        IMPORT appendonlydir         … of an AOF folder or file, also in gzip or zstd; -alone: one part without the others
         IMPORT redis://user@host:port  … of a running server; also rediss://, and redis+sentinel://host:port,host:port/master
         IMPORT url -follow           … and keeps applying its writes until Ctrl-C; says when the application can switch
         IMPORT source -dry-run       says what would be imported and what cannot be, and writes nothing
@@ -165,6 +166,8 @@ enum Command: Equatable {
         IMPORT source -map 0:1       gives databases other numbers; -rate 20MB bounds the bytes in a second
         IMPORT source -flush         first empties the databases that it writes to; -merge keeps their other keys
         IMPORT source -skip-unsupported  leaves out what Torc cannot hold, and names it
+        IMPORT source -users -settings  also imports those; -no-keys: only those; -replace-users overwrites the ring's users
+        IMPORT source -source-config f  reads them from a redis.conf; -source-acl reads users from an ACL file
         IMPORT url -scan             reads key by key instead of asking the server for a snapshot
         IMPORT url -source-password-file f  or TORC_SOURCE_PASSWORD; also -sentinel-password-file
         IMPORT url -source-tls-ca f  whom to trust for rediss://; also -source-tls-cert and -source-tls-key

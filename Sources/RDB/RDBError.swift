@@ -12,5 +12,6 @@ package enum RDBError: Error, Equatable {
     /// Decoding would take more memory than the caller allows.
     case tooLarge
 
+    static let emptyCollection: RDBError = .damaged("a collection is empty")
     static let truncated: RDBError = .damaged("the data ends too early")
 }

@@ -34,7 +34,9 @@ enum RDBType: UInt8 {
     case stream5 = 27
     case array = 28
     case templateHashListpack = 29
+    case sharedTemplateHashListpack = 30
     case templateHash = 31
+    case sharedTemplateHash = 32
     /// Not a type: it precedes the type of a key to which a module has attached metadata.
     case keyMetadata = 243
 

@@ -246,7 +246,7 @@ class Copying(Case):
 
     def test_a_torn_or_foreign_file_is_named_and_nothing_is_written(self):
         whole = rdb(b'\x00\x01a\x011', b'\x00\x01b\x012')
-        for data, words in [(b'', 'is empty'), (b'*1\r\n$4\r\nPING\r\n', 'does not begin as an RDB file'), (whole[:-3], 'ends too early'),
+        for data, words in [(b'', 'is empty'), (b'name,value\r\n', 'does not begin as an RDB file'), (whole[:-3], 'ends too early'),
                             (whole.replace(b'b\x012', b'b\x013'), 'checksum'), (rdb(b'\x00\x01a\x011', b'\x01\x01b\x05'), 'past key "b"'),
                             (rdb(b'\x00\x01a\x011', b'\x63'), 'RDB type 99')]:
             with self.subTest(words): self.assertRegex(self.torc('import', self.file(data), code=2), f'^torc: .*dump.rdb.*{words}.*\n$')

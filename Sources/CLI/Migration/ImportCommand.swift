@@ -2,9 +2,9 @@ import TorcProtocol
 import TorcRDB
 import TorcUV
 
-/// IMPORT: copies an RDB file or a running Redis into the ring (docs/import.md).
+/// IMPORT: copies Redis's files or a running Redis into the ring (docs/import.md).
 ///
-/// Invariant: a snapshot is read whole, and the ring's databases are checked, before anything of it is written.
+/// Invariant: a snapshot is read whole, and checked against the ring, before anything is deleted or written.
 final class ImportCommand {
     let options: ImportOptions
     let printer: Printer
@@ -15,34 +15,76 @@ final class ImportCommand {
     /// Runs between the records of a snapshot, to keep a replication stream flowing.
     var upkeep: () throws(BackupError) -> Void = {}
     private let ring: RingServer
+    private let place: RingPlace
+    /// Nil with `-verify`, and once it has been applied.
+    private var configuration: ConfigurationImport?
+    private var loadedLibraries: [[UInt8]] = []
 
     static func run(_ options: ImportOptions, _ place: RingPlace, printer: Printer, printsJSON: Bool) throws(BackupError)
         -> ExitCode
     {
         let loop: Loop = try Loop.make()
         defer { loop.close() }
-        let command: ImportCommand = ImportCommand(options, RingServer(place, on: loop), loop, printer, printsJSON)
+        let command: ImportCommand = ImportCommand(options, place, loop, printer, printsJSON)
         defer { command.end() }
         return try command.run()
     }
 
-    private init(_ options: ImportOptions, _ ring: RingServer, _ loop: Loop, _ printer: Printer, _ printsJSON: Bool) {
-        (self.options, self.ring, self.loop, self.printer, self.printsJSON) = (options, ring, loop, printer, printsJSON)
+    private init(_ options: ImportOptions, _ place: RingPlace, _ loop: Loop, _ printer: Printer, _ printsJSON: Bool) {
+        (self.options, self.place, self.loop, self.printer, self.printsJSON) = (options, place, loop, printer, printsJSON)
+        ring = RingServer(place, on: loop)
         let only: Int? = if case .server(let url) = options.source { url.database } else { nil }
         loader = KeyLoader(ring, DatabaseMap(options.moves, only: only), options) { printer.error($0) }
     }
 
     private func run() throws(BackupError) -> ExitCode {
+        var code: ExitCode = .ok
         switch options.source {
         case .file(let path):
-            let snapshot: FileSnapshot = try FileSnapshot(path: path)
-            return try options.verifies ? verify(snapshot, tolerance: 0) : load(snapshot)
+            let files: SourceFiles = SourceFiles(acceptsPart: options.acceptsPart, report: printer.error)
+            if options.verifies { return try verify(files.open(SourcePath(path)), tolerance: 0) }
+            try readConfiguration(from: nil)
+            if !options.skipsKeys { code = try load(files.open(SourcePath(path))) }
         case .server(let url):
             let source: SourceServer = try SourceServer(url, options, on: loop)
             if let warning = source.warning { printer.error(warning) }
             if options.verifies { return try verify(ScannedSnapshot(source: source), tolerance: source.hasExpireTime ? 0 : 20) }
-            return try options.scans ? load(ScannedSnapshot(source: source)) : replicate(source)
+            try readConfiguration(from: source)
+            // At the end of -follow the application is already stopped, which is late for this news.
+            if options.follows { configuration?.forecast.forEach(printer.error) }
+            if !options.skipsKeys { code = try options.scans ? load(ScannedSnapshot(source: source)) : replicate(source) }
         }
+        if options.isDryRun { return options.skipsKeys ? try describe(Survey()) : code }
+        if code == .ok { try applyConfiguration() }
+        return code
+    }
+
+    private func readConfiguration(from source: SourceServer?) throws(BackupError) {
+        let found: ConfigurationImport = try ConfigurationImport(SourceConfiguration(options, server: source), options, place)
+        if let first = found.obstacles.first, !options.skipsUnsupported, !options.isDryRun {
+            found.obstacles.dropFirst().forEach(printer.error)
+            throw .refused("\(first); -skip-unsupported imports the rest")
+        }
+        try Preflight.checkAdministration(options, on: ring)
+        configuration = found
+    }
+
+    /// For the end of `-follow`: users and settings may have changed since its start.
+    func applyLatestConfiguration(of source: SourceServer) throws(BackupError) {
+        do throws(BackupError) { try readConfiguration(from: source) } catch {
+            printer.error("users and settings are taken as they were at the start of the import: \(error.message)")
+        }
+        try applyConfiguration()
+    }
+
+    private func applyConfiguration() throws(BackupError) {
+        guard let configuration = configuration.take() else { return }
+        do throws(BackupError) { try configuration.apply() } catch {
+            throw BackupError(
+                message: "only users or settings are missing, and -no-keys adds them: \(error.message)", code: error.code)
+        }
+        if let summary = configuration.summary { say("configured", "imported \(summary)", fields: configuration.addFields) }
+        configuration.warnings.forEach(printer.error)
     }
 
     private func end() {
@@ -75,8 +117,14 @@ final class ImportCommand {
     @discardableResult
     func load(_ snapshot: any Snapshot) throws(BackupError) -> ExitCode {
         var survey: Survey = Survey()
-        try read(snapshot, as: "checking") { survey.add($0) }
+        try read(snapshot, as: "checking") { record throws(BackupError) in
+            survey.add(record)
+            if options.flushes, case .key(let key) = record, case .value(let value) = key.content, value.hasDuplicates {
+                throw .refused("\(key.keyName) is corrupt: it has a duplicate element; nothing was changed")
+            }
+        }
         for line in survey.moduleLines { printer.error(line) }
+        try check(snapshot, survey)
         if options.isDryRun { return try describe(survey) }
         guard survey.unsupportedCount == 0 || options.skipsUnsupported else {
             for line in survey.unsupportedLines { printer.error(line) }
@@ -86,16 +134,33 @@ final class ImportCommand {
         }
         try loader.claim(survey.keyCounts.keys.sorted())
         try loader.setLibraries(survey.libraries)
+        loadedLibraries = survey.libraries
         try read(snapshot, as: "importing") { record throws(BackupError) in
             if case .key(let key) = record { try loader.replace(key.keyName, with: key) }
         }
         try loader.send()
-        say("imported", "imported \(survey.summary)") { Self.add(survey, to: &$0) }
+        say("imported", "imported \(survey.summary)") { add(survey, to: &$0) }
         return .ok
     }
 
+    private func check(_ snapshot: any Snapshot, _ survey: Survey) throws(BackupError) {
+        var preflight: Preflight = try Preflight(ring, survey, loader.databases)
+        try preflight.checkLibraries(replacing: loadedLibraries)
+        for (text, evicts) in try preflight.exceededLimits(of: place.connect().settings()) {
+            guard evicts || !options.flushes else { throw .refused("nothing was changed: \(text)") }
+            printer.error("keys will be \(evicts ? "evicted" : "evicted or refused"): \(text)")
+        }
+        guard options.flushes, try !preflight.checkCommands() else { return }
+        try read(snapshot, as: "checking permissions") { record throws(BackupError) in
+            if case .key(let key) = record { try preflight.probe(key) }
+        }
+        try preflight.sendProbes()
+    }
+
     private func describe(_ survey: Survey) throws(BackupError) -> ExitCode {
-        var (databases, lines): (DatabaseMap, [String]) = (loader.databases, ["would import \(survey.summary)"])
+        var (databases, lines): (DatabaseMap, [String]) = (
+            loader.databases, options.skipsKeys ? [] : ["would import \(survey.summary)"]
+        )
         for (database, count) in survey.keyCounts.sorted(by: <) {
             let target: Int = try databases.use(database).target
             let present: Int = try ring.keyCount(in: target)
@@ -106,8 +171,10 @@ final class ImportCommand {
         if survey.unsupportedCount > 0 {
             lines += ["cannot import \(Amount.count(survey.unsupportedCount, "key")):"] + survey.unsupportedLines
         }
-        say("dry-run", lines.joined(separator: "\n")) { Self.add(survey, to: &$0) }
-        return survey.unsupportedCount > 0 ? .keyNotFound : .ok
+        if let summary = configuration?.summary { lines.append("would import \(summary)") }
+        defer { configuration?.forecast.forEach(printer.error) }
+        say("dry-run", lines.isEmpty ? "would import nothing" : lines.joined(separator: "\n")) { add(survey, to: &$0) }
+        return survey.unsupportedCount > 0 || configuration?.obstacles.isEmpty == false ? .keyNotFound : .ok
     }
 
     private func verify(_ snapshot: any Snapshot, tolerance: UInt64) throws(BackupError) -> ExitCode {
@@ -125,11 +192,12 @@ final class ImportCommand {
         return check.differenceCount == 0 ? .ok : .keyNotFound
     }
 
-    private static func add(_ survey: Survey, to object: inout JSONObject) {
+    private func add(_ survey: Survey, to object: inout JSONObject) {
         object.add("keys", survey.keyCount)
         object.add("bytes", Int(clamping: survey.bytes))
         object.add("libraries", survey.libraries.count)
         object.add("unsupported", survey.unsupportedCount)
+        configuration?.addFields(to: &object)
     }
 
     /// Prints the text, or with `-json` an object.

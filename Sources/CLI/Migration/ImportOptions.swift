@@ -18,6 +18,13 @@ struct ImportOptions: Equatable {
     var flushes: Bool = false
     var merges: Bool = false
     var skipsUnsupported: Bool = false
+    var acceptsPart: Bool = false
+    var importsUsers: Bool = false
+    var importsSettings: Bool = false
+    var replacesUsers: Bool = false
+    var skipsKeys: Bool = false
+    var configFile: String?
+    var aclFile: String?
     /// 0 means no limit.
     var bytesPerSecond: Int = 0
     /// The ring's database for each of the source's that gets another number.
@@ -38,6 +45,13 @@ struct ImportOptions: Equatable {
             .toggle("flush", \.flushes, "first empties the databases that it writes to"),
             .toggle("merge", \.merges, "keeps the ring's other keys in those databases"),
             .toggle("skip-unsupported", \.skipsUnsupported, "leaves out what Torc cannot hold"),
+            .toggle("alone", \.acceptsPart, "reads one file of an AOF without the others"),
+            .toggle("users", \.importsUsers, "also imports the source's users"),
+            .toggle("settings", \.importsSettings, "also imports the source's settings"),
+            .toggle("replace-users", \.replacesUsers, "overwrites users that the ring already has"),
+            .toggle("no-keys", \.skipsKeys, "imports only users or settings"),
+            .value("source-config", "FILE", \.configFile, .text, "the source's redis.conf"),
+            .value("source-acl", "FILE", \.aclFile, .text, "the source's ACL file"),
             .value("rate", "BYTES", \.bytesPerSecond, .bytes, "of copied keys in a second at most"),
             .value("map", "FROM:TO[,…]", \.pairs, .list(of: .text), "gives databases other numbers"),
             .value("source-password-file", "FILE", \.passwordFile, .text, "has the source's password"),
@@ -53,10 +67,7 @@ struct ImportOptions: Equatable {
         let set: FlagSet<ImportOptions> = FlagSet(
             program: "torc IMPORT", summary: "copies a Redis into the ring", operands: "SOURCE", flags: flags)
         guard case (var options, let operands)? = try set.read(words, of: "IMPORT", into: ImportOptions()) else { return nil }
-        guard operands.count == 1, !operands[0].isEmpty else {
-            throw UsageError("IMPORT takes one redis:// URL or RDB file; HELP IMPORT")
-        }
-        options.source = try SourceURL(operands[0]).map(Source.server) ?? .file(operands[0])
+        try options.setSource(operands)
         for pair in options.pairs {
             let numbers: [Int?] = pair.split(separator: ":", omittingEmptySubsequences: false).map { Int($0) }
             guard numbers.count == 2, let from = numbers[0], let to = numbers[1], from >= 0, (0..<Database.count).contains(to),
@@ -67,14 +78,33 @@ struct ImportOptions: Equatable {
         return options
     }
 
+    private mutating func setSource(_ operands: [String]) throws(UsageError) {
+        if operands.isEmpty, configFile ?? aclFile != nil { return skipsKeys = true }
+        guard operands.count == 1, let name = operands.first, !name.isEmpty else {
+            throw UsageError("IMPORT takes one redis:// URL, file or folder; HELP IMPORT")
+        }
+        source = try SourceURL(name).map(Source.server) ?? .file(name)
+        guard case .file = source else { return }
+        if name.hasSuffix(".conf"), configFile == nil { (configFile, skipsKeys) = (name, true) }
+        if name.hasSuffix(".acl"), aclFile == nil { (aclFile, skipsKeys) = (name, true) }
+    }
+
     private func checkCombination() throws(UsageError) {
         let exclusive: [[(name: String, isSet: Bool)]] = [
             [("-follow", follows), ("-dry-run", isDryRun), ("-verify", verifies)], [("-follow", follows), ("-scan", scans)],
             [("-follow", follows), ("-merge", merges)], [("-flush", flushes), ("-merge", merges), ("-verify", verifies)],
+            [("-users", importsUsers), ("-verify", verifies)], [("-settings", importsSettings), ("-verify", verifies)],
         ]
         for case let names in exclusive.map({ $0.filter(\.isSet).map(\.name) }) where names.count > 1 {
             throw UsageError("\(names[0]) and \(names[1]) do not go together; HELP IMPORT")
         }
+        if skipsKeys, follows || verifies || flushes {
+            throw UsageError("-follow, -verify and -flush need keys to import; HELP IMPORT")
+        }
+        if skipsKeys, !(importsUsers || importsSettings || isDryRun) {
+            throw UsageError("an import without keys needs -users, -settings or -dry-run")
+        }
+        if replacesUsers, !importsUsers { throw UsageError("-replace-users needs -users") }
         if case .file = source, follows || scans {
             throw UsageError("\(follows ? "-follow" : "-scan") needs a redis:// URL, not a file")
         }

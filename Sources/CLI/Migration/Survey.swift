@@ -1,14 +1,21 @@
+import Glibc
 import TorcRDB
 
 /// What a snapshot holds, found out before anything is written.
 struct Survey {
     private static let examplesMax: Int = 20
+    /// What `maxmemory` counts for a key beside its name and value.
+    private static let keyOverheadBytes: UInt64 = 64
 
     /// For each of the source's databases.
     private(set) var keyCounts: [Int: Int] = [:]
     private(set) var bytes: UInt64 = 0
     private(set) var libraries: [[UInt8]] = []
     private(set) var unsupportedCount: Int = 0
+    /// For each database: about what its unexpired keys count against `maxmemory`, and the commands that write them.
+    private(set) var liveBytes: [Int: UInt64] = [:]
+    private(set) var commands: [Int: Set<String>] = [:]
+    private let now: UInt64 = UInt64(clamping: time(nil)) * 1_000
     private var examples: [String] = []
     private var modules: Set<String> = []
 
@@ -24,7 +31,10 @@ struct Survey {
                 if examples.count < Self.examplesMax { examples.append("\(key.keyName): \(obstacle)") }
             } else if case .value(let value) = key.content {
                 keyCounts[key.database, default: 0] += 1
-                bytes += UInt64(key.name.count + value.byteCount)
+                let size: UInt64 = UInt64(key.name.count + value.byteCount)
+                bytes += size
+                if key.expiry ?? .max > now { liveBytes[key.database, default: 0] += size + Self.keyOverheadBytes }
+                commands[key.database, default: []].formUnion(KeyCommands().names(for: value, expires: key.expiry != nil))
             }
         }
     }

@@ -8,7 +8,7 @@ import TorcRedis
 extension Context {
     /// - Precondition: the key does not exist.
     /// - Throws: also if the value has a duplicate member, field or name.
-    func create(_ value: RDBValue, at entry: DraftEntry) throws(RedisFault) {
+    package func create(_ value: RDBValue, at entry: DraftEntry) throws(RedisFault) {
         switch value {
         case .string(let bytes): try create(string: bytes, at: entry)
         case .list(let elements): try elements.withView { view throws(RedisFault) in try create(list: view, at: entry) }

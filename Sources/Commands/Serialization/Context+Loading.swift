@@ -5,7 +5,7 @@ import TorcRedis
 /// Copies what a key holds into an `RDBValue`.
 extension Context {
     /// - Precondition: the key exists.
-    func load(_ entry: DraftEntry) throws(RedisFault) -> RDBValue {
+    package func load(_ entry: DraftEntry) throws(RedisFault) -> RDBValue {
         guard entry.kind == .collection else { return .string(Array(entry.bytes)) }
         let value: RDBValue? =
             switch entry.head?.kind {

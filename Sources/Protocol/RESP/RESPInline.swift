@@ -1,9 +1,9 @@
 /// Splits a command that was typed as a line, as Redis does: words between white space; `"…"` with escapes `\n`, `\r`,
 /// `\t`, `\b`, `\a`, `\xHH` and `\` before any other byte; `'…'` with `\'`. After a closing quote white space must follow.
-enum RESPInline {
+package enum RESPInline {
     /// - Returns: no words for a blank line.
     /// - Throws: where a quote is not closed.
-    static func split(_ line: ArraySlice<UInt8>) throws(RESPFault) -> [[UInt8]] {
+    package static func split(_ line: ArraySlice<UInt8>) throws(RESPFault) -> [[UInt8]] {
         var words: [[UInt8]] = []
         var rest = line
         while true {

@@ -16,6 +16,9 @@ package struct RDBFileReader {
     package private(set) var database: Int = 0
     /// The database that the replication stream had selected when the snapshot was made, once that has been read.
     package private(set) var streamDatabase: Int?
+    /// Whether Redis 7 or later wrote it as the base file of an AOF. It is known from the first record on.
+    package private(set) var isAOFBase: Bool = false
+    private var templates: [UInt64: HashTemplate] = [:]
     private let file: UnsafeRawBufferPointer
     private let version: RDBVersion
     private let checksumBytes: Int
@@ -27,16 +30,19 @@ package struct RDBFileReader {
             let number = UInt16(String(decoding: file[magic.utf8.count..<Self.headerBytes], as: UTF8.self))
         else { throw .damaged("it does not begin as an RDB file does") }
         (self.file, self.valueBytesMax) = (file, valueBytesMax)
-        version = try RDBVersion(number)
+        // Valkey, too, gives a new encoding a new type, so its later versions are safe to try.
+        version = try RDBVersion(magic == "VALKEY" ? RDBVersion.valkey : number)
         checksumBytes = number >= 5 ? 8 : 0
     }
 
-    /// Finds a torn or changed file without decoding it.
+    /// Finds a torn or changed file without decoding it. The buffer must end where the RDB data ends.
     /// - Parameter didRead: hears the offset behind each piece.
-    package func verifyChecksum(inPiecesOf pieceBytes: Int, _ didRead: (Int) -> Void) throws(RDBError) {
+    /// - Returns: false if the file has no checksum.
+    @discardableResult
+    package func verifyChecksum(inPiecesOf pieceBytes: Int, _ didRead: (Int) -> Void) throws(RDBError) -> Bool {
         let end: Int = file.count - checksumBytes
         guard end > Self.headerBytes, file[end - 1] == RDBOpcode.end.rawValue else { throw .truncated }
-        guard checksumBytes > 0, case let stored = file.littleEndian(at: end) as UInt64, stored != 0 else { return }
+        guard checksumBytes > 0, case let stored = file.littleEndian(at: end) as UInt64, stored != 0 else { return false }
         var checksum: UInt64 = 0
         for start in stride(from: 0, to: end, by: pieceBytes) {
             let piece: Range<Int> = start..<min(start + pieceBytes, end)
@@ -44,25 +50,39 @@ package struct RDBFileReader {
             didRead(piece.upperBound)
         }
         guard stored == checksum else { throw .wrongChecksum }
+        return true
     }
 
-    /// - Returns: nil at the end of the file.
+    /// Goes back to an earlier `offset`. The database of the keys that follow is then undefined.
+    package mutating func seek(to offset: Int) { self.offset = offset }
+
+    /// - Returns: nil at the end of the RDB data. `offset` is then its length; the buffer may be longer.
     package mutating func next() throws(RDBError) -> RDBRecord? {
         var reader: RDBReader = RDBReader(
             UnsafeRawBufferPointer(rebasing: file[offset...]), version: version, bytesMax: valueBytesMax)
         reader.stringBytesMax = .max
         currentKey = nil
-        guard let record = try record(from: &reader) else { return nil }
+        let record: RDBRecord? = try record(from: &reader)
         offset += reader.input.offset
         return record
     }
 
     private mutating func record(from reader: inout RDBReader) throws(RDBError) -> RDBRecord? {
-        var expiry: UInt64?
+        var (expiry, hasMetadata): (UInt64?, Bool) = (nil, false)
         while true {
             let byte: UInt8 = try reader.input.byte()
             switch RDBOpcode(rawValue: byte) {
-            case nil: return .key(try key(ofType: byte, expiry: expiry, from: &reader))
+            case nil:
+                if let key = try key(ofType: byte, expiry: expiry, hasMetadata: hasMetadata, from: &reader) { return .key(key) }
+                (expiry, hasMetadata) = (nil, false)
+            case .hashTemplate:
+                guard !version.isValkey else { throw .unsupported("records of RDB type \(byte)") }
+                let id: UInt64 = try reader.number()
+                templates[id] = try HashTemplate(from: &reader)
+            case .keyMetadata:
+                guard !version.isValkey else { throw .unsupported("snapshots from the middle of a slot migration") }
+                try Self.skipKeyMetadata(in: &reader)
+                hasMetadata = true
             case .library: return .library(try reader.copyOfString())
             case .moduleData: return .moduleData(try Self.skipModuleValue(in: &reader))
             case .expiryInMilliseconds: expiry = UInt64(clamping: try reader.input.littleEndian(Int64.self))
@@ -75,36 +95,73 @@ package struct RDBFileReader {
             case .property:
                 let (name, value): ([UInt8], [UInt8]) = (try reader.copyOfString(), try reader.copyOfString())
                 if name.elementsEqual("repl-stream-db".utf8) { streamDatabase = Int(String(decoding: value, as: UTF8.self)) }
+                if name.elementsEqual("aof-base".utf8) { isAOFBase = value.elementsEqual("1".utf8) }
             case .end:
-                guard reader.input.remaining >= checksumBytes else { throw .truncated }
-                guard reader.input.remaining == checksumBytes else { throw .damaged("bytes follow its end") }
+                try reader.input.skip(checksumBytes)
                 return nil
             }
         }
     }
 
-    private mutating func key(ofType type: UInt8, expiry: UInt64?, from reader: inout RDBReader) throws(RDBError) -> RDBKey {
+    /// - Returns: nil for an empty collection. Old releases of Redis could save one, and Redis skips it.
+    private mutating func key(ofType type: UInt8, expiry: UInt64?, hasMetadata: Bool, from reader: inout RDBReader)
+        throws(RDBError) -> RDBKey?
+    {
         // What follows an unknown byte may not be a name.
-        guard let known = RDBType(rawValue: type), known != .keyMetadata else {
-            throw .unsupported(
-                type == RDBType.keyMetadata.rawValue ? "keys with metadata of a module" : "records of RDB type \(type)")
-        }
+        guard let known = RDBType(rawValue: type) else { throw .unsupported("records of RDB type \(type)") }
         let name: [UInt8] = try reader.copyOfString()
         currentKey = name
-        let content: RDBKey.Content =
-            known == .module
-            ? .unsupported("values of the module type \(try Self.skipModuleValue(in: &reader))")
-            : .value(try reader.value(ofType: type))
+        var content: RDBKey.Content
+        switch known {
+        case .module: content = .unsupported("values of the module type \(try Self.skipModuleValue(in: &reader))")
+        case .array where !version.isValkey:
+            try Self.skipArray(in: &reader)
+            content = .unsupported("arrays")
+        default:
+            reader.templates = templates
+            do throws(RDBError) { content = .value(try reader.value(ofType: type)) } catch {
+                guard error == .emptyCollection else { throw error }
+                return nil
+            }
+        }
+        if hasMetadata { content = .unsupported("keys with metadata of a module") }
         return RDBKey(database: database, name: name, expiry: expiry, content: content)
+    }
+
+    /// A count, an optional insertion point, and an index, a tag and a value for each element.
+    private static func skipArray(in reader: inout RDBReader) throws(RDBError) {
+        let count: Int = try reader.count()
+        if try reader.number() != 0 { _ = try reader.number() }
+        for _ in 0..<count {
+            _ = try reader.number()
+            switch try reader.number() {
+            case 0, 3: _ = try reader.string()
+            case 1, 2: try reader.input.skip(8)
+            default: throw .damaged("an array has an unknown element")
+            }
+        }
+    }
+
+    /// A count, and for each module four bytes and its items.
+    private static func skipKeyMetadata(in reader: inout RDBReader) throws(RDBError) {
+        for _ in 0..<(try reader.count()) {
+            try reader.input.skip(4)
+            try skipModuleItems(in: &reader)
+        }
     }
 
     /// A module's id is followed by tagged items, and the tag 0.
     /// - Returns: the name in the id.
     private static func skipModuleValue(in reader: inout RDBReader) throws(RDBError) -> String {
         let name: String = RDBReader.moduleTypeName(try reader.number())
+        try skipModuleItems(in: &reader)
+        return name
+    }
+
+    private static func skipModuleItems(in reader: inout RDBReader) throws(RDBError) {
         while true {
             switch try reader.number() {
-            case 0: return name
+            case 0: return
             case 1, 2: _ = try reader.number()
             case 3: try reader.input.skip(4)
             case 4: try reader.input.skip(8)

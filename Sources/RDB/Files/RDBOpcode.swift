@@ -1,5 +1,8 @@
 /// The first byte of a record that is not a key. Redis assigns the numbers: do not change them.
 enum RDBOpcode: UInt8 {
+    /// Valkey gives these two numbers other meanings.
+    case hashTemplate = 242
+    case keyMetadata = 243
     case slotSizes = 244
     case library = 245
     case moduleData = 247

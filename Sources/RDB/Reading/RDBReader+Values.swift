@@ -9,7 +9,7 @@ extension RDBReader {
         case .string, .stream: break
         case .list(let strings), .set(let strings), .hash(let strings), .expiringHash(let strings, _),
             .sortedSet(let strings, _):
-            guard strings.count > 0 else { throw .damaged("a collection is empty") }
+            guard strings.count > 0 else { throw .emptyCollection }
         }
         return value
     }
@@ -34,7 +34,8 @@ extension RDBReader {
         case .earlyExpiringHashListpack, .expiringHashListpack: return try expiringHashListpack(type)
         case .stream, .stream2, .stream3, .stream4, .stream5: return .stream(try stream(type))
         case .earlyModule, .module: throw .unsupported("values of the module type \(Self.moduleTypeName(try number()))")
-        case .templateHash, .templateHashListpack: throw .unsupported("hashes in the template encoding")
+        case .templateHash, .templateHashListpack, .sharedTemplateHash, .sharedTemplateHashListpack:
+            return try HashTemplate.hash(of: type, from: &self)
         case .array: throw .unsupported("arrays")
         case .keyMetadata: throw .unsupported("keys with metadata of a module")
         }
@@ -48,7 +49,7 @@ extension RDBReader {
 
     // MARK: Lists and sets
 
-    private mutating func strings(count: Int) throws(RDBError) -> RDBStrings {
+    mutating func strings(count: Int) throws(RDBError) -> RDBStrings {
         var strings: RDBStrings = RDBStrings()
         for _ in 0..<count { try append(string(), to: &strings) }
         return strings

@@ -13,6 +13,8 @@ struct RDBReader: ~Copyable {
     var input: ByteCursor
     let version: RDBVersion
     var stringBytesMax: Int = Limits.valueBytesMax
+    /// Those of the file, by id.
+    var templates: [UInt64: HashTemplate] = [:]
     private var budget: Int
     /// Holds the latest compressed string.
     private var decompressed: UnsafeMutableRawPointer?

@@ -73,7 +73,8 @@ package struct Denial: Error, Equatable, Sendable {
 
     package var faultInScript: RedisFault {
         switch reason {
-        case .command, .key, .channel, .database: return RedisFault(bytes: Array("ERR ACL failure in script: ".utf8) + fault.message)
+        case .command, .key, .channel, .database:
+            return RedisFault(bytes: Array("ERR ACL failure in script: ".utf8) + fault.message)
         default: return fault
         }
     }

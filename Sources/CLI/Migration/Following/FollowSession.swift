@@ -58,6 +58,7 @@ final class FollowSession {
 
     private func load(_ snapshot: FileSnapshot) throws(BackupError) {
         command.upkeep = recovery.keepReceiving
+        snapshot.onWindow = { [recovery] in try? recovery.keepReceiving() }
         defer { command.upkeep = {} }
         try command.load(snapshot)
         follower = Follower(source, stream, command.loader, in: snapshot.streamDatabase)
@@ -118,6 +119,7 @@ final class FollowSession {
             )
             return .keyNotFound
         }
+        try command.applyLatestConfiguration(of: source)
         command.say("done", "the ring has all writes of the source; start the application on Torc")
         return .ok
     }

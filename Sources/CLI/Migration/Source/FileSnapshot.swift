@@ -1,56 +1,93 @@
-import Glibc
 import TorcRDB
 
-/// An RDB file, mapped into memory. Pages that have been read are given back, so only the largest value has to fit.
+/// The RDB data at the start of a file. Only its largest value has to fit in memory.
 final class FileSnapshot: Snapshot {
-    private static let windowBytes: Int = 16 << 20
+    /// In bytes, with the checksum.
+    private(set) var length: Int
+    /// Is called after each piece of the checksum pass.
+    var onWindow: () -> Void = {}
+    private let file: MappedFile
+    private var isVerified: Bool = false
+    /// The reader of the latest complete pass.
+    private var finished: RDBFileReader?
 
     /// As `RDBFileReader.streamDatabase`, after `forEach`.
-    private(set) var streamDatabase: Int = 0
-    private let name: String
-    private let bytes: UnsafeRawBufferPointer
+    var streamDatabase: Int { finished?.streamDatabase ?? 0 }
 
-    /// - Parameter path: `-` is the standard input.
-    convenience init(path: String) throws(BackupError) {
-        let file: BackupFile = try BackupFile.read(path, twice: true)
-        var status: stat = stat()
-        guard fstat(file.descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
-            throw .refused("\(path) is not a regular file: name an RDB file, or pipe one to -")
-        }
-        try self.init(file, count: Int(status.st_size), named: file.name)
+    var isAOFBase: Bool {
+        var reader: RDBFileReader? = try? makeReader()
+        _ = try? reader?.next()
+        return reader?.isAOFBase == true
     }
 
-    /// The first `count` bytes of a file.
+    /// Exactly the first `count` bytes of a file.
     init(_ file: BackupFile, count: Int, named name: String) throws(BackupError) {
-        guard count > 0 else { throw .refused("\(name) is empty") }
-        guard let start = mmap(nil, count, PROT_READ, MAP_SHARED, file.descriptor, 0), start != MAP_FAILED else {
-            throw BackupFile.failure("cannot read \(name)")
-        }
-        (self.name, bytes) = (name, UnsafeRawBufferPointer(start: start, count: count))
+        (self.file, length) = (try MappedFile(file, count: count, named: name), count)
     }
 
-    deinit { munmap(UnsafeMutableRawPointer(mutating: bytes.baseAddress), bytes.count) }
+    /// Other bytes may follow the RDB data.
+    /// - Returns: nil if the file does not start with any.
+    init?(atStartOf file: MappedFile) throws(BackupError) {
+        guard file.bytes.starts(with: "REDIS".utf8) || file.bytes.starts(with: "VALKEY".utf8) else { return nil }
+        (self.file, length) = (file, file.bytes.count)
+        // A matching checksum at the end of the file saves the search for the end.
+        isVerified = (try? verifyChecksum()) == true
+        if !isVerified { length = try scan { _, _ in } }
+    }
 
     func forEach(_ take: (RDBRecord, Double) throws(BackupError) -> Void) throws(BackupError) {
+        try forEachWithOffset { record, offset throws(BackupError) in try take(record, Double(offset) / Double(length)) }
+    }
+
+    func forEachWithOffset(_ take: (RDBRecord, Int) throws(BackupError) -> Void) throws(BackupError) {
+        if !isVerified { _ = try verifyChecksum() }
+        isVerified = true
+        guard try scan(take) == length else {
+            throw .refused("\(file.name) holds several snapshots: import them one by one with -merge")
+        }
+    }
+
+    /// Reads a key again, after `forEachWithOffset`. The result's database is undefined.
+    func key(at offset: Int) -> RDBKey? {
+        var reader: RDBFileReader? = finished
+        reader?.seek(to: offset)
+        guard case .key(let key)? = try? reader?.next() else { return nil }
+        return key
+    }
+
+    /// - Returns: where the RDB data ends.
+    private func scan(_ take: (RDBRecord, Int) throws(BackupError) -> Void) throws(BackupError) -> Int {
         var (reader, released): (RDBFileReader, Int) = (try makeReader(), 0)
-        while let record = try next(from: &reader) {
-            try take(record, Double(reader.offset) / Double(bytes.count))
-            if reader.offset - released > Self.windowBytes {
+        while case let offset = reader.offset, let record = try next(from: &reader) {
+            try take(record, offset)
+            if reader.offset - released > MappedFile.windowBytes {
                 released = reader.offset
-                release(through: released)
+                file.release(through: released)
             }
         }
-        streamDatabase = reader.streamDatabase ?? 0
+        finished = reader
+        return reader.offset
     }
 
     private func makeReader() throws(BackupError) -> RDBFileReader {
+        let bytes: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: file.bytes[..<length])
+        do throws(RDBError) { return try RDBFileReader(bytes, valueBytesMax: DumpedKey.memoryMax) } catch { throw failure(error) }
+    }
+
+    private func verifyChecksum() throws(BackupError) -> Bool {
+        let reader: RDBFileReader = try makeReader()
         do throws(RDBError) {
-            let reader: RDBFileReader = try RDBFileReader(bytes, valueBytesMax: DumpedKey.memoryMax)
-            try reader.verifyChecksum(inPiecesOf: Self.windowBytes, release(through:))
-            return reader
+            return try reader.verifyChecksum(inPiecesOf: MappedFile.windowBytes) { offset in
+                file.release(through: offset)
+                onWindow()
+            }
         } catch {
-            throw .refused("\(name) cannot be imported: \(error.words); make a new one with SAVE or redis-cli --rdb")
+            throw failure(error)
         }
+    }
+
+    private func failure(_ error: RDBError) -> BackupError {
+        .refused("\(file.name) cannot be imported: \(error.words); make a new one with SAVE or redis-cli --rdb")
     }
 
     private func next(from reader: inout RDBFileReader) throws(BackupError) -> RDBRecord? {
@@ -58,11 +95,11 @@ final class FileSnapshot: Snapshot {
             return try reader.next()
         } catch {
             let place: String = reader.currentKey.map { "\(KeyName(reader.database, $0))" } ?? "byte \(reader.offset)"
-            throw .refused("\(name) cannot be read past \(place): \(error.words)")
+            let advice: String =
+                if case .damaged = error { "make a new one with SAVE or redis-cli --rdb" } else {
+                    "try -scan on the running server"
+                }
+            throw .refused("\(file.name) cannot be read past \(place): \(error.words); \(advice)")
         }
-    }
-
-    private func release(through offset: Int) {
-        madvise(UnsafeMutableRawPointer(mutating: bytes.baseAddress), offset, MADV_DONTNEED)
     }
 }

@@ -36,6 +36,22 @@ struct KeyCommands {
         if let expiry { try take(RedisRequest("PEXPIREAT", name, word(expiry))) }
     }
 
+    /// The names of the commands that `forEach` gives.
+    func names(for value: RDBValue, expires: Bool) -> [String] {
+        guard isInPieces(value) else { return value.strings == nil ? ["SET"] : ["RESTORE"] }
+        let adding: [String] =
+            switch value {
+            case .string: []
+            case .list: ["RPUSH"]
+            case .set: ["SADD"]
+            case .sortedSet: ["ZADD"]
+            case .hash: ["HSET"]
+            case .expiringHash: ["HSET", "HPEXPIREAT"]
+            case .stream: ["RESTORE", "XADD", "XSETID"]
+            }
+        return adding + (expires ? ["DEL", "PEXPIREAT"] : ["DEL"])
+    }
+
     func isInPieces(_ value: RDBValue) -> Bool { value.strings.map { $0.byteCount + 16 * $0.count > pieceBytes } ?? false }
 
     private static func restore(_ value: RDBValue, as name: [UInt8], expiry: UInt64?) -> RedisRequest {
@@ -87,6 +103,24 @@ extension RDBValue {
         case .list(let strings), .set(let strings), .hash(let strings), .expiringHash(let strings, _), .sortedSet(let strings, _):
             strings
         case .stream(let stream): stream.strings
+        }
+    }
+
+    /// True if it has a member or field twice, which RESTORE refuses.
+    var hasDuplicates: Bool {
+        func repeats(_ strings: RDBStrings, step: Int) -> Bool {
+            var seen: Set<SIMD2<Int>> = []
+            return strings.withView { view in
+                stride(from: 0, to: view.count, by: step).contains {
+                    !seen.insert(KeyName(0, Array(view[$0])).fingerprint).inserted
+                }
+            }
+        }
+        switch self {
+        case .string, .list: return false
+        case .set(let members), .sortedSet(let members, _): return repeats(members, step: 1)
+        case .hash(let pairs), .expiringHash(let pairs, _): return repeats(pairs, step: 2)
+        case .stream(let stream): return Set(stream.groups.map(\.name)).count < stream.groups.count
         }
     }
 

@@ -1,0 +1,58 @@
+import TorcModel
+
+/// Sorts the source's settings by what becomes of them. A setting that has Redis's default never changes the ring's.
+struct SettingsPlan {
+    /// Ring settings that mean the same as in Redis, with Redis's defaults.
+    private static let shared: KeyValuePairs<String, String> = [
+        "maxmemory": "0", "maxmemory-policy": "noeviction", "maxmemory-samples": "5", "lfu-log-factor": "10",
+        "lfu-decay-time": "1",
+        KeyEventClasses.settingName: "", "timeout": "0", "tcp-keepalive": "300",
+    ]
+    private static let transient: String = "CONFIG SET changes it until a node restarts"
+    /// Other settings whose absence an application or an operator would notice.
+    private static let others: [(name: String, usual: String, advice: String)] = [
+        ("slowlog-log-slower-than", "10000", transient), ("slowlog-max-len", "128", transient),
+        ("latency-monitor-threshold", "0", transient), ("acllog-max-len", "128", transient),
+        ("tracking-table-max-keys", "1000000", transient),
+        ("lua-time-limit", "5000", "see the ring setting script-time-limit"),
+        ("busy-reply-threshold", "5000", "see the ring setting script-time-limit"),
+        ("tls-port", "0", "start the nodes with -tls-cert and -tls-key"), ("unixsocket", "", "clients reach Torc over TCP"),
+        ("rename-command", "", "deny these commands with ACL rules"), ("loadmodule", "", "Torc loads no modules"),
+    ]
+
+    /// What the ring lacks and can take.
+    private(set) var changes: [SavedSetting] = []
+    /// Ring settings with a value that Torc refuses.
+    private(set) var obstacles: [String] = []
+    private(set) var notes: [String] = []
+
+    static func imports(_ name: String) -> Bool { shared.contains { $0.key == name } }
+
+    /// - Parameter ring: its settings that differ from Torc's defaults.
+    init(_ source: [String: String], ring: [SavedSetting]) {
+        for (name, usual) in Self.shared {
+            guard let text = source[name] else { continue }
+            do throws(BadCommand) {
+                let (value, own): (String, String) = try Self.normalized(text, of: name)
+                guard value != usual, value != ring.first(where: { $0.name == name })?.value ?? own else { continue }
+                changes.append(SavedSetting(name: name, value: value))
+            } catch {
+                obstacles.append("the setting \(name)=\(text) cannot be imported: \(error.reason)")
+            }
+        }
+        for (name, usual, advice) in Self.others {
+            if let value = source[name], value != usual { notes.append("\(name)=\(value) is not imported: \(advice)") }
+        }
+        if let count = source["maxclients"].flatMap({ Int($0) }), count > 10_000 {
+            notes.append("maxclients=\(count) is not imported: a node takes 10000 clients")
+        }
+    }
+
+    private static func normalized(_ text: String, of name: String) throws(BadCommand) -> (value: String, torcDefault: String) {
+        if let key = Parameter.Key(name) {
+            return (try Parameter(key, text: text).valueText, Parameter(key, key.name.defaultValue).valueText)
+        }
+        guard let classes = KeyEventClasses(letters: text.utf8) else { throw BadCommand("Torc has the classes Ag$lshzxeKEtmdn") }
+        return (classes.text, "")
+    }
+}
