@@ -108,12 +108,12 @@ class SentinelTests(unittest.TestCase):
                 with self.subTest(version=version, line=line): self.assertEqual(ours.ask(*line), theirs.ask(*line))
             for line in lines(SAME_TYPE):
                 with self.subTest(version=version, line=line): self.assertEqual(ours.ask(*line)[:1], theirs.ask(*line)[:1])
-        muted = b'CLIENT REPLY SKIP|PING a|PING b|CLIENT REPLY OFF|PING c|CLIENT REPLY ON|QUIT|'.replace(b'|', b'\r\n')
-        self.assertEqual(talk(self.sentinel.address, muted), talk(real.address, muted))
+        muted = b'CLIENT REPLY SKIP|PING a|PING b|CLIENT REPLY OFF|PING c|CLIENT REPLY ON|PING d|'.replace(b'|', b'\r\n')
+        self.assertEqual(*exchange([Errand(self.link(server), [muted], 3) for server in (self.sentinel, real)]))
         self.assertEqual(*(re.findall(rb'# \w+', server.ask('INFO')[1]) for server in (self.sentinel, real)))
         # The lines above cover every command of a real Sentinel, except those that a node refuses.
         tried = {b'|'.join(line[:count]).lower() for line in lines(SAME + ALIKE + SAME_TYPE) for count in (1, 2)}
-        self.assertEqual({name for _, name in real.ask('COMMAND', 'LIST')[1]} - tried - {b'quit'},
+        self.assertEqual({name for _, name in real.ask('COMMAND', 'LIST')[1]} - tried,
                          {b'shutdown', b'publish', b'acl|setuser', b'acl|load', b'acl|save', b'sentinel|simulate-failure'})
         ours, theirs = (shape(server.ask('INFO', 'sentinel'))[1] for server in (self.sentinel, real))
         self.assertTrue(ours.startswith(theirs), (ours, theirs))
