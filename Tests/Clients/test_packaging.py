@@ -137,7 +137,8 @@ class InitTests(unittest.TestCase):
         self.assertEqual(self.torc(*login, 'status', '-wait', 'settled', '-nodes', 3)[0], 0)
         self.assertEqual(self.torc(*login, 'mset', 'a', 1, 'b', 2)[0], 0)
         self.assertEqual(self.torc(*server, 'get', 'a')[0], 2)
-        self.assertIn('cluster support disabled', self.torc(*login, 'cluster', 'slots')[2])
+        probe = ['redis-cli', '-p', str(ports[0]), '-a', (out / 'password').read_text().strip(), 'CLUSTER', 'SLOTS']
+        self.assertIn('cluster support disabled', run(probe, 90)[1])
         login[1] = f'127.0.0.2:{ports[3]}'
         self.assertEqual(self.torc('init', '-add', login[1], '-out', out)[0], 0)
         self.assertEqual({path.stat().st_mode & 0o077 for path in [out, *out.rglob('*')]}, {0})
