@@ -113,6 +113,8 @@ final class ClientConnection {
     var isOpen: Bool { stream.isOpen }
     /// True once no answer can reach the client.
     var isBroken: Bool { stream.isBroken }
+    /// True if the client has closed or reset its side while a request was waiting.
+    var hasClientLeft: Bool { hasEnded || isBroken }
     /// True while the socket is not read.
     var isPaused: Bool { phase == .paused }
 
@@ -407,7 +409,7 @@ final class ClientConnection {
             phase = .waiting
             stream.resumeReading()
         }
-        if hasEnded || isBroken { conversation.hurry() }
+        if hasClientLeft { conversation.hurry() }
     }
 
     /// The others are served first, and what this turn has made is answered.

@@ -19,5 +19,9 @@ final class HeldCommand: RedisJob {
 
     func release() { isOver = true }
 
-    func hurry() { if !isOver { conversation?.dropBlockedClient() } }
+    func hurry() {
+        guard !isOver, let conversation else { return }
+        guard conversation.connection?.hasClientLeft == false else { return conversation.dropBlockedClient() }
+        conversation.finish { $0.error("TRYAGAIN this node was paused when the connection ended; nothing was done") }
+    }
 }

@@ -154,10 +154,13 @@ extension RedisConversation {
         var writer = RESPWriter(series.procedure.version)
         var count = series.procedure.commands.count
         if series.isAbandoned, series.withdraw(after: outcome) {
-            answers.answer(sequence) { _, _ in }
-            return dropBlockedClient()
-        }
-        if let reply = outcome.procedureReply, !reply.bytes.isEmpty || count > 1 {
+            guard connection?.hasClientLeft == false else {
+                answers.answer(sequence) { _, _ in }
+                return dropBlockedClient()
+            }
+            // The node is cut off and has ended the wait itself, which looks like a timeout.
+            writer.nullArray()
+        } else if let reply = outcome.procedureReply, !reply.bytes.isEmpty || count > 1 {
             writer.output = pieces
             count = write(reply, of: series, to: &writer)
         } else {
