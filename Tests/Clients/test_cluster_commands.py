@@ -72,4 +72,4 @@ class ClusterCommandsTests(GuardedCase):
         until(lambda: len(sentinel.discover_slaves('mymaster')) == 2, 60, 'the released flags bring replicas')
         self.torc(nodes[0], 'RING', 'cluster-commands=no')
         until(lambda: all(map(refuses, nodes)), 30, 'all nodes refuse CLUSTER')
-        self.node().start(*join, binaries=older).await_log('earlier release')
+        self.node().start(*join, binaries=older).await_log('this ring has feature level 6')

@@ -157,7 +157,7 @@ class Functions(unittest.TestCase):
         client.function_load(LIBRARY)
         client.execute_command('ACL', 'SETUSER', 'default', '-set')
         denied, read = self.over_json(ring.nodes[0].address, ['FCALL', 'put', 1, 'key', 'a'], ['FCALL', 'fetch', 1, 'key'])
-        self.assertIn("can't run this command", denied)
+        self.assertIn('has no permissions to run', denied)
         self.assertIsNone(read)
 
     def test_libraries_that_are_loaded_at_once_are_all_kept(self):

@@ -138,7 +138,7 @@ class Introspection(unittest.TestCase):
                 self.assertEqual(list(yours), list(mine))
                 for name in set(mine) - {'Commandstats', 'Errorstats', 'Latencystats', 'Keyspace'}:
                     self.assertEqual(set(mine[name]) - set(yours[name]), set(), name)
-                    for field in set(mine[name]) - {'redis_build_id'}:  # hexadecimal: a number by chance
+                    for field in set(mine[name]) - {'redis_build_id', 'redis_git_sha1'}:  # hexadecimal: a number by chance
                         self.assertEqual(is_number(yours[name][field]), is_number(mine[name][field]), field)
 
     def test_info_counts_what_was_asked(self):

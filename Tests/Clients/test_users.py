@@ -202,7 +202,7 @@ class Doors(Case):
         for number in range(12):
             for keys in (f'1 s{{{number}}}', '0'):
                 self.assertEqual(do(link, f"EVAL return(redis.call('set',ARGV[1],1)) {keys} s{{{number}}}"), OK)
-                self.assertIn(b"can't access", do(link, f"EVAL return(redis.call('set',ARGV[1],1)) {keys} x{{{number}}}"))
+                self.assertIn(b'No permissions to access a key', do(link, f"EVAL return(redis.call('set',ARGV[1],1)) {keys} x{{{number}}}"))
         self.json(self.other, 's')('GET', key='x')
         log = [(item['context'], item['object'], item['username'], item['count']) for item in self.admin.acl_log(100)]
         self.assertEqual(log[::-1], [('lua', f'x{{{number}}}', 's', 2) for number in range(12)] + [('toplevel', 'x', 's', 1)])

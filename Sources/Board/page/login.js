@@ -43,8 +43,8 @@ class Login {
 
     /** An error of the node, for people. */
     words(error) {
-        return error.replace('one of the keys used as arguments', 'this key')
-            .replace(/^NOPERM this user has no permissions to/, () => `${this.session?.user ?? 'The default user'} may not`);
+        return error.replace(/access a key$/, 'access this key')
+            .replace(/^NOPERM (No|.* has no) permissions to/, () => `${this.session?.user ?? 'The default user'} may not`);
     }
 
     demand() {

@@ -34,6 +34,6 @@ extension LoginCall {
 
 extension RedisFault {
     static let helloWithoutLogin: RedisFault = RedisFault(
-        "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> "
+        "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> "
             + "option can be used to authenticate the client and select the RESP protocol version at the same time")
 }
