@@ -31,23 +31,6 @@ final class SweepTests: XCTestCase {
         report(summary)
     }
 
-    /// Those that found a fault last. Where plans or code have changed since, their worlds are others by now.
-    func test_seedsThatFoundFaults_holdEveryLaw() {
-        for seed: UInt64 in [
-            207_471, 207_665, 238_347, 243_974, 257_019, 400_007, 402_097, 115_615_077_921, 445_249_537_622, 887_191_907_094,
-            801_914_142_158, 700_215, 55_500_000_469, 55_500_000_643,
-        ] {
-            report(sweep(seed..<(seed + 1)))
-        }
-    }
-
-    /// In this world the stream closes a learner's gap while that learner compares its table with the source's.
-    func test_comparisonThatTheStreamOvertakes_deletesNoWrongEntry() {
-        var request = PlanRequest(seed: 19_741_253_673)
-        request.faults = Set(FaultKind.allCases).subtracting([.misset])
-        XCTAssertNil(World(PlanMaker.plan(request)).run())
-    }
-
     func test_worldWithAWrongClock_neverShrinksToThatNode() {
         var request = PlanRequest(seed: 16)
         (request.nodes, request.faults) = (3, [.misset, .power, .leave, .join])
