@@ -73,6 +73,11 @@ class PackagingTests(GuardedCase):
         self.assertEqual((row['version'], row['commit'] or 'unknown'), (version, commit))
         self.assertRegex(self.torc(node, 'STATUS'), rf'VERSION +COMMIT\n.* {version} +{row["commit"] or "[?]"}\n')
 
+    def test_info_counts_the_keys_led_of_a_database_in_one_slot(self):
+        node = self.node().start('-storage', 'memory', '-db0', 'single').await_ready()
+        node.ask('MSET', 'a', 1, 'b', 2)
+        self.assertIn(b'keys_led:2\r\n', node.ask('INFO', 'everything')[1])
+
     def test_a_name_that_does_not_resolve_is_no_usage_error(self):
         # No name server can be reached from a new network namespace.
         offline = ['unshare', '--net', *['--map-root-user'] * bool(os.geteuid())]

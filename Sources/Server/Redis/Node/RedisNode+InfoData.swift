@@ -147,9 +147,10 @@ extension RedisNode {
     func ringFields() -> [(String, String)] {
         guard let ring else { return [] }
         let counts = ring.counts
+        let keysLed: UInt64 = databases().reduce(ring.keysLed.keys) { $0 + $1.counts.keys }
         return [
             ("slots_held", "\(counts.held)"), ("slots_led", "\(counts.open)"), ("slots_targeted", "\(ring.slotsTargeted)"),
-            ("keys_held", "\(counts.keys)"), ("keys_led", "\(ring.keysLed.keys)"), ("bytes_held", "\(counts.bytes)"),
+            ("keys_held", "\(counts.keys)"), ("keys_led", "\(keysLed)"), ("bytes_held", "\(counts.bytes)"),
             ("slots_unsettled", "\(ring.slotsUnsettled)"), ("ring_nodes", "\(ring.nodes.count)"),
             ("ring_nodes_alive", "\(ring.nodes.count { ring.isAlive($0.node) })"), ("ring_replicas", "\(ring.replicas)"),
         ]
