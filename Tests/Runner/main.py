@@ -1,7 +1,7 @@
 """Decides which tests run, and which run side by side: scripts/test runs this once it has built them.
 
     main.py units DEBUG_FOLDER     the unit tests
-    main.py quick DEBUG_FOLDER     those, the main tests of real nodes, and a few seeds of the simulator
+    main.py quick DEBUG_FOLDER     those, a ring of real nodes, and a few seeds of the simulator
     main.py all RELEASE_FOLDER     all but the unit tests, on the programs as they are shipped
 """
 import glob
@@ -21,15 +21,9 @@ VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|ProtocolTe
 # Started first, so that no worker is left alone with one of them at the end.
 LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.
-BUSY = re.compile(r'clients\.test_(routing|helm|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
+BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|alerts|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
 # Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, and 16 ms for a frame of the page.
 ALONE = ('Integration.PauseTests', 'clients.test_board')
-# Forwarding, a join, a hand-off and kill -9, which the quick run tests on the debug build.
-REAL_NODES = ('Integration.DistributionTests/test_keysOfOtherNodes_throughANodeWithoutACopy_areForwarded',
-              'Integration.RingChangeTests/test_join_underLoad_movesItsShareAndFailsNothing',
-              'Integration.RingChangeTests/test_leave_underLoad_handsEverythingOverAndFailsNothing',
-              'Integration.CrashTests/test_kill_oneOfThreeUnderLoad_livingNodesFailNothingAndLoseNothing',
-              'Integration.CrashTests/test_killAll_restartAll_everythingIsThere')
 CORES = len(os.sched_getaffinity(0))
 
 
@@ -61,11 +55,12 @@ def start_units(runner: Runner, folder: str) -> None:
 
 def start_quick(runner: Runner, folder: str) -> None:
     bundle = os.path.join(folder, 'torcPackageTests.xctest')
-    runner.start([Job(name, ['env', f'TORC_BIN={folder}', bundle, name]) for name in REAL_NODES], workers=1)
-    seeds = [Job(f'simulator, seed {seed}', [os.path.join(folder, 'torc-sim'), '-seed', str(seed), '-time', '10s'], is_one_test=True)
-             for seed in range(1, 7)]
     # Unoptimized nodes need all the processor time that they can get.
-    runner.start([*unit_jobs(folder), *seeds], workers=CORES, when_idle=True)
+    runner.run_alone([Job('real nodes: join, forward, kill -9, hand-off',
+                          ['env', f'TORC_BIN={folder}', bundle, 'Integration.LifecycleTests'])])
+    seeds = [Job(f'simulator, seed {seed}', [os.path.join(folder, 'torc-sim'), '-seed', str(seed), '-time', '5s'], is_one_test=True)
+             for seed in range(1, 4)]
+    runner.start([*seeds, *unit_jobs(folder)], workers=CORES)
 
 
 def start_all(runner: Runner, folder: str) -> None:

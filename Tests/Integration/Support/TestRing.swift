@@ -7,14 +7,14 @@ final class TestRing {
     private(set) var nodes: [NodeProcess] = []
 
     /// Starts the nodes and waits until all are ready and the ring is at rest.
-    init(_ count: Int, flags: [String] = [], in test: IntegrationTestCase) throws {
+    init(_ count: Int, flags: [String] = [], in test: IntegrationTestCase, within limit: Duration = .seconds(60)) throws {
         self.test = test
         self.flags = flags
         let ports = try FreePorts.next(count)
         let list = count == 1 ? [] : ["-join", ports.map { "127.0.0.1:\($0)" }.joined(separator: ",")]
         for port in ports { nodes.append(try test.startNode("server\(nodes.count + 1)", port: port, flags + list)) }
-        for node in nodes { try node.waitUntilReady() }
-        try waitUntilSettled()
+        for node in nodes { try node.waitUntilReady(within: limit) }
+        try waitUntilSettled(within: limit)
     }
 
     var ids: [String] { nodes.map(\.id) }
@@ -35,10 +35,10 @@ final class TestRing {
     private func join(_ node: NodeProcess?) -> [String] { node.map { ["-join", "127.0.0.1:\($0.port)"] } ?? [] }
 
     /// Starts a node that has ended, with its data and on its port.
-    func restart(_ index: Int, environment: [String: String] = [:]) throws {
+    func restart(_ index: Int, _ more: [String] = [], environment: [String: String] = [:]) throws {
         let other = nodes[index == 0 ? 1 : 0]
         nodes[index] = try test.startNode(
-            nodes[index].id, port: nodes[index].port, flags + join(other), environment: environment)
+            nodes[index].id, port: nodes[index].port, flags + join(other) + more, environment: environment)
     }
 
     /// As SIGKILL does; returns when the process is gone.
