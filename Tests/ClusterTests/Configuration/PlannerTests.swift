@@ -48,9 +48,10 @@ final class PlannerTests: XCTestCase {
     func test_memberThatIsAway_mayLagWhereAMajorityHasEverything() {
         let members = Array(nodes.prefix(3))
         let planner = planner(members, members)
-        XCTAssertTrue(planner.mayFollow(members, members) { $0 == members[1] ? wellStanding : [] })
-        XCTAssertFalse(
-            planner.mayFollow(members, members) { $0 == members[1] ? wellStanding : .isAlive }, "it is there, and lags")
+        let next = [members[1], members[0], members[2]]
+        XCTAssertTrue(planner.mayFollow(next, members) { $0 == members[1] ? wellStanding : [] })
+        XCTAssertFalse(planner.mayFollow(next, members) { $0 == members[1] ? wellStanding : .isAlive }, "it is there, and lags")
+        XCTAssertTrue(planner.mayFollow(members, members) { $0 == members[1] ? wellStanding : .isAlive }, "a renewal")
         XCTAssertFalse(planner.mayFollow(members, members) { _ in [] }, "no majority could open the slot")
         XCTAssertFalse(
             planner.mayFollow(members, [members[0], members[1]]) { $0 == members[1] ? wellStanding : [] }, "it would come")

@@ -7,7 +7,10 @@ import XCTest
 final class CounterLimitTests: XCTestCase {
     private func run(nodes: Int = 3, steps: [Step] = [], _ change: (inout WorldSettings) -> Void) -> World {
         let clients = ClientOperation.load(clients: 3, operations: 100)
-        let world = World(Plan.small(nodes: nodes, span: .seconds(3), steps: steps, clients: clients, change))
+        var plan = Plan.small(nodes: nodes, span: .seconds(3), steps: steps, clients: clients, change)
+        // The sweep starts a renewal, and must come while the clients still write.
+        plan.settings.replication.sweepInterval = .milliseconds(50)
+        let world = World(plan)
         world.run()
         return world
     }
