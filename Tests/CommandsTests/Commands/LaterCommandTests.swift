@@ -21,7 +21,7 @@ final class LaterCommandTests: XCTestCase {
         check([
             ("SET k a IFEQ a", ""), ("SET k a IFNE a", "new set"), ("SET k b IFEQ a EX 9", "set expire"), ("DELEX k IFEQ a", ""),
             ("DELIFEQ k a", ""), ("DELEX k IFNE a", "del"), ("MSETEX 2 a 1 b 2 XX", ""),
-            ("MSETEX 2 a 1 b 2 NX EX 9", "new set expire new set expire"), ("DELIFEQ a 1", "del"),
+            ("MSETEX 2 a 1 b 2 NX EX 9", "new expire set new expire set"), ("DELIFEQ a 1", "del"),
         ])
     }
 

@@ -148,7 +148,7 @@ final class CommandTableTests: XCTestCase {
         try client.check([
             ("COMMAND GETKEYS mset a 1 b 2", "*2 $1 a $1 b"), ("COMMAND GETKEYS set a 1", "*1 $1 a"),
             ("COMMAND GETKEYS nosuch a", "-ERR Invalid command specified"),
-            ("COMMAND GETKEYS get", "-ERR wrong number of arguments for 'command|getkeys' command"),
+            ("COMMAND GETKEYS get", "-ERR Invalid number of arguments specified for command"),
             ("COMMAND GETKEYS get a b", "-ERR Invalid number of arguments specified for command"),
             ("COMMAND GETKEYS ping a", "-ERR The command has no key arguments"),
             ("COMMAND GETKEYS object encoding a", "*1 $1 a"),

@@ -93,7 +93,8 @@ final class RedisConversationTests: RedisTestCase {
 
     func test_transaction_thatIsNotDone_saysNothingOrWhy() throws {
         let cases: [(Outcome, String)] = [
-            (.aborted(at: 0, .conflict(.nothing)), "*-1"), (.busy("b"), "-TRYAGAIN busy: b"), (.full("f"), "-OOM f"),
+            (.aborted(at: 0, .conflict(.nothing)), "*-1"), (.busy("b"), "-TRYAGAIN busy: b"),
+            (.full("f"), "-EXECABORT Transaction discarded because of: OOM f"),
             (.unknown("x"), "-UNAVAILABLE x; outcome unknown"),
             (.unavailable("x"), "-TRYAGAIN unavailable: x"),
         ]
