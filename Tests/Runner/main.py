@@ -22,8 +22,9 @@ VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|ProtocolTe
 LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.
 BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|alerts|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
-# Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, and 16 ms for a frame of the page.
-ALONE = ('Integration.PauseTests', 'clients.test_board')
+# Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page, and
+# BullMQ's patience with a long script.
+ALONE = ('Integration.PauseTests', 'clients.test_board', 'clients.test_long_commands')
 CORES = len(os.sched_getaffinity(0))
 
 
@@ -68,12 +69,11 @@ def start_all(runner: Runner, folder: str) -> None:
     runner.run_alone([job for job in jobs if job.name in ALONE])
     virtual = [job for job in jobs if VIRTUAL_TIME.match(job.name)]
     real = [job for job in jobs if job not in virtual and job.name not in ALONE]
-    suite = ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3']
-    real.insert(0, Job("Redis's suite, with collections in database 9", suite, is_one_test=True))
-    reference = Job("Redis's suite on the reference ring", [*suite, '-spread'], is_one_test=True)
+    suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3', '-spread'], is_one_test=True)
     instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder], is_one_test=True)
-    # Tests in real time have timeouts, so only two run at once.
-    runner.start([reference, *sorted([instructions, *real], key=lambda job: not BUSY.match(job.name))], workers=2)
+    # Tests in real time have timeouts, so few run at once. The suite sends one command at a time, and mostly waits for syncs.
+    runner.start([job for job in real if BUSY.match(job.name)], workers=1)
+    runner.start([suite, *(job for job in real if not BUSY.match(job.name)), instructions], workers=2)
     runner.start(longest_first(virtual), workers=min(CORES, 4), when_idle=True)
 
 

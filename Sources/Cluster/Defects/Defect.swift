@@ -171,7 +171,7 @@ package enum Defect: String, CaseIterable, Sendable {
     // Counters
     case neverRenewEpochs = "never-renew-epochs"
 
-    // Bugs that the simulator found. Each has a plan in Tests/Plans.
+    // Bugs that the simulator found. Each has a plan in Tests/Plans or a unit test.
     case applyStaleDifferences = "apply-stale-differences"
     case inquireInDatabaseZero = "inquire-in-database-zero"
     case abandonAcceptedRepairs = "abandon-accepted-repairs"
