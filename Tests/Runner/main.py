@@ -1,7 +1,7 @@
 """Decides which tests run, and which run side by side: scripts/test runs this once it has built them.
 
     main.py units DEBUG_FOLDER     the unit tests
-    main.py quick DEBUG_FOLDER     those, a ring of real nodes, and a few seeds of the simulator
+    main.py quick DEBUG_FOLDER     most of those, a ring of real nodes, and a few seeds of the simulator
     main.py all RELEASE_FOLDER     all but the unit tests, on the programs as they are shipped
 """
 import glob
@@ -16,6 +16,9 @@ from jobs import Job, Runner
 # Each class runs once: these on optimized programs, without which they are too slow, and all others in the debug build.
 OPTIMIZED = re.compile(r'(SimulatorTests|Integration)\.|.*\.(KeyHistory(Scale|Property)|DiskStoreCrash|StoreModel|RESPReader)Tests'
                        r'|ClusterTests\.(Spreading|RingNode|SlotLog|LargeSlot|Order)Tests')
+# The quick run leaves these unit tests to the full one, which makes up for the time that its real nodes take.
+SLOW = re.compile(r'ClusterTests\.(Cut|LongCommand|TargetsProperty|Settings)Tests|ServerTests\.(ClientsLimits|Links|RedisJobs)Tests'
+                  r'|StorageTests\.(TableModel|MergingBehind|StoreConformance)Tests|CLITests\.BackupChainTests')
 # These do not look at the clock, so they can live on the processor time that tests of real processes leave.
 VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|ProtocolTests)\.(?!SweepTests)')
 # Started first, so that no worker is left alone with one of them at the end.
@@ -61,7 +64,7 @@ def start_quick(runner: Runner, folder: str) -> None:
                           ['env', f'TORC_BIN={folder}', bundle, 'Integration.LifecycleTests'])])
     seeds = [Job(f'simulator, seed {seed}', [os.path.join(folder, 'torc-sim'), '-seed', str(seed), '-time', '5s'], is_one_test=True)
              for seed in range(1, 4)]
-    runner.start([*seeds, *unit_jobs(folder)], workers=CORES)
+    runner.start([*seeds, *(job for job in unit_jobs(folder) if not SLOW.match(job.name))], workers=CORES)
 
 
 def start_all(runner: Runner, folder: str) -> None:
