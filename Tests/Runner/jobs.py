@@ -44,12 +44,17 @@ class Runner:
         self.running: set[subprocess.Popen] = set()
         self.lock = threading.Lock()
 
-    def start(self, jobs: list[Job], workers: int, when_idle: bool = False) -> None:
-        """Has more workers take these jobs in order."""
+    def start(self, jobs: list[Job], workers: int, when_idle: bool = False, after: threading.Thread | None = None) -> threading.Thread:
+        """Has more workers take these jobs in order, once the worker `after` has ended. Returns the last of them."""
         queue = collections.deque(jobs)
+
+        def work(number: int) -> None:
+            if after: after.join()
+            self.work(queue, number, when_idle)
         for _ in range(min(workers, WORKERS_MAX - len(self.workers))):
-            self.workers.append(threading.Thread(target=self.work, args=(queue, len(self.workers), when_idle), daemon=True))
+            self.workers.append(threading.Thread(target=work, args=(len(self.workers),), daemon=True))
             self.workers[-1].start()
+        return self.workers[-1]
 
     def run_alone(self, jobs: list[Job]) -> None:
         """Runs these one after the other, before any worker is started."""

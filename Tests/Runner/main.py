@@ -24,7 +24,7 @@ VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|ProtocolTe
 # Started first, so that no worker is left alone with one of them at the end.
 LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.
-BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|alerts|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
+BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
 # Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page, and
 # BullMQ's patience with a long script.
 ALONE = ('Integration.PauseTests', 'clients.test_board', 'clients.test_long_commands')
@@ -75,8 +75,9 @@ def start_all(runner: Runner, folder: str) -> None:
     suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3', '-spread'], is_one_test=True)
     instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder], is_one_test=True)
     # Tests in real time have timeouts, so few run at once. The suite sends one command at a time, and mostly waits for syncs.
-    runner.start([job for job in real if BUSY.match(job.name)], workers=1)
-    runner.start([suite, *(job for job in real if not BUSY.match(job.name)), instructions], workers=2)
+    runner.start([suite], workers=1)
+    busy = runner.start([job for job in real if BUSY.match(job.name)], workers=1)
+    runner.start([*(job for job in real if not BUSY.match(job.name)), instructions], workers=2, after=busy)
     runner.start(longest_first(virtual), workers=min(CORES, 4), when_idle=True)
 
 
