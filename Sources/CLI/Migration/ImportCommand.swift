@@ -114,8 +114,9 @@ final class ImportCommand {
         }
     }
 
+    /// - Parameter onLoaded: runs before the user is told that the keys are imported.
     @discardableResult
-    func load(_ snapshot: any Snapshot) throws(BackupError) -> ExitCode {
+    func load(_ snapshot: any Snapshot, onLoaded: () -> Void = {}) throws(BackupError) -> ExitCode {
         var survey: Survey = Survey()
         try read(snapshot, as: "checking") { record throws(BackupError) in
             survey.add(record)
@@ -139,6 +140,7 @@ final class ImportCommand {
             if case .key(let key) = record { try loader.replace(key.keyName, with: key) }
         }
         try loader.send()
+        onLoaded()
         say("imported", "imported \(survey.summary)") { add(survey, to: &$0) }
         return .ok
     }

@@ -20,6 +20,7 @@ final class FollowSession {
     private var lag: LagReport = LagReport()
     /// The doubt that the user was last told of.
     private var doubt: String?
+    private var signals: [Signal] = []
     private var isEnding: Bool = false
     private var deadline: ContinuousClock.Instant?
 
@@ -33,15 +34,7 @@ final class FollowSession {
     func run(from snapshot: FileSnapshot) throws(BackupError) -> ExitCode {
         // Learns the master's replicas, one of which may be promoted during the load.
         _ = try? masterCheck.run(isFinal: false)
-        try load(snapshot)
-        var signals: [Signal] = []
-        // Closing them restores the default, so a second signal ends the program at once.
-        signals = [SIGINT, SIGTERM].compactMap { number in
-            try? Signal(source.loop, number) { [unowned self] in
-                (isEnding, doubt) = (true, nil)
-                for signal in signals { signal.close() }
-            }
-        }
+        try load(snapshot, onLoaded: catchSignals)
         defer { for signal in signals { signal.close() } }
         while true {
             do throws(BackupError) {
@@ -56,11 +49,21 @@ final class FollowSession {
         }
     }
 
-    private func load(_ snapshot: FileSnapshot) throws(BackupError) {
+    /// Closing them restores the default, so a second signal ends the program at once.
+    private func catchSignals() {
+        signals = [SIGINT, SIGTERM].compactMap { number in
+            try? Signal(source.loop, number) { [unowned self] in
+                (isEnding, doubt) = (true, nil)
+                for signal in signals { signal.close() }
+            }
+        }
+    }
+
+    private func load(_ snapshot: FileSnapshot, onLoaded: () -> Void = {}) throws(BackupError) {
         command.upkeep = recovery.keepReceiving
         snapshot.onWindow = { [recovery] in try? recovery.keepReceiving() }
         defer { command.upkeep = {} }
-        try command.load(snapshot)
+        try command.load(snapshot, onLoaded: onLoaded)
         follower = Follower(source, stream, command.loader, in: snapshot.streamDatabase)
     }
 
