@@ -56,6 +56,14 @@ class ClusterCommandsTests(GuardedCase):
         self.torc(target, 'restore', Path(self.folder, 'backup'))
         self.assertTrue(refuses(target))
 
+    def test_an_upgraded_node_answers_probes_by_its_flag_until_the_ring_has_a_value(self):
+        node = self.node().start('-replicas', 1, binaries=release_without_the_setting()).await_ready()
+        node.end(signal.SIGTERM)
+        node.start('-replicas', 1, '-cluster-commands', 'yes').await_ready()
+        self.assertEqual(rueidis.mode(node.address, 'rueidis'), 'cluster')
+        self.torc(node, 'RING', 'cluster-commands=auto')
+        self.assertEqual(rueidis.mode(node.address, 'rueidis'), 'standalone')
+
     def test_a_released_ring_ignores_the_flag_and_takes_the_setting_once_all_nodes_are_upgraded(self):
         older = release_without_the_setting()
         nodes, join = self.three_nodes()

@@ -127,6 +127,7 @@ final class TorcNode {
         wireChannels()
         wireUsers()
         clients.redis.redirects = options.redisCluster
+        clients.redis.answersClusterProbes = options.clusterCommands == .yes
         clients.redis.allowsDebug = options.debugCommand
         clients.http.rules = BrowserRules(origin: options.httpCORS, hosts: options.httpHosts)
         clients.http.redirects = options.httpRedirect

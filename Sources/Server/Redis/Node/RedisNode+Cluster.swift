@@ -11,6 +11,7 @@ extension RedisNode {
         switch redirects ? .yes : ring?.ringParameters.clusterCommands ?? .auto {
         case .yes: break
         case .no: throw .noCluster
+        case .auto where answersClusterProbes && ring?.ringParameters[Parameter.Key(.clusterCommands)] == nil: break
         case .auto:
             guard ClusterCommands.isProbing(library: session.library) else { break }
             throw RedisFault(
