@@ -104,7 +104,9 @@ class CacheTests(unittest.TestCase):
                 refused = [('SET', '{a}new', 1), ('SET', '{a}new', 1, 'EX', 5), ('INCR', '{a}n'), ('RPUSH', '{a}list', 5)]
                 self.assertEqual(client.send(refused), [OOM] * 4)
                 self.assertEqual(client.send([refused[3], ('LPOP', '{a}list'), ('PERSIST', '{a}list')]), [OOM, b'$1\r\n1\r\n', b':0\r\n'])
-                self.assertIn(b'OOM command', client.send([('MULTI',), ('LPOP', '{a}list'), refused[0], ('EXEC',)])[-1])
+                transaction = [('MULTI',), ('LPOP', '{a}list'), refused[0], ('EXEC',)]
+                self.assertRegex(b''.join(client.send(transaction)), rb'(?s)-OOM command.*-EXECABORT|-EXECABORT.*OOM command')
+                if index == 0: until(lambda: client.send(transaction)[1:3] == [b'+QUEUED\r\n', OOM], 10, 'the SET is not queued')
                 push = "return redis.call('rpush', KEYS[1], 9)"
                 self.assertIn(b'OOM command', client.ask('EVAL', push, 1, '{a}list'))
                 self.assertIn(b'OOM command', client.ask('EVAL', '#!lua\nreturn 1', 1, '{a}list'))

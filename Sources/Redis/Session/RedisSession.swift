@@ -70,6 +70,8 @@ package struct RedisSession: ~Copyable {
     package internal(set) var isReadOnly = false
     /// Whether its node tells clients where to go, as Redis Cluster does: HELLO says so.
     package var isOfCluster = false
+    /// Why a transaction may not queue a command that adds data; nil if the database has room.
+    package var memoryRefusal: String?
     /// True on the read-only port. Its `rights` refuse the writes.
     package var isOfReplica: Bool = false
     /// Why the ring has no databases but 0 yet; nil: it has.
@@ -97,6 +99,8 @@ package struct RedisSession: ~Copyable {
 
     /// -1: it is in no transaction.
     package var queuedCommands: Int { queue?.count ?? -1 }
+    /// The database of the next queued command; nil outside a transaction.
+    package var queueDatabase: Database? { queue?.database }
     /// The size of the queued arguments.
     package var queuedBytes: Int { queue?.bytes ?? 0 }
 
@@ -178,6 +182,7 @@ package struct RedisSession: ~Copyable {
             if let rights, let step = deny(command, info, by: rights, &writer) { return step }
             if !listening.isEmpty { try checkWhileListening(info) }
             if mayLackDatabases || isShedding { try checkAvailability(of: info) }
+            if queue != nil, info.addsData, let memoryRefusal { throw RedisFault(.full(memoryRefusal)) }
             hasRejected = false
             if queue != nil, !info.isForQueue { return try enqueue(command, info, &writer) }
             switch info.kind {

@@ -9,6 +9,8 @@ import TorcWire
 extension TorcNode {
     var databaseFigures: [DatabaseFigures] { ringNode.replicator.databaseFigures() }
 
+    func memoryRefusal(in database: Database) -> String? { ringNode.replicator.memoryRefusal(in: database) }
+
     var resourceFigures: [StatusNotes.Figure] {
         let disk: DiskStore? = store as? DiskStore
         let figures: [(name: String, bytes: UInt64?)] = [

@@ -20,6 +20,7 @@ extension RedisConversation {
         let since = willTake(command)
         defer { didTake(command, since: since) }
         session.isOfCluster = clients.redis.redirects
+        if let database = session.queueDatabase { session.memoryRefusal = clients.redis.ring?.memoryRefusal(in: database) }
         var writer = RESPWriter(session.version)
         let step = session.take(command, at: clients.redis.ring?.time ?? now, &writer)
         if step.isWork { hasSentWork = true }

@@ -49,7 +49,7 @@ extension Replicator: CacheHost {
     // MARK: Refusing
 
     /// In Redis's words, which applications look for.
-    func memoryRefusal(in database: Database) -> String? {
+    package func memoryRefusal(in database: Database) -> String? {
         isAnyDatabaseFull && evictor.isFull(database) ? "command not allowed when used memory > 'maxmemory'." : nil
     }
 

@@ -60,6 +60,8 @@ protocol RingView: AnyObject {
     var parameters: [(name: String, value: String)] { get }
     var ringParameters: Parameters { get }
     var databaseFigures: [DatabaseFigures] { get }
+    /// Why the database takes no more data, as far as this node has heard.
+    func memoryRefusal(in database: Database) -> String?
     /// Changes what all nodes go by, and calls `take` with what that came to.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)
 }

@@ -13,6 +13,7 @@ extension RedisConversation {
     /// - Returns: whether any was taken up.
     func queueCommands() -> Bool {
         guard session.isQueueing, clients.redis.takesPlain, subscriber == nil else { return false }
+        guard let database = session.queueDatabase, clients.redis.ring?.memoryRefusal(in: database) == nil else { return false }
         return withUnsafeTemporaryAllocation(of: Unmanaged<CommandInfo>.self, capacity: LookAhead.countMax) { infos in
             // Counted first, so that the copy holds nothing that the transaction's size leaves out.
             var (count, size): (Int, Int) = (0, 0)
