@@ -33,6 +33,11 @@ func layer(_ name: String, on dependencies: [Target.Dependency]) -> Target {
     .target(name: name, dependencies: dependencies, path: "Sources/\(name.dropFirst(4))", swiftSettings: swift)
 }
 
+/// A library that tests the product and is not shipped.
+func tool(_ name: String, on dependencies: [Target.Dependency]) -> Target {
+    .target(name: name, dependencies: dependencies, path: "Sources/Tools/\(name.dropFirst(4))", swiftSettings: swift)
+}
+
 func program(_ name: String, in folder: String, on dependencies: [Target.Dependency]) -> Target {
     .executableTarget(name: name, dependencies: dependencies, path: "Sources/\(folder)", swiftSettings: swift)
 }
@@ -100,10 +105,16 @@ let package = Package(
         layer("TorcRDB", on: ["TorcBase", "CTorcLZF"]),
         layer("TorcWire", on: ["TorcModel", "TorcBase"]),
         layer("TorcProtocol", on: ["TorcModel", "TorcBase", "CTorcSimdJSON", "CTorcProcessor"]),
-        layer("TorcCluster", on: ["TorcWire", "TorcEngine", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
+        layer("TorcStore", on: ["TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
+        layer("TorcMembership", on: ["TorcWire", "TorcModel", "TorcBase"]),
+        layer(
+            "TorcCluster",
+            on: [
+                "TorcMembership", "TorcStore", "TorcWire", "TorcEngine", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor",
+            ]),
         layer(
             "TorcStorage",
-            on: ["TorcCluster", "TorcModel", "TorcBase", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
+            on: ["TorcStore", "TorcModel", "TorcBase", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcCrypto", on: ["CTorcOpenSSL"]),
         layer("TorcUV", on: ["TorcCrypto", "CTorcUV"]),
         layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
@@ -124,13 +135,13 @@ let package = Package(
                 "TorcEngine", "TorcRDB", "TorcUV", "TorcCrypto", "CTorcBoard",
                 "CTorcCommit",
             ]),
-        layer("TorcHistory", on: ["TorcCluster"]),
-        layer(
+        tool("TorcHistory", on: ["TorcBase"]),
+        tool(
             "TorcSimulator",
             on: ["TorcProcedures", "TorcHistory", "TorcCluster", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase"]),
         layer(
             "TorcBench",
-            on: ["TorcClient", "TorcCluster", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto", "TorcFlags"]),
+            on: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto", "TorcFlags"]),
         program(
             "torc-node", in: "Node",
             on: [
@@ -145,23 +156,23 @@ let package = Package(
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),
-        program("torc-sim", in: "Sim", on: ["TorcSimulator", "TorcCluster", "TorcBase", "TorcFlags"]),
+        program("torc-sim", in: "Tools/Sim", on: ["TorcSimulator", "TorcCluster", "TorcBase", "TorcFlags"]),
         program(
-            "torc-torture", in: "Torture",
-            on: ["TorcHistory", "TorcCluster", "TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcFlags"]),
+            "torc-torture", in: "Tools/Torture",
+            on: ["TorcHistory", "TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcFlags"]),
 
         .target(name: "TorcTestSupport", dependencies: ["TorcProcedures", "TorcEngine", "TorcModel"], path: "Tests/Support"),
         .target(name: "TorcTestRandom", path: "Tests/Random"),
         tests("BaseTests", of: ["TorcTestRandom", "TorcBase"]),
         tests("ModelTests", of: ["TorcTestRandom", "TorcModel", "TorcBase"]),
-        tests("EngineTests", of: ["TorcTestSupport", "TorcTestRandom", "TorcCluster", "TorcEngine", "TorcModel", "TorcBase"]),
+        tests("EngineTests", of: ["TorcTestSupport", "TorcTestRandom", "TorcEngine", "TorcModel", "TorcBase"]),
         tests("RDBTests", of: ["TorcTestRandom", "TorcRDB", "TorcBase"]),
         tests("WireTests", of: ["TorcTestRandom", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ProtocolTests", of: ["TorcTestRandom", "TorcProtocol", "TorcModel", "TorcBase"]),
         tests(
             "RedisTests",
             of: [
-                "TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcCluster", "TorcProtocol", "TorcEngine",
+                "TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine",
                 "TorcModel", "TorcBase",
             ]),
         tests("CommandsTests", of: ["TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcModel"]),
@@ -169,9 +180,9 @@ let package = Package(
             "ProceduresTests",
             of: ["TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcProtocol", "TorcModel"]),
         tests("ClusterTests", of: ["TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
-        tests("HistoryTests", of: ["TorcHistory", "TorcCluster"]),
+        tests("HistoryTests", of: ["TorcHistory", "TorcBase"]),
         tests("SimulatorTests", of: ["TorcSimulator", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
-        tests("StorageTests", of: ["TorcStorage", "TorcCluster", "TorcModel", "TorcBase"], linker: [faultyDisk]),
+        tests("StorageTests", of: ["TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),
         tests("CryptoTests", of: ["TorcCrypto"]),
         tests("UVTests", of: ["TorcUV", "TorcCrypto"]),
         tests(
@@ -185,7 +196,7 @@ let package = Package(
         tests("BenchTests", of: ["TorcBench", "TorcClient", "TorcFlags", "TorcProtocol", "TorcModel", "TorcUV"]),
         tests("NodeTests", of: ["torc-node", "TorcServer", "TorcFlags"]),
         tests("CLITests", of: ["torc", "TorcClient", "TorcRDB", "TorcModel"]),
-        tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcCluster"]),
+        tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcBase"]),
         tests("Integration", of: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage"]),
     ],
     swiftLanguageModes: [.v6],

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// Builds a chunk from entries in key order.
 struct ChunkBuilder {

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// The store of `-storage memory`: nothing outlives the process, so a batch is durable once it is closed.
 ///

@@ -1,4 +1,3 @@
-import TorcCluster
 import TorcModel
 
 /// Builds a run from entries in key order.

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCluster
+import TorcStore
 
 /// What a step of the layers below met; `StoreError` says it to the operator.
 enum StorageFailure: Error {

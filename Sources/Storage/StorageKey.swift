@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// The keys of records on disk (docs/design/storage.md). Numbers are big endian, so that bytewise order is the
 /// order of slots and versions and each slot is one range. What is here is on disk: do not change it.

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCluster
+import TorcStore
 
 /// The values of records on disk: the forms that frames between nodes use as well.
 enum StorageRecord {

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcStore
 
 /// Which tickets are handed out, synced and durable: the bookkeeping between the loop thread, which closes
 /// batches, and the sync thread. A value, without a clock or a thread, so that its laws can be tested.

@@ -1,5 +1,5 @@
 import Glibc
-import TorcCluster
+import TorcStore
 
 /// The storage thread: one sync for all batches that wait for one (group commit).
 ///

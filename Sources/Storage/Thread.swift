@@ -1,5 +1,5 @@
 import Glibc
-import TorcCluster
+import TorcStore
 
 /// A thread of the store, from its start to its end.
 final class Thread: Sendable {

@@ -1,4 +1,3 @@
-import TorcCluster
 import TorcHistory
 
 /// Tries every order of every choice of operations, with a register of its own: slow, and so simple that it

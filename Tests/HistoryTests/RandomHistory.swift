@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 import TorcHistory
 
 /// Histories of a key that was really used, one operation at a time, by clients whose operations overlap.

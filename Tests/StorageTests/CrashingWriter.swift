@@ -1,8 +1,8 @@
 import Foundation
 import Synchronization
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

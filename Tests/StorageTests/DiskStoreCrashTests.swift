@@ -1,5 +1,4 @@
 import Foundation
-import TorcCluster
 import XCTest
 
 @testable import TorcStorage

@@ -1,7 +1,7 @@
 import Foundation
 import Synchronization
-import TorcCluster
 import TorcModel
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

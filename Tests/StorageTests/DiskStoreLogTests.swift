@@ -1,7 +1,7 @@
 import Foundation
 import Synchronization
 import TorcBase
-import TorcCluster
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

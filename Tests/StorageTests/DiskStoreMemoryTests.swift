@@ -1,5 +1,4 @@
 import Foundation
-import TorcCluster
 import TorcModel
 import XCTest
 

@@ -1,5 +1,4 @@
 import Synchronization
-import TorcCluster
 import XCTest
 
 @testable import TorcStorage

@@ -1,6 +1,6 @@
 import Foundation
-import TorcCluster
 import TorcModel
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

@@ -1,4 +1,3 @@
-import TorcCluster
 import XCTest
 
 @testable import TorcStorage

@@ -1,6 +1,5 @@
 import Foundation
 import Synchronization
-import TorcCluster
 import TorcModel
 import XCTest
 

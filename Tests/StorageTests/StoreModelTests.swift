@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

@@ -1,5 +1,5 @@
 import Synchronization
-import TorcCluster
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

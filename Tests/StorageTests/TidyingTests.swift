@@ -1,5 +1,4 @@
 import Glibc
-import TorcCluster
 import TorcModel
 import XCTest
 

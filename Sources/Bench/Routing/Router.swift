@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 import TorcModel
 
 /// Draws for each connection the keys that its primary leads, and no others.

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 
 /// Letters and digits that values are cut from, so that neighbours differ and none needs an escape.
 final class ValuePool {

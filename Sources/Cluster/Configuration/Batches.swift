@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Lets changes begin several at a time, with a pause in between.
 ///
 /// Those of one batch go through the same turns, messages and syncs, which cost more than the changes themselves; and in

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// How many slots may be closed at a time for a planned change of hands, and which wait for it.

@@ -1,3 +1,4 @@
+import TorcMembership
 import TorcModel
 import TorcWire
 

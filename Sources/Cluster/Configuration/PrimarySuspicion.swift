@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// A primary that this node believes to be out of reach: when to take its slots over, and on whose word.

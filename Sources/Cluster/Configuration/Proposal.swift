@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// One attempt to have the successor of a configuration decided.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Who leads a large slot while a copy of it is mended. An unsound primary serves nothing, and a mend reads all of the slot: so it

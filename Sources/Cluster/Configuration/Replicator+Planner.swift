@@ -1,3 +1,5 @@
+import TorcBase
+import TorcMembership
 import TorcModel
 import TorcWire
 

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Noticing that a primary is out of reach, and taking its slots over.

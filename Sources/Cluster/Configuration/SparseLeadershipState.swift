@@ -1,3 +1,4 @@
+import TorcBase
 import TorcWire
 
 /// What a leadership keeps while its slot, or a copy of it, comes or goes.

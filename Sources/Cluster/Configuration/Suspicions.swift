@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Primaries that this node believes to be out of reach, and who has not heard from them either.

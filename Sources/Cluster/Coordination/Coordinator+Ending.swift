@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Ends requests, and says why when one could not be served in time.

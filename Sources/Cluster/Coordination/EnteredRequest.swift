@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// A bare SET of a client of this node, which leads the slot and has entered it in the log.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The requests of this node's clients that have no answer, under numbers that ascend.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// What a node knows of the backups that are running, and the snapshots that it keeps for them. All of it is in memory.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 
 /// A slot as it was at `version`, kept as the difference from its table: the original of every entry that has changed since.
 ///

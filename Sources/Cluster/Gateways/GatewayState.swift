@@ -1,3 +1,5 @@
+import TorcBase
+
 /// What a node keeps only if it is a gateway.
 struct GatewayState {
     /// True once it knows the ring well enough to serve clients.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Ends what drivers have left in the slots that this node leads.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// What a primary keeps in memory about the locks and decisions of its slots. The next one finds all of it again in their entries.

@@ -1,3 +1,6 @@
+import TorcBase
+import TorcModel
+
 /// How far a departure has come, and what is said of it.
 struct DepartureWatch {
     private static let reportInterval = Duration.seconds(1)

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// What an operator hears of a node that is of no ring yet, and waits for others.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Questions to several nodes that wait for their answers.

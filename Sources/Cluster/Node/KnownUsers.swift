@@ -1,4 +1,6 @@
+import TorcBase
 import TorcModel
+import TorcStore
 
 /// What a node keeps for `RingNode+Users`.
 struct KnownUsers {

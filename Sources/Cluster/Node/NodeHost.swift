@@ -1,4 +1,7 @@
+import TorcBase
+import TorcMembership
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// What a node of the ring has others do: `torc-node` with sockets and files, the simulator in virtual time.

@@ -1,3 +1,4 @@
+import TorcMembership
 import TorcModel
 
 /// Who a node is when it starts, and what was set of it.

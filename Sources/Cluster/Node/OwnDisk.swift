@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// What a node knows of its own disk: who it is there, which start this is, and what the disk itself remembers of all of them.

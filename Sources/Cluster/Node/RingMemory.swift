@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// What a node keeps of its ring in its store, under `MetaKey.ring`: how many replicas, every record, and what the disk itself
 /// has seen.

@@ -1,4 +1,6 @@
+import TorcMembership
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// How a node comes to be of a ring: it founds one, its data folder names one, or one takes it in.

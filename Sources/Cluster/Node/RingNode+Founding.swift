@@ -1,4 +1,6 @@
+import TorcBase
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// A node that has a `-join` list and no ring yet: it joins one, or founds one together with the others on the list.

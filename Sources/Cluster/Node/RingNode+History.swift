@@ -1,3 +1,5 @@
+import TorcBase
+import TorcMembership
 import TorcModel
 
 /// The ring's history (`RingHistory`): the primary of the slot in which it lies writes down what it sees of the nodes, operators what they

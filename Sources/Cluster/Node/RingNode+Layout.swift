@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 
 /// Where the ring keeps database 0 (`DatabaseLayout`).
 ///

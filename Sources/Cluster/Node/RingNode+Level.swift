@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The one gate for rolling upgrades: whatever an earlier release could not store or honour names its `FeatureLevel`, and asks here.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Parameters from a node's flags and configuration file.

@@ -1,3 +1,4 @@
+import TorcMembership
 import TorcModel
 
 /// Slots that operators have placed by hand (`RingSettings.Pin`).

@@ -1,3 +1,4 @@
+import TorcMembership
 import TorcModel
 
 /// Dry runs: what a change of the ring would move.

@@ -1,3 +1,4 @@
+import TorcMembership
 import TorcModel
 
 /// What all nodes of the ring go by (`RingSettings`): how an operator changes it, and how everybody hears of it.

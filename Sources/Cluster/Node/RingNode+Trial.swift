@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 
 /// Coming back to the ring with a disk: is it all that this node has ever said?
 ///

@@ -1,4 +1,7 @@
+import TorcBase
+import TorcMembership
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// A node of a ring, whole but for sockets, files and clocks: its host (`torc-node`, the simulator) gives it

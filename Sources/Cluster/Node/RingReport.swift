@@ -1,3 +1,4 @@
+import TorcMembership
 import TorcModel
 
 /// What a ring tells of itself to its owner.

@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Starts of nodes of which another one has the disk, and stays: they are not let in. And what may only be left of this node's
 /// own earlier starts.
 ///

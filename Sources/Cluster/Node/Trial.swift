@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The first moments of a node that comes back to its ring, in which it asks the others whether its disk is all that they have

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// When each peer was last heard, and for how long this node has been without a majority.

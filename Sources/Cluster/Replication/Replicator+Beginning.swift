@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// How a node comes to its slots: a new ring has all of them here, a start takes up what the store remembers.

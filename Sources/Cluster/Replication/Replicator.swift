@@ -1,5 +1,7 @@
 import TorcBase
+import TorcMembership
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Everything that a node decides about its slots: replication, reads, change of hands, sync.

@@ -1,3 +1,5 @@
+import TorcBase
+
 /// The extra time that a node grants while large messages or writes pass through it.
 ///
 /// It applies to all requests of the node, not only to the large one: small requests wait behind it on the same links, and a small

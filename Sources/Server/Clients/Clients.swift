@@ -1,6 +1,7 @@
 import TorcCluster
 import TorcModel
 import TorcProtocol
+import TorcStore
 import TorcUV
 
 /// The clients of a node: takes connections in, hands on what they ask, and the answers back.

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcStore
 
 /// Turns that have ended and whose answers wait until what they show is durable, in their order.
 struct HeldTurns {

@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcMembership
 import TorcModel
 import TorcProtocol
 

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 
 /// Counters as they were 10 to 20 seconds ago, so that a checkup judges the present and not the time since the start.
 struct RecentActivity {

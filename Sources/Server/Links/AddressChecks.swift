@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 import TorcModel
 
 /// The nodes that are tried where they say that they can be reached: who joins by this node, or has moved. Who was not

@@ -1,6 +1,6 @@
-import TorcCluster
 import TorcModel
 import TorcStorage
+import TorcStore
 import TorcUV
 
 /// What a node is made of, opened and checked.

@@ -1,7 +1,10 @@
 import Glibc
+import TorcBase
 import TorcCluster
+import TorcMembership
 import TorcModel
 import TorcStorage
+import TorcStore
 import TorcUV
 import TorcWire
 

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcCluster
+import TorcMembership
 import TorcStorage
 
 /// What Prometheus is told of replication, gossip and storage.

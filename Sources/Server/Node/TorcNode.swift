@@ -1,9 +1,11 @@
 import Glibc
+import TorcBase
 import TorcCluster
 import TorcCrypto
 import TorcModel
 import TorcProtocol
 import TorcStorage
+import TorcStore
 import TorcUV
 
 /// A node as a process: the sockets, files, timers and signals of a `RingNode`, on one loop. It owns no

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 import TorcUV
 
 /// The time of a turn: it is read once, when it is first asked for.

@@ -2,6 +2,7 @@ import Glibc
 import TorcCluster
 import TorcModel
 import TorcStorage
+import TorcStore
 import TorcUV
 
 /// Opens and checks everything that a node needs, in the order in which mistakes are cheapest to tell.

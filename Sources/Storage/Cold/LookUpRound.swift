@@ -1,6 +1,6 @@
 import Synchronization
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// Some keys that threads look up in the database side by side, and what they have found.
 ///

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// Keys that are not in the table and will be needed soon: threads ask the database for them, many at a time.
 ///

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// A start: opens RocksDB, fills the table from it, and does the rest of the log again.
 ///

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// Each change goes into the table, and into the batch in the terms of the database.
 extension DiskStore {

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// Entries leave the table and come back. Both ways keep the invariant of the `ExpiryIndex`.
 extension DiskStore: ColdStore {

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 extension DiskStore {
     /// Calls `body` with the entries behind `key` in key order, those of the table and those that are in the database only, until

@@ -1,4 +1,3 @@
-import TorcCluster
 import TorcModel
 
 /// Beyond the memory: threads fetch what the loop is about to need.

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 extension DiskStore {
     package func entry(in slot: Slot, key: [UInt8]) throws(StoreError) -> Entry? {

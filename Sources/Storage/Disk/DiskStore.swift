@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// The store of `-storage rocksdb` (docs/design/storage.md), three layers deep: a table in memory answers, a log makes
 /// durable, and RocksDB is where the data lives.

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// The rest of the log at a start: what the database has not got is done again, to the table as it was done to it before. So a
 /// start takes no longer because RocksDB was behind; the database gets the rest from the thread that writes back, as ever.

@@ -1,6 +1,6 @@
 import Synchronization
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// The records of the `ExpiryIndex`: a small RocksDB database of its own, and the one thread that uses it. Jobs run in order, so a
 /// search sees every change that was submitted before it.

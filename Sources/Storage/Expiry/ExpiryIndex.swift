@@ -1,7 +1,7 @@
 import Glibc
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// Finds the entries that expire while they are on disk only. The table finds the others, so a node whose entries fit into memory
 /// has no index and pays nothing for it.

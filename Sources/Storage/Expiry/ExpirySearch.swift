@@ -1,6 +1,6 @@
 import Synchronization
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// A request to the thread of the `ExpiryDatabase` for the cold entries of one slot that have expired.
 final class ExpirySearch: Sendable {

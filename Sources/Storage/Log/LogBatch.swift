@@ -1,5 +1,4 @@
 import TorcBase
-import TorcCluster
 import TorcModel
 
 /// The open batch, in the form in which the log gets it: room for the frame's head, then the changes.

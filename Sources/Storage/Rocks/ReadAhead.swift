@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcStore
 
 /// The records of a family, in key order, read on a thread of its own while who takes them is busy with those before: a
 /// start lasts as long as the slower of both, not as long as both.

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCluster
+import TorcStore
 
 extension RocksDatabase {
     /// Below that nothing is opened.

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcStore
 
 extension RocksDatabase {
     /// Calls `each` with all records of `family` before `end`, in key order.

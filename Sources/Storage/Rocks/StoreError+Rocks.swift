@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcStore
 
 /// One line each: what failed, where, and what to do.
 extension StoreError {

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// The entries of one slot: a hash table that grows and shrinks a few buckets with every change, and for a large slot
 /// the orders by key and by expiry, so that neither a chunk nor the search for what expires walks over all of it.

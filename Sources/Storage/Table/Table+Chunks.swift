@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 
 extension Table {
     /// As `Store.chunk`.

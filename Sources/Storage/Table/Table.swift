@@ -1,6 +1,6 @@
 import CTorcProcessor
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// The entries of a node, in memory: a hash table of each slot's own, so that a slot is dropped, copied and read in
 /// order without the others.

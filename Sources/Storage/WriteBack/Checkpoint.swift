@@ -1,4 +1,3 @@
-import TorcCluster
 import TorcModel
 
 /// What the log has changed since RocksDB was last written.

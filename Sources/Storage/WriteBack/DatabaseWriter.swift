@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// Writes what the log has to RocksDB: batches of it in order, and with them how far that is.
 ///

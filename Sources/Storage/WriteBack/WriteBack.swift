@@ -1,7 +1,7 @@
 import Glibc
 import Synchronization
 import TorcBase
-import TorcCluster
+import TorcStore
 
 /// The thread that writes the log back to RocksDB: it reads the log behind the one who writes it, as a start would, and
 /// removes the segments that are not needed any more.

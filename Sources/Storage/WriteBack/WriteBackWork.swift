@@ -1,5 +1,3 @@
-import TorcCluster
-
 /// The steps of the `WriteBack` thread, and the state that only this thread touches.
 struct WriteBackWork {
     let log: Log

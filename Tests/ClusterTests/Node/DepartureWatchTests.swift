@@ -1,3 +1,4 @@
+import TorcBase
 import XCTest
 
 @testable import TorcCluster

@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 /// What a node asks others for somebody who wants to know.
 final class QuestionsTests: XCTestCase {

@@ -1,8 +1,11 @@
+import TorcBase
 import TorcModel
 import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
+@testable import TorcStore
 
 final class RingNodeTests: XCTestCase {
     private let nodes = TestNodes()

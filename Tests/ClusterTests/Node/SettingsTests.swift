@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 /// What all nodes of a ring go by, whatever their flags say.
 final class SettingsTests: XCTestCase {

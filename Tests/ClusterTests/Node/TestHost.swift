@@ -1,9 +1,12 @@
+import TorcBase
 import TorcModel
 import TorcProcedures
 import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
+@testable import TorcStore
 
 /// One node with a place in memory: it keeps what the node says and does for `TestNodes` to carry out.
 final class TestHost: NodeHost, Replies {

@@ -1,8 +1,11 @@
 import Synchronization
+import TorcBase
 import TorcModel
 import TorcWire
 
 @testable import TorcCluster
+@testable import TorcMembership
+@testable import TorcStore
 
 /// A few whole nodes in one thread and in virtual time, on a network that loses nothing: a ring of few slots.
 final class TestNodes {

@@ -1,6 +1,8 @@
+import TorcBase
 import TorcModel
 
 @testable import TorcCluster
+@testable import TorcStore
 
 /// A store that knows what a crash would leave: batches become durable in order some time after their
 /// commit; a crash keeps those and a random prefix of the rest.

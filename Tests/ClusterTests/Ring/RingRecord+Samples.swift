@@ -1,4 +1,5 @@
-import TorcCluster
+import TorcBase
+import TorcMembership
 import TorcModel
 
 extension RingRecord {

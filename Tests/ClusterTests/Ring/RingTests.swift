@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 final class RingTests: XCTestCase {
     func test_merge_anyOrderAndRepetition_givesTheSameRing() {

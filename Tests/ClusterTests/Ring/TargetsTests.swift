@@ -1,7 +1,9 @@
+import TorcBase
 import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 final class TargetsTests: XCTestCase {
     func test_targetsAreMet_byExactlyThoseOfTheSlot_inAnyOrder() {

@@ -1,4 +1,3 @@
-import TorcCluster
 import TorcTestSupport
 import XCTest
 

@@ -1,5 +1,4 @@
 import TorcBase
-import TorcCluster
 import XCTest
 
 /// Commands against the plainest way to do the same.

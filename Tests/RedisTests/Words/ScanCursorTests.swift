@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 import TorcModel
 import XCTest
 

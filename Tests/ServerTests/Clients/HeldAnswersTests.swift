@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcStore
 import XCTest
 
 @testable import TorcServer

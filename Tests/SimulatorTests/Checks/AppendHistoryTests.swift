@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 import XCTest
 
 @testable import TorcSimulator

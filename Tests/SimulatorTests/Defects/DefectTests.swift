@@ -1,5 +1,6 @@
 import Synchronization
 import TorcCluster
+import TorcModel
 import TorcSimulator
 import XCTest
 

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcModel
 import TorcSimulator
 import XCTest
 

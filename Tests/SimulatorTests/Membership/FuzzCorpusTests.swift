@@ -5,6 +5,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 /// Every input that fuzzing has kept (Tests/Fuzz/Corpus), through what reads it.
 final class FuzzCorpusTests: XCTestCase {

@@ -5,6 +5,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 /// Exchanges over the stream between two memberships, message by message.
 final class MembershipExchangeTests: XCTestCase {

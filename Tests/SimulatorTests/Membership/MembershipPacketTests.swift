@@ -5,6 +5,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 /// Single inputs to one membership: packets good and bad, rumors in any order.
 final class MembershipPacketTests: XCTestCase {

@@ -1,8 +1,10 @@
+import TorcBase
 import TorcSimulator
 import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 /// How long one node suspects another, seen from one membership in a ring of 20 that is never answered.
 final class MembershipSuspicionTests: XCTestCase {

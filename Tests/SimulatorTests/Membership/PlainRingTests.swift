@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcMembership
 import TorcSimulator
 import XCTest
 

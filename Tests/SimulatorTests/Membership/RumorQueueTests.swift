@@ -1,6 +1,8 @@
+import TorcBase
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 
 /// The queue of news, against what it promises.
 final class RumorQueueTests: XCTestCase {

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 @testable import TorcSimulator
 
 /// The law of a dry run: the real move does exactly that.

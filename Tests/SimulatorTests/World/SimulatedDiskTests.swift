@@ -1,5 +1,6 @@
-import TorcCluster
+import TorcBase
 import TorcModel
+import TorcStore
 import XCTest
 
 @testable import TorcSimulator

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcMembership
 import TorcModel
 import XCTest
 

@@ -1,5 +1,4 @@
 import Glibc
-import TorcCluster
 import XCTest
 
 @testable import TorcStorage

@@ -1,6 +1,5 @@
 import Foundation
 import TorcBase
-import TorcCluster
 import XCTest
 
 @testable import TorcStorage

@@ -1,5 +1,5 @@
 import Foundation
-import TorcCluster
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

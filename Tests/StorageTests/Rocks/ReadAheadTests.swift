@@ -1,4 +1,5 @@
-import TorcCluster
+import TorcBase
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

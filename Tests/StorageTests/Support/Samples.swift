@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 import XCTest
 
 @testable import TorcStorage

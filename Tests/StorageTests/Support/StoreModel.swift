@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcStore
 import XCTest
 
 /// What a store must show, said as simply as possible.

@@ -1,4 +1,5 @@
 import CTorcXXHash
+import TorcBase
 import TorcEngine
 import TorcModel
 

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Bounds the age of the writes that a leader has answered and not committed, without keeping a time for each.

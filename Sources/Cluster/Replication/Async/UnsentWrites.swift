@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Writes that were answered early and have been neither synced nor sent. They leave together, so one client's writes do not cost a

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 
 /// What a replicator knows of its cold entries (`Replicator+Attempts`, `Replicator+Parking`).
 struct ColdReads {

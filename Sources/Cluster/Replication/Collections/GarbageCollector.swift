@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// Removes the pages of deleted collections at the primary, a few at a time, by ordinary deletes in the slot's order.
 ///

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Sync by comparison: a node that has any data of a slot, however old, fetches only what differs.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcWire
 
 /// A long copy goes no faster than the disk of the node that takes it: an answer of the source is put aside while the store is

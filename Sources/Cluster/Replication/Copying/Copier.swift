@@ -1,4 +1,6 @@
+import TorcMembership
 import TorcModel
+import TorcStore
 
 /// Fetches what this node lacks of a slot from a node that has it: the log where that reaches back far enough, else the table by copy or
 /// comparison (docs/design/sync.md).

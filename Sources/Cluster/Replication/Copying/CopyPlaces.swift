@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Limits how many slots this node copies at a time. Of those that wait, the ones with the fewest copies elsewhere come first.

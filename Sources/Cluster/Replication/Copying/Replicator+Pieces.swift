@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// What the primary gives of a slot to who takes a copy outside of the ring (`SlotPiece`).
 ///

@@ -1,3 +1,5 @@
+import TorcModel
+
 /// Counts what sync moves, and says it once it is through.
 final class SyncReport {
     var counters = SyncCounters()

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// What a database takes of `maxmemory` in the slots that one node leads.

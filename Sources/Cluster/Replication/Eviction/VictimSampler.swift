@@ -1,5 +1,7 @@
+import TorcBase
 import TorcEngine
 import TorcModel
+import TorcStore
 
 /// Draws keys of a database that its policy allows to be evicted.
 ///

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 
 /// Removes expired entries at the primary, by ordinary deletes in the slot's order.
 ///

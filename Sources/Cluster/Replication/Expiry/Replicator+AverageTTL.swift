@@ -1,4 +1,6 @@
+import TorcBase
 import TorcModel
+import TorcStore
 
 /// `avg_ttl` of INFO. As in Redis it is estimated from a sample. No disk is read for it.
 extension Replicator {

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Stops a slot whose copies differ while no digest has a majority, so that the right copy cannot be told.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Repairs a corrupt copy in place, from another member.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 
 /// Finds copies that do not hold what was written to them, keeps them from spreading, and repairs them from another member.
 ///

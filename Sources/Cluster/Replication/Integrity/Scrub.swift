@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// A walk through the table of a slot, in key order, that counts anew what it holds: what the disk has, not what was

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Which slot the scrub looks at next, and how much it may read.

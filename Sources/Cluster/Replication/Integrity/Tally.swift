@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// What the entries of a slot add up to, whatever their order: how many there are, what they take, and their
 /// digest. Kept with every change and written in the same batch as it, so that it is known at all times.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Changing a slot's log and table: the only places that do.

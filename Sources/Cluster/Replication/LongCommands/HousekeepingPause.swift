@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Decides when a series of long commands pauses, so that the leader can remove the slot's expired keys and garbage.
 ///
 /// Invariant: such work gets a pause after each `seriesMax` for which long commands have kept it out. A pause ends as soon as the work is

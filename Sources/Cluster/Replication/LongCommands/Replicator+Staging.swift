@@ -1,6 +1,7 @@
 import TorcBase
 import TorcEngine
 import TorcModel
+import TorcStore
 
 /// Puts the effects of a long command into the log. Those that do not fit one entry are staged under a `SlotLock`, as the keys of a
 /// relocation are, and the last piece carries the decision and the request id.

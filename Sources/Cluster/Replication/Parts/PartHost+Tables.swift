@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 import TorcWire
 
 typealias KeyedEntries = ArraySlice<(key: [UInt8], entry: Entry)>

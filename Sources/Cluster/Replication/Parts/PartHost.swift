@@ -1,4 +1,6 @@
+import TorcBase
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// What every part of a `Replicator` may ask of it. A part that needs more lists that in a protocol beside itself, so those protocols are

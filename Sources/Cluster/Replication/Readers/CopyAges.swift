@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// How old the copies of a reader may be.

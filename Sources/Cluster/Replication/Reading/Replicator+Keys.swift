@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// Which keys there are. Pages of them come from the table in its order; what one turn reads for them is bounded.
 extension Replicator {

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Draws slots by chance, each as often as it has keys.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// What few of a node's slots have at a time.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The other nodes, as replication sees them: each has one connection or none.

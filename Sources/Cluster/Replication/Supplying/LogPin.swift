@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// That a node which copies a slot from here will ask for its log beyond a version.

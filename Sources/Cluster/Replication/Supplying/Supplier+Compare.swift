@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// The source's side of a comparison (`Copier+Compare`, `Integrity+Mend`).

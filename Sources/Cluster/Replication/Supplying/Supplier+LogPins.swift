@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// Keeps a slot's log for the nodes that copy it. Each pin moves with its receiver, so even a long copy holds little log.

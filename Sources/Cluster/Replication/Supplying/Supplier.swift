@@ -1,4 +1,6 @@
+import TorcMembership
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Serves the fetches of nodes that copy or compare a slot, without starving clients.

@@ -1,3 +1,5 @@
+import TorcBase
+
 /// How fast something may go on: a bucket that fills at so many tokens a second. What is taken may be more than there
 /// is in it; then nothing may be taken until that has come in, so the rate is kept whatever is taken at a time.
 struct TokenBucket {

@@ -1,3 +1,5 @@
+import TorcBase
+
 /// When clients last used this node, to the precision of a tick.
 struct ClientUse {
     private var lastAt: Instant

@@ -1,3 +1,5 @@
+import TorcBase
+
 /// What is not begun at once, so that the clients of a node have the processor in between.
 extension Replicator {
     /// When this node wants a turn though nothing happens; nil: it wants none.

@@ -1,3 +1,5 @@
+import TorcStore
+
 /// The end of a turn: what it made goes out together, one batch to the store, one message to each peer.
 extension Replicator {
     /// Closes the turn: streams what is new, commits the batch, and lets out what is durable.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// What the present turn changes in the store, which is one batch, and what may only happen once a batch is durable.
 ///

@@ -1,4 +1,6 @@
+import TorcBase
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Writes that went straight into the table, without a log entry (`Replicator+WriteAtOnce`), until they are durable.

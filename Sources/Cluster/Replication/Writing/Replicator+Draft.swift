@@ -1,6 +1,7 @@
 import TorcBase
 import TorcEngine
 import TorcModel
+import TorcStore
 
 /// Writes of more than one step are computed in the node's one `Draft`.
 extension Replicator {

@@ -1,5 +1,6 @@
 import TorcEngine
 import TorcModel
+import TorcStore
 
 /// Writes of this node's own clients in slots that are this node's alone: they go into the table as they come, past the
 /// log.

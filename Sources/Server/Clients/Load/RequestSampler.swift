@@ -3,6 +3,7 @@ import TorcCluster
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcStore
 
 /// Times some of the requests of clients, so that it costs the others nothing.
 ///

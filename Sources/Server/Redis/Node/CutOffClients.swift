@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcBase
 import TorcRedis
 
 /// Closes the Redis connections that a cut-off node cannot serve. Most clients look for another node only when their connection ends.

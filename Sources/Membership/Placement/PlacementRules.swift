@@ -1,0 +1,18 @@
+import TorcModel
+
+/// What the ring has said of who should hold which slots, beside its nodes.
+package struct PlacementRules: Hashable, Sendable {
+    /// How many nodes are to keep each slot.
+    package let replicas: Int
+    package let pins: [RingSettings.Pin]
+
+    package init(replicas: Int, pins: [RingSettings.Pin] = []) {
+        self.replicas = replicas
+        self.pins = pins
+    }
+
+    package init?(_ settings: RingSettings?) {
+        guard let settings else { return nil }
+        self.init(replicas: settings.replicas, pins: settings.pins)
+    }
+}

@@ -1,0 +1,197 @@
+/// Small defects that the simulator must find: they prove its checks. Each breaks one rule that
+/// docs/design/consistency.md relies on.
+///
+/// They are there in builds with `-D DEFECTS` only (debug builds, `scripts/test`, `scripts/simulate`). In all
+/// others `Replicator.has` is a constant, and nothing of them is left in the program.
+package enum Defect: String, CaseIterable, Sendable {
+    // Writes
+    case acknowledgeBeforeDurable = "acknowledge-before-durable"
+    case commitOnOne = "commit-on-one"
+    case answerBeforeCommitted = "answer-before-committed"
+    case answerOneBeforeDurable = "answer-one-before-durable"
+    case answerAllAtMajority = "answer-all-at-majority"
+    case countLearners = "count-learners"
+    case countEarlierConnections = "count-earlier-connections"
+    case acceptGap = "accept-gap"
+    case applyTwice = "apply-twice"
+    case ignoreMarks = "ignore-marks"
+    case forgetByEpochs = "forget-by-epochs"
+    case applyHalfABatch = "apply-half-a-batch"
+    case removeNewerValues = "remove-newer-values"
+    case ignoreExpectations = "ignore-expectations"
+
+    case fillShortMembers = "fill-short-members"
+
+    // Procedures
+    case runOnTheTable = "run-on-the-table"
+    case keepHalfAScript = "keep-half-a-script"
+    case forgetLongReplies = "forget-long-replies"
+    case forgetIdleProcedures = "forget-idle-procedures"
+    case interruptUnasked = "interrupt-unasked"
+
+    // Reads
+    case readWithoutConfirmation = "read-without-confirmation"
+    case confirmByAnybody = "confirm-by-anybody"
+    case readUncommitted = "read-uncommitted"
+    case readKeysApart = "read-keys-apart"
+    case showWhatIsOlder = "show-what-is-older"
+    case freshenUnconfirmed = "freshen-unconfirmed"
+    case acceptDuringLease = "accept-during-lease"
+    case leaseWithoutMargin = "lease-without-margin"
+    case forgetLeases = "forget-leases"
+
+    // Order
+    case sendInAnyOrder = "send-in-any-order"
+    case readWhenConfirmed = "read-when-confirmed"
+    case readBeforeHeldWrites = "read-before-held-writes"
+    case readUnderAnOlderEpoch = "read-under-an-older-epoch"
+
+    // Cold entries
+    case takeColdForMissing = "take-cold-for-missing"
+    case passParkedRequests = "pass-parked-requests"
+    case neverExpireCold = "never-expire-cold"
+
+    // Deciding
+    case followWhileSealed = "follow-while-sealed"
+    case sealSilently = "seal-silently"
+    case promiseBeforeDurable = "promise-before-durable"
+    case promiseLowerBallots = "promise-lower-ballots"
+    case forgetPromises = "forget-promises"
+    case ignoreAcceptedValues = "ignore-accepted-values"
+    case lowestPositionAsBase = "lowest-position-as-base"
+    case acceptWithoutTheBase = "accept-without-the-base"
+    case decideByMinority = "decide-by-minority"
+    case takeInLaggingLearners = "take-in-lagging-learners"
+    case repairWithoutAll = "repair-without-all"
+
+    // Finishing
+    case completeWithoutTheBase = "complete-without-the-base"
+    case keepBeyondTheBase = "keep-beyond-the-base"
+    case declareBeforeDurable = "declare-before-durable"
+    case goOnInTheEpoch = "go-on-in-the-epoch"
+    case leadTwice = "lead-twice"
+    case keepRequestIDsOfUndoneWrites = "keep-request-ids-of-undone-writes"
+    case loseRequestIDs = "lose-request-ids"
+    case forgetPendingRequests = "forget-pending-requests"
+    case dropEarly = "drop-early"
+    case dropWithoutComparing = "drop-without-comparing"
+
+    // Copying
+    case completeBeforeCopied = "complete-before-copied"
+    case keepWhatThePrimaryLacks = "keep-what-the-primary-lacks"
+    case copyWithoutRequestIDs = "copy-without-request-ids"
+    case copyPastTheLog = "copy-past-the-log"
+    case compareWithoutDeletions = "compare-without-deletions"
+
+    // Collections
+    case replaceHeadsUnseen = "replace-heads-unseen"
+    case expireHeadsAlone = "expire-heads-alone"
+    case copyHeadsAlone = "copy-heads-alone"
+    case forgetGarbageEarly = "forget-garbage-early"
+    case readPiecesAsTheyCome = "read-pieces-as-they-come"
+    case showPendingOnCopies = "show-pending-on-copies"
+    case wakeByWritesOnly = "wake-by-writes-only"
+    case leaveWaitersBehind = "leave-waiters-behind"
+
+    // Flushes
+    case overlookPendingFlushes = "overlook-pending-flushes"
+    case replaceFlushedKeysUncounted = "replace-flushed-keys-uncounted"
+    case dropFlushMarkersEarly = "drop-flush-markers-early"
+    case swapFlushedKeys = "swap-flushed-keys"
+
+    // Async databases
+    case answerWholeSlotsEarly = "answer-whole-slots-early"
+    case writeEarlyWithoutBound = "write-early-without-bound"
+    case readEarlyOutOfContact = "read-early-out-of-contact"
+
+    // Eviction
+    case evictNeighbors = "evict-neighbors"
+    case evictPastPendingWrites = "evict-past-pending-writes"
+    case evictFlushedKeys = "evict-flushed-keys"
+    case evictHeadsAlone = "evict-heads-alone"
+
+    // Founding
+    case foundAlone = "found-alone"
+
+    // Relayed links
+    case neverRelay = "never-relay"
+    case relayPastGaps = "relay-past-gaps"
+
+    // Disks
+    case trustOldDisks = "trust-old-disks"
+    case letClonesIn = "let-clones-in"
+
+    // Telling
+    case leaveSilently = "leave-silently"
+    case hideDecisions = "hide-decisions"
+
+    // Relocations
+    case servePastLocks = "serve-past-locks"
+    case unlockUnasked = "unlock-unasked"
+    case forgetDecisions = "forget-decisions"
+    case decideWithoutTheLock = "decide-without-the-lock"
+
+    // Cross-slot transactions
+    case servePastReservations = "serve-past-reservations"
+    case skipReadValidation = "skip-read-validation"
+    case validateUnconfirmed = "validate-unconfirmed"
+    case prepareUnreserved = "prepare-unreserved"
+    case decideUnreserved = "decide-unreserved"
+    case hideReservations = "hide-reservations"
+    case commitOnMisses = "commit-on-misses"
+
+    // Backups
+    case ignoreCuts = "ignore-cuts"
+    case readPastCutMarks = "read-past-cut-marks"
+    case keepCutsSecret = "keep-cuts-secret"
+    case forgetCutsAtRestart = "forget-cuts-at-restart"
+    case reopenForgottenCuts = "reopen-forgotten-cuts"
+
+    // Long commands
+    case servePastLongCommands = "serve-past-long-commands"
+    case applyUndecidedEffects = "apply-undecided-effects"
+    case showHalfAppliedEffects = "show-half-applied-effects"
+    case forgetStagedRequests = "forget-staged-requests"
+
+    // Settings of the ring
+    case changeSettingsBlindly = "change-settings-blindly"
+    case changeUsersBlindly = "change-users-blindly"
+    case joinWithoutUsers = "join-without-users"
+
+    // Time
+    case goByTheOwnClock = "go-by-the-own-clock"
+
+    // Digests
+    case digestWithoutDeletions = "digest-without-deletions"
+    case skipTheScrub = "skip-the-scrub"
+    case mendOverNewer = "mend-over-newer"
+
+    // Counters
+    case neverRenewEpochs = "never-renew-epochs"
+
+    // Bugs that the simulator found. Each has a plan in Tests/Plans or a unit test.
+    case applyStaleDifferences = "apply-stale-differences"
+    case inquireInDatabaseZero = "inquire-in-database-zero"
+    case abandonAcceptedRepairs = "abandon-accepted-repairs"
+    case keepCorruptRecentWrites = "keep-corrupt-recent-writes"
+
+    // Checksums
+    case computeFromCorruptEntries = "compute-from-corrupt-entries"
+    case expireCorruptEntries = "expire-corrupt-entries"
+    case relocateCorruptEntries = "relocate-corrupt-entries"
+    case abortCorruptLocks = "abort-corrupt-locks"
+
+    // Publish and subscribe
+    case confirmSubscriptionsEarly = "confirm-subscriptions-early"
+    case forgetSubscriptions = "forget-subscriptions"
+
+    // Caches at clients
+    case keepCachesOverLostLinks = "keep-caches-over-lost-links"
+    case keepCachesOverFailovers = "keep-caches-over-failovers"
+
+    // Gateways
+    case confirmByGateways = "confirm-by-gateways"
+    case rememberGateways = "remember-gateways"
+    case neverResendInTunnels = "never-resend-in-tunnels"
+    case publishBeforeGatewaysLink = "publish-before-gateways-link"
+}

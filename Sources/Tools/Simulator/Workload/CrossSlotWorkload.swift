@@ -1,0 +1,215 @@
+import TorcBase
+import TorcCluster
+import TorcModel
+
+/// Clients of cross-slot transactions, in four slots of their own.
+///
+/// Most read strings and append their number to them, by MULTI, by a script whose keys depend on what it has read, or in one slot.
+/// `AppendHistory` checks what they saw. The others move elements between paged lists, and rename one, so pages cross slots too.
+final class CrossSlotWorkload {
+    static let slots: [Slot] = (0..<4).map { Slot(key: Array(key($0).utf8)) }
+    private static let keyCount: Int = 8
+    private static let digits: Int = 6
+    private static let lists: [String] = (0..<4).map { "{x\($0)}list" }
+    private static let elements: Int = 48
+
+    /// Observes its first key and, by what that holds, two others, to which it appends.
+    private static let script: Script = Script(
+        sha: Array(repeating: 0x63, count: Script.shaBytes),
+        text: Array(
+            """
+            local reply = {}
+            local function observe(index)
+                local key = '{x' .. index % 4 .. '}' .. index
+                local length = redis.call('strlen', key)
+                for _, number in ipairs({index, length, tonumber(redis.call('getrange', key, -\(digits), -1)) or 0}) do
+                    reply[#reply + 1] = number
+                end
+                return key, length
+            end
+            local _, length = observe(ARGV[2] + 0)
+            for step = 1, 2 do redis.call('append', (observe((length / \(digits) + ARGV[2] + step * 3) % \(keyCount))), ARGV[1]) end
+            return reply
+            """.utf8), isReadOnly: false)
+
+    private unowned let world: World
+    let clients: SideClients
+    private var history: AppendHistory = AppendHistory()
+
+    init(_ world: World) {
+        self.world = world
+        clients = SideClients(world, number: 44)
+    }
+
+    private static func key(_ index: Int) -> String { "{x\(index % 4)}\(index)" }
+
+    func start() {
+        for _ in 0..<4 { transact() }
+        let elements: [String] = (0..<Self.elements).map { String(repeating: "e", count: 70) + String($0) }
+        send(Self.procedure([["rpush", Self.lists[0]] + elements], isWrite: true), in: Self.slots[0], pause: .zero) {
+            [unowned self] in
+            guard case .written = $0, $0?.lacksRoom == false else { return }
+            moveElements()
+            countElements()
+        }
+    }
+
+    private static func procedure(_ commands: [[String]], isWrite: Bool, spansSlots: Bool = true) -> Procedure {
+        var procedure: Procedure = Procedure(
+            commands.map { RESPCommand($0.map { Array($0.utf8) }) }, in: .zero, .two, isWrite: isWrite)
+        (procedure.spansSlots, procedure.need) = (spansSlots, isWrite ? .room : .asItComes)
+        return procedure
+    }
+
+    private func send(
+        _ procedure: Procedure, in slot: Slot, as name: ClientRequest? = nil, pause: Duration,
+        _ hear: @escaping (Outcome?) -> Void
+    ) {
+        let submit = { [unowned self] (node: SimulatedNode, token: UInt64) -> Void in
+            world.note("\(node) is asked a transaction from slot \(slot) (\(token))", node: node.number)
+            node.process?.coordinator.submit(
+                .procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token, request: name)
+        }
+        clients.send(pause: pause, submit, hear: hear)
+    }
+
+    /// The integers and strings of a reply, in their order. Nil if it has none, or has an error.
+    private static func values(of outcome: Outcome?) -> [Substring]? {
+        var (reply, lines): (ProcedureReply?, [Substring]) = (outcome?.procedureReply, [])
+        while let bytes = reply?.next(publish: { _ in }) {
+            lines += String(decoding: bytes, as: UTF8.self).split(separator: "\r\n", omittingEmptySubsequences: false).dropLast()
+        }
+        guard reply != nil, !lines.contains(where: { $0.first == "-" }) else { return nil }
+        return lines.filter { $0.first != "*" && $0.first != "$" }.map { $0.first == ":" ? $0.dropFirst() : $0 }
+    }
+
+    // MARK: Appends
+
+    private func transact() {
+        world.schedule(after: clients.random.duration(in: .zero ... .milliseconds(120))) { [unowned self] in
+            guard !clients.isStopped else { return }
+            let keys: [Int] = Array((0..<Self.keyCount).shuffled(using: &clients.random).prefix(3))
+            switch Int.random(in: 0..<7, using: &clients.random) {
+            case 0: runScript(from: keys[0])
+            case 1: observe(Array(keys.prefix(1)), appends: 1)
+            // A leader that is cut off from all others can still be asked this.
+            case 2: observe([keys[0], (keys[0] + 4) % Self.keyCount], appends: 0)
+            case let kind: observe(keys, appends: kind - 3)
+            }
+        }
+    }
+
+    private static func text(of number: Int) -> String {
+        String(repeating: "0", count: digits - String(number).count) + String(number)
+    }
+
+    /// Observes the keys, and appends to the last ones.
+    private func observe(_ keys: [Int], appends: Int) {
+        let number: Int = history.begin(at: world.now, appends: appends)
+        let reads: [[String]] = keys.map(Self.key).flatMap { [["strlen", $0], ["getrange", $0, "-\(Self.digits)", "-1"]] }
+        let writes: [[String]] = keys.suffix(appends).map { ["append", Self.key($0), Self.text(of: number)] }
+        let procedure: Procedure = Self.procedure(reads + writes, isWrite: appends > 0, spansSlots: keys.count > 1)
+        run(procedure, number, from: keys[0]) { numbers in
+            keys.indices.flatMap { [keys[$0], numbers[2 * $0], numbers[2 * $0 + 1]] }
+        }
+    }
+
+    /// It is sent to the slot of its one declared key, whose leader finds that it needs others.
+    private func runScript(from key: Int) {
+        let number: Int = history.begin(at: world.now, appends: 2)
+        let sha: String = String(decoding: Self.script.sha, as: UTF8.self)
+        var procedure: Procedure = Self.procedure(
+            [["evalsha", sha, "1", Self.key(key), Self.text(of: number), String(key)]], isWrite: true, spansSlots: false)
+        procedure.scripts = [Self.script]
+        run(procedure, number, from: key) { $0 }
+    }
+
+    /// Every third is named, and sent again until its outcome is known.
+    /// - Parameter triples: makes the key, the length and the last number of each observation of the reply's numbers.
+    private func run(
+        _ procedure: Procedure, _ number: Int, from key: Int, retries: Int = 0, _ triples: @escaping ([Int]) -> [Int]
+    ) {
+        let isNamed: Bool = procedure.isWrite && number % 3 == 0
+        let id: RequestID = RequestID(origin: RequestID.originOfClient(44 << 32 | UInt64(number)), number: 1)
+        let name: ClientRequest? = isNamed ? ClientRequest(id: id, isRetry: retries > 0) : nil
+        send(procedure, in: Self.slots[key % 4], as: name, pause: .zero) { [unowned self] outcome in
+            if let numbers = Self.values(of: outcome).map({ triples($0.map { Int($0) ?? 0 }) }) {
+                let observations: [AppendHistory.Observation] = stride(from: 0, to: numbers.count, by: 3).map {
+                    AppendHistory.Observation(key: numbers[$0], count: numbers[$0 + 1] / Self.digits, last: numbers[$0 + 2])
+                }
+                history.end(number, .done(at: world.now, observations))
+            } else if outcome?.mayHaveWritten == false, retries == 0 {
+                history.end(number, .failed)
+            } else if isNamed, retries < 3 {
+                return run(procedure, number, from: key, retries: retries + 1, triples)
+            }
+            transact()
+        }
+    }
+
+    // MARK: Lists
+
+    private func moveElements() {
+        let order: [Int] = Self.lists.indices.shuffled(using: &clients.random)
+        let (source, target): (String, String) = (Self.lists[order[0]], Self.lists[order[1]])
+        let moves: [[String]] = Array(
+            repeating: ["lmove", source, target, "left", "right"], count: Int.random(in: 1...20, using: &clients.random))
+        let commands: [[String]] =
+            clients.random.chance(permille: 300) ? [["renamenx", source, target]] + moves.prefix(1) : moves
+        send(Self.procedure(commands, isWrite: true), in: Self.slots[order[0]], pause: .milliseconds(300)) { [unowned self] _ in
+            moveElements()
+        }
+    }
+
+    private func countElements() {
+        let procedure: Procedure = Self.procedure(Self.lists.map { ["lrange", $0, "0", "-1"] }, isWrite: false)
+        send(procedure, in: Self.slots[0], pause: .milliseconds(400)) { [unowned self] outcome in
+            let found: [Substring]? = Self.values(of: outcome)
+            if outcome?.procedureReply != nil, found?.count != Self.elements || Set(found ?? []).count != Self.elements {
+                fail("a reader saw \(found?.count ?? 0) elements in the lists, \(Set(found ?? []).count) of them distinct")
+            }
+            countElements()
+        }
+    }
+
+    // MARK: At rest
+
+    private func fail(_ text: String) {
+        if Self.slots.allSatisfy({ world.checks.judge(of: $0) != nil }) { world.fail(.serializable, text) }
+    }
+
+    /// What is not yet as it should be; nil: all is.
+    var unsettled: String? {
+        guard clients.isStopped else { return nil }
+        for node in world.nodes where node.isUp {
+            for slot in Self.slots {
+                let isLost: Bool = world.checks.model(of: slot)?.hasLost ?? true
+                let passing: [Space?] = [.lock, .decisions] + (isLost ? [] : [.staged, .garbage])
+                if node.disk.live.tables[slot]?.keys.contains(where: { passing.contains(Space(of: $0, in: slot)) }) == true {
+                    return "\(node) has remains of a transaction in slot \(slot)"
+                }
+            }
+        }
+        return clients.pendingCount == 0 ? nil : "a client of cross-slot transactions still waits"
+    }
+
+    func checkHistory() {
+        let lists: [[Int]] = appendedNumbers { name, slot in
+            world.checks.model(of: slot).flatMap { $0.entry(of: name, at: $0.committedEnd) }
+        }
+        if let problem = history.problem(with: lists) { fail(problem) }
+    }
+
+    func problem(ofBackup content: BackupWorkload.Content, since start: Instant) -> String? {
+        history.problem(ofBackup: appendedNumbers { content[$1]?[$0] }, since: start)
+    }
+
+    private func appendedNumbers(_ entry: ([UInt8], Slot) -> Entry?) -> [[Int]] {
+        (0..<Self.keyCount).map { index in
+            let value: [UInt8] = entry(Array(Self.key(index).utf8), Self.slots[index % 4])?.value ?? []
+            return stride(from: 0, to: value.count, by: Self.digits).map {
+                Int(String(decoding: value[$0...].prefix(Self.digits), as: UTF8.self)) ?? 0
+            }
+        }
+    }
+}

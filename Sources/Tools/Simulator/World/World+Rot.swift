@@ -1,0 +1,50 @@
+import TorcBase
+import TorcModel
+
+extension World {
+    /// Flips one bit of one entry on the disk of `node`, in a slot whose other copies are intact and not being repaired.
+    /// - Parameter draw: says where.
+    func rot(_ node: SimulatedNode, draw: UInt64) {
+        guard !losesDisks, settings.replicas >= 3 else { return }
+        var random = Random(seed: draw)
+        if settings.hasRelocations || settings.hasLongCommands || settings.hasCrossSlot, random.chance(permille: 500) {
+            return rotRelocation(at: node, &random, triesLeft: 100)
+        }
+        let prefersExpiring = random.chance(permille: 200)
+        if prefersExpiring, rot(node, &random, where: { _, entry in entry.expiry != nil }) { return }
+        rot(node, &random) { _, _ in true }
+    }
+
+    /// Locks, decisions and staged keys last for milliseconds, so this waits for one.
+    private func rotRelocation(at node: SimulatedNode, _ random: inout Random, triesLeft: Int) {
+        let space = [Space.lock, .lock, .decisions, .staged].randomElement(using: &random)
+        guard !rot(node, &random, where: { found, _ in found == space }), triesLeft > 0 else { return }
+        schedule(after: random.duration(in: .zero ... .milliseconds(20))) { [unowned self, random] in
+            var random = random
+            rotRelocation(at: node, &random, triesLeft: triesLeft - 1)
+        }
+    }
+
+    /// - Returns: whether an entry has rotted.
+    @discardableResult
+    private func rot(_ node: SimulatedNode, _ random: inout Random, where isWanted: (Space?, Entry) -> Bool) -> Bool {
+        let candidates = slots.filter { mayRot($0, at: node) }.flatMap { slot in
+            let wanted = (node.disk.live.tables[slot] ?? [:]).filter { isWanted(Space(of: $0.key, in: slot), $0.value) }
+            return wanted.keys.sorted { $0.lexicographicallyPrecedes($1) }.map { (slot, $0) }
+        }
+        guard let (slot, key) = candidates.randomElement(using: &random),
+            let (original, corrupt) = node.disk.rot(slot, key, draw: random.next())
+        else { return false }
+        let kind = Space(of: key, in: slot).map { "\($0)" } ?? "key"
+        note("\(node) has a rotten entry in slot \(slot): \(kind), \(original.version)", node: node.number)
+        checks.rot.add(RotWatch.Rot(node: node.number, slot: slot, key: key, original: original, corrupt: corrupt))
+        return true
+    }
+
+    private func mayRot(_ slot: Slot, at node: SimulatedNode) -> Bool {
+        guard let replica = node.process?.replicator.replica(slot) else { return false }
+        return replica.isTrusted && replica.configuration == checks.model(of: slot)?.latest
+            && replica.configuration?.members.count ?? 0 >= 3 && replica.isMember(node.member) && checks.rot.mayRot(slot)
+            && !nodes.contains { $0.process?.replicator.replica(slot).isUnsound == true }
+    }
+}
