@@ -9,11 +9,11 @@ enum RingLines {
 
     /// As RING takes them, and the layout, which cannot be changed.
     static func all(of settings: TorcSettings) -> [String] {
-        [
-            "replicas=\(settings.replicas)", "\(KeyEventClasses.settingName)=\(settings.keyspaceEvents)",
-            "\(RingSettings.readLeasesName)=\(settings.readLeases ? "yes" : "no")",
-            "\(DatabaseLayout.settingName)=\(settings.hasSingleDatabaseZero ? DatabaseLayout.single : .sharded)",
-        ] + settings.assignments + settings.databases.sorted { $0.key < $1.key }.flatMap { $1.assignments(for: $0) }
+        let layout: DatabaseLayout = settings.hasSingleDatabaseZero ? .single : .sharded
+        var lines: [String] = ["replicas=\(settings.replicas)"] + settings.assignments
+        // Released programs print the layout as the fourth line.
+        lines.insert("\(DatabaseLayout.settingName)=\(layout)", at: min(3, lines.count))
+        return lines
     }
 
     static func replicas(of settings: TorcSettings) -> [String] {
@@ -29,7 +29,7 @@ enum RingLines {
     static func lines(of change: SettingsChange, _ settings: TorcSettings) -> [String] {
         switch change {
         case .replicas: return ["each key is to have \(copies(settings.replicas)); \(progress)"]
-        case .keyEvents, .readLeases, .parameter, .several: return all(of: settings)
+        case .parameter, .several: return all(of: settings)
         case .pin(let pin):
             guard let placed = settings.pins.first(where: { $0.slot.number == pin.slot.index }) else {
                 return ["slot \(pin.slot) is to be where the rules say; \(progress)"]

@@ -20,13 +20,13 @@ extension TorcClient {
     /// - Parameter letters: those of Redis's `notify-keyspace-events`; empty: none.
     @discardableResult
     public func setKeyspaceEvents(_ letters: String) async throws(TorcError) -> TorcSettings {
-        try await tell("RING \(KeyEventClasses.settingName)=\(letters)")
+        try await tell("RING \(Parameter.Name.keyEvents.text)=\(letters)")
     }
 
     /// Lets leaders answer reads under a lease of 100 ms. Reads then rely on the nodes' clocks running at about the same rate.
     @discardableResult
     public func setReadLeases(_ isOn: Bool) async throws(TorcError) -> TorcSettings {
-        try await tell(SettingsChange.readLeases(isOn).command)
+        try await tell(SettingsChange.parameter(Parameter(.init(.readLeases), isOn ? 1 : 0)).command)
     }
 
     /// Bounds all databases together that have no bound of their own, as `CONFIG SET maxmemory` does.

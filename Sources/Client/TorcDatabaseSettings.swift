@@ -46,7 +46,7 @@ extension TorcDatabaseSettings {
     }
 
     /// As `RING` takes them.
-    package func assignments(for database: Int) -> [String] {
+    func assignments(for database: Int) -> [String] {
         let values: [(Parameter.Name, String?)] = [
             (.maxmemory, maxmemory?.description), (.policy, evictionPolicy?.rawValue), (.durability, durability.rawValue),
         ]

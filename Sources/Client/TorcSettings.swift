@@ -29,7 +29,7 @@ public struct TorcSettings: Equatable, Sendable {
     public let scriptTimeLimit: Duration
     /// The databases that have settings of their own, by number.
     public let databases: [Int: TorcDatabaseSettings]
-    /// The ring's parameters as `RING` takes them; empty if the node is of an earlier release.
+    /// The parameters of the ring and then of its databases, as `RING` takes them. A node of an earlier release reports fewer.
     package let assignments: [String]
     /// All of it, as the node sent it: one JSON object.
     public let json: String
@@ -51,20 +51,26 @@ extension TorcSettings: RingAnswer {
             hasSingleDatabaseZero: tree[DatabaseLayout.settingName]?.text == DatabaseLayout.single.rawValue,
             maxmemory: tree["maxmemory"]?.count ?? 0,
             evictionPolicy: tree["maxmemory_policy"]?.text.flatMap(TorcEvictionPolicy.init) ?? .noEviction,
-            scriptTimeLimit: .milliseconds(tree["script_time_limit_ms"]?.count ?? Parameter.Name.scriptTimeLimit.defaultValue),
+            scriptTimeLimit: .milliseconds(
+                tree["script_time_limit_ms"]?.count ?? Parameter.Name.scriptTimeLimit.spec.defaultValue),
             databases: Dictionary(databases) { $1 }, assignments: Self.assignments(in: tree),
             json: String(decoding: json, as: UTF8.self))
     }
 
     private static func assignments(in tree: JSONValue) -> [String] {
-        let fields: [(Parameter.Name, String)] = [
-            (.maxmemory, "maxmemory"), (.policy, "maxmemory_policy"), (.samples, "maxmemory_samples"),
-            (.lfuLogFactor, "lfu_log_factor"), (.lfuDecayTime, "lfu_decay_time"), (.scriptTimeLimit, "script_time_limit_ms"),
-            (.idleTimeout, "timeout"), (.keepAlive, "tcp_keepalive"), (.clusterCommands, "cluster_commands"),
-        ]
-        return fields.compactMap { name, field in
-            (tree[field]?.count?.description ?? tree[field]?.text).map { "\(name.text)=\($0)" }
+        func assignment(_ key: Parameter.Key, in object: JSONValue) -> String? {
+            switch object[key.name.spec.jsonField] {
+            case nil: key.name.hasOwnField ? Parameter(key, nil).assignment : nil
+            case .boolean(let isOn)?: Parameter(key, isOn ? 1 : 0).assignment
+            case let value?: "\(key.text)=\(value.text ?? Parameter.resetWord)"
+            }
         }
+        var all: [String] = Parameter.Name.ofRing.compactMap { assignment(.init($0), in: tree) }
+        for database in tree["databases"]?.elements ?? [] {
+            guard let number = database["number"]?.count else { continue }
+            all += Parameter.Name.ofDatabase.compactMap { assignment(.init($0, of: UInt8(clamping: number)), in: database) }
+        }
+        return all
     }
 }
 

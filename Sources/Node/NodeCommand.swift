@@ -1,5 +1,6 @@
 import Glibc
 import TorcFlags
+import TorcModel
 import TorcServer
 import TorcStorage
 
@@ -32,14 +33,8 @@ enum NodeCommand {
                     "cluster-commands", "auto|yes|no", \.clusterCommands, .name,
                     "whether a new ring answers CLUSTER; auto: not to libraries that only probe with it; torc RING changes it"),
                 .value(
-                    "maxmemory", "SIZE", \.maxmemory, .parameter(.init(.maxmemory)),
-                    "the bound of all databases together, as in Redis, if the ring has none yet; CONFIG SET changes it"),
-                .value(
-                    "maxmemory-policy", "POLICY", \.maxmemoryPolicy, .parameter(.init(.policy)),
-                    "what is evicted at that bound, such as allkeys-lru, if the ring has no policy yet"),
-                .value(
                     "ring-settings", "NAME=VALUE[,…]", \.ringSettings, .list(of: .assignment),
-                    "other settings that the ring has no value for yet, such as db1.maxmemory=100mb; torc RING changes them"),
+                    "settings that the ring has no value for yet, such as db1.maxmemory=100mb; torc RING changes them"),
                 .value("fsync", "always|everysec|never", \.fsync, .name, "when a write counts as durable"),
                 .value("zone", "NAME", \.zone, .zone, "copies of a key are spread over zones"),
                 .value("weight", "N", \.weight, .integer(in: 1...64), "how many times an ordinary share to take"),
@@ -105,7 +100,24 @@ enum NodeCommand {
                     "config", "FILE", \.config, .text,
                     "a TOML file with settings by the names of these flags; flags win over TORC_… variables, these over the file"),
                 .toggle("print-config", \.printsConfig, "shows what is in force and where it comes from, and starts nothing"),
-            ])
+            ] + settingFlags)
+    }
+
+    /// A flag for each ring setting. `-cluster-commands` is declared above, because it applies only when a ring is founded.
+    private static var settingFlags: [Flag<NodeOptions>] {
+        Parameter.Name.ofRing.filter { $0 != .clusterCommands }.map { name in
+            let (placeholder, form): (String, ValueForm) =
+                switch name.spec.type {
+                case .boolean: ("true|false", .truth)
+                case .bytes: ("SIZE", .quantity)
+                case .integer: ("N", .number)
+                case .choice: ("NAME", .text)
+                case .eventClasses: ("LETTERS", .text)
+                }
+            return .value(
+                name.text, placeholder, \.namedSettings[name], .parameter(.init(name), form),
+                "\(name.spec.help); applies if the ring has no value yet")
+        }
     }
 
     /// - Returns: the exit code.

@@ -68,13 +68,14 @@ extension ValueKind where Value == ReadOnlyPort {
 
 extension ValueKind where Value == Parameter {
     /// The value of one parameter.
-    static func parameter(_ key: Parameter.Key) -> ValueKind {
+    static func parameter(_ key: Parameter.Key, _ form: ValueForm) -> ValueKind {
         ValueKind(
-            form: key.name == .maxmemory ? .quantity : .text,
+            form: form,
             parse: { text throws(InvalidValue) in
+                if form == .truth { return Parameter(key, try ValueKind<Bool>.truth.parse(text) ? 1 : 0) }
                 do throws(BadCommand) { return try Parameter(key, text: text) } catch { throw InvalidValue(error.reason) }
             },
-            format: { $0.valueText })
+            format: { form == .truth ? String($0.value == 1) : $0.valueText })
     }
 
     /// `name=value` for any parameter.

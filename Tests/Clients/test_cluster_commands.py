@@ -77,6 +77,8 @@ class ClusterCommandsTests(GuardedCase):
             self.assertFalse(refuses(node))
             until(lambda: all(len(each.sentinel_sentinels('mymaster')) == 2 for each in sentinel.sentinels), 60, 'all know each other')
             if node is not nodes[-1]: self.assertRegex(node.ask('CONFIG', 'SET', 'cluster-commands', 'no')[1], b'n3 .*earlier release')
+            node.ask('CONFIG', 'SET', 'slowlog-max-len', node.port)
+            for each in nodes: self.assertIn(str(node.port), str(each.ask('CONFIG', 'GET', 'slowlog-max-len')))
         until(lambda: len(sentinel.discover_slaves('mymaster')) == 2, 60, 'the released flags bring replicas')
         self.torc(nodes[0], 'RING', 'cluster-commands=no')
         until(lambda: all(map(refuses, nodes)), 30, 'all nodes refuse CLUSTER')

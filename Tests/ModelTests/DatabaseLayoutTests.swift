@@ -55,7 +55,7 @@ final class DatabaseLayoutTests: XCTestCase {
         var history = RingHistory()
         history.takeOver(.foundingSingle(replicas: 3), at: time)
         XCTAssertEqual(history.state.settings?.areChanged, false)
-        for _ in 0...RingHistory.itemsMax { history.add(.readLeases(true), "", at: time) }
+        for _ in 0...RingHistory.itemsMax { history.add(.parameter(Parameter(.init(.readLeases), 1)), "", at: time) }
         let settings: RingSettings = try XCTUnwrap(try RingHistory(history.bytes).state.settings)
         XCTAssertEqual(settings.layout, .single)
         XCTAssertEqual(settings.level, .four)

@@ -4,23 +4,31 @@ import XCTest
 @testable import TorcModel
 
 final class RingSettingsTests: XCTestCase {
+    private let keyspace = Parameter(.init(.keyEvents), UInt64(KeyEventClasses.keyspace.rawValue))
+
     func test_bytes_areReadAsTheyWereWritten_andWhatLaterReleasesAdd_isPassedOver() throws {
         let settings = RingSettings(number: 7, replicas: 5)
         XCTAssertEqual(try RingSettings(settings.bytes), settings)
         XCTAssertEqual(settings.bytes, [7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0])
-        var full = RingSettings(number: 7, replicas: 5, keyEvents: .keyspace)
+        var full = settings
+        full.parameters.set(keyspace)
+        XCTAssertEqual(full.bytes, settings.bytes + [0, 8])
         XCTAssertEqual(try RingSettings(full.bytes), full)
-        (full.level, full.readLeases) = (.three, true)
+        full.level = .three
+        full.parameters.set(Parameter(.init(.readLeases), 1))
+        XCTAssertEqual(full.bytes, settings.bytes + [0, 8, 3, 1])
         XCTAssertEqual(try RingSettings(full.bytes + [1, 2, 3]), full)
     }
 
     func test_keyEvents_otherSettingsChange_stay() throws {
         var history = RingHistory()
         let pin = RingSettings.Pin(slot: RingHistory.slot, nodes: [])
-        for change: RingHistory.Change in [.replicas(3), .keyEvents(.keyspace), .replicas(5), .pin(pin)] {
+        for change: RingHistory.Change in [.replicas(3), .parameter(keyspace), .replicas(5), .pin(pin)] {
             history.add(change, "", at: Timestamp(milliseconds: 1))
         }
-        XCTAssertEqual(try RingHistory(history.bytes).state.settings, RingSettings(number: 4, replicas: 5, keyEvents: .keyspace))
+        var expected = RingSettings(number: 4, replicas: 5)
+        expected.parameters.set(keyspace)
+        XCTAssertEqual(try RingHistory(history.bytes).state.settings, expected)
     }
 
     func test_whatIsNoSettings_isRefused() {

@@ -26,22 +26,13 @@ struct SavedSetting: Equatable {
     /// The number of replicas, and every setting that differs from its default.
     static func list(_ settings: TorcSettings) -> [SavedSetting] {
         var list: [SavedSetting] = [SavedSetting(name: replicasName, value: "\(settings.replicas)")]
-        if !settings.keyspaceEvents.isEmpty {
-            list.append(SavedSetting(name: KeyEventClasses.settingName, value: settings.keyspaceEvents))
-        }
-        if settings.readLeases { list.append(SavedSetting(name: RingSettings.readLeasesName, value: "yes")) }
-        let ofDatabases: [String] = settings.databases.sorted { $0.key < $1.key }.flatMap { $1.assignments(for: $0) }
-        for assignment in settings.assignments + ofDatabases {
-            guard let parameter = try? Parameter(assignment: assignment), !isDefault(parameter) else { continue }
+        for assignment in settings.assignments {
+            guard let parameter = try? Parameter(assignment: assignment), parameter.value != parameter.key.defaultValue else {
+                continue
+            }
             list.append(SavedSetting(name: parameter.key.text, value: parameter.valueText))
         }
         return list
-    }
-
-    private static func isDefault(_ parameter: Parameter) -> Bool {
-        // A database inherits the ring's limit and policy, so even 0 and noeviction are overrides there.
-        let isInherited: Bool = parameter.key.database != nil && parameter.key.name != .durability
-        return parameter.value == nil || !isInherited && parameter.value == parameter.key.name.defaultValue
     }
 }
 

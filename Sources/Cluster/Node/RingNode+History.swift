@@ -180,9 +180,7 @@ extension RingHistory.State {
         case .node(let new): record(of: new.node).map { new == $0 || !new.supersedes($0) } ?? false
         case .replicas: settings != nil
         case .pin(let pin): settings?.pins.contains(pin) == true
-        case .keyEvents(let classes): settings?.keyEvents == classes
-        case .readLeases(let isOn): settings?.readLeases == isOn
-        case .parameter(let parameter): settings?.parameters[parameter.key] == parameter.value
+        case .parameter(let parameter): settings?.parameters.contains(parameter) == true
         case .level(let level): settings?.level ?? .one >= level
         }
     }

@@ -36,10 +36,8 @@ extension RingNode {
     }
 
     private func addUnsetParameters(to history: inout RingHistory) {
-        let known: Parameters? = history.state.settings?.parameters
-        for parameter in settings.parameters.assigned where known?[parameter.key] == nil {
-            record(
-                .parameter(parameter), "\(parameter.key.text) is \(parameter.valueText)", by: "the configuration", in: &history)
+        for parameter in settings.parameters.assigned where !history.assigns(parameter.key) {
+            record(.parameter(parameter), parameter.summary, by: "the configuration", in: &history)
         }
     }
 

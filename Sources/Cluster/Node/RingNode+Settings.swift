@@ -87,7 +87,7 @@ extension RingNode {
             throw RefusedChange(
                 reason: "\(lack); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
         case .pin(let pin): try check(pin)
-        case .keyEvents, .readLeases, .parameter: break
+        case .parameter: break
         case .several(let changes): for change in changes { try check(change) }
         }
     }
@@ -99,16 +99,9 @@ extension RingNode {
             guard history.state.settings?.replicas != wanted else { return }
             history.add(.replicas(wanted), "each key is to have \(wanted) copies, by an operator at \(me)", at: ringTime)
         case .pin(let pin): try write(pin, into: &history)
-        case .keyEvents(let classes):
-            guard history.state.settings?.keyEvents ?? [] != classes else { return }
-            record(
-                .keyEvents(classes), "\(KeyEventClasses.settingName) is \(classes.isEmpty ? "off" : classes.text)", in: &history)
-        case .readLeases(let isOn):
-            guard history.state.settings?.readLeases ?? false != isOn else { return }
-            record(.readLeases(isOn), "\(RingSettings.readLeasesName) is \(isOn ? "on" : "off")", in: &history)
         case .parameter(let parameter):
-            guard history.state.settings?.parameters[parameter.key] != parameter.value else { return }
-            record(.parameter(parameter), "\(parameter.key.text) is \(parameter.valueText)", in: &history)
+            guard !(history.state.settings?.parameters ?? Parameters()).contains(parameter) else { return }
+            record(.parameter(parameter), parameter.summary, in: &history)
         case .several(let changes): for change in changes { try write(change, into: &history) }
         }
     }
@@ -137,8 +130,8 @@ extension RingNode {
 extension SettingsChange {
     fileprivate var affectsWrites: Bool {
         switch self {
-        case .replicas, .pin, .readLeases: false
-        case .keyEvents, .parameter: true
+        case .replicas, .pin: false
+        case .parameter: true
         case .several(let changes): changes.contains(where: \.affectsWrites)
         }
     }

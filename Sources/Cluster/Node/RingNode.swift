@@ -44,7 +44,8 @@ package final class RingNode {
     /// What the ring was last heard to go by; nil: nobody has changed anything, and each node goes by its flags.
     package internal(set) var sharedSettings: RingSettings? {
         didSet {
-            replicator.leases.isOn = sharedSettings?.readLeases == true || settings.replication.alwaysUsesLeases
+            replicator.leases.isOn =
+                sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
             replicator.parameters = sharedSettings?.parameters ?? Parameters()
             if settings.replication.alwaysAsync == nil {
                 replicator.asyncDatabases = AsyncDatabases(replicator.parameters, in: sharedSettings?.layout ?? .sharded)

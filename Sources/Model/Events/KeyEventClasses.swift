@@ -1,7 +1,6 @@
 /// Which events of keys are published, and on which channels: Redis's `notify-keyspace-events`. Letters for what Torc has not
 /// are kept, and come to nothing.
 package struct KeyEventClasses: OptionSet, Sendable {
-    package static let settingName = "notify-keyspace-events"
     /// Each stands for the bit of its place, on disk and on the wire: do not change them.
     private static let letters = Array("g$lshzxetdnKEm".utf8)
 

@@ -3,16 +3,9 @@ extension Parameter {
     /// The value that resets a setting.
     package static let resetWord: String = "default"
 
-    /// Redis's units, and the binary ones of Torc's flags.
-    private static let units: [String: UInt64] = [
-        "": 1, "b": 1, "k": 1_000, "m": 1_000_000, "g": 1_000_000_000, "kb": 1 << 10, "mb": 1 << 20, "gb": 1 << 30, "tb": 1 << 40,
-        "kib": 1 << 10, "mib": 1 << 20, "gib": 1 << 30, "tib": 1 << 40,
-    ]
-
     /// - Throws: what the value must be, in Redis's words.
     package init(_ key: Key, text: String) throws(BadCommand) {
-        let text: String = text.lowercased()
-        self.init(key, text == Self.resetWord ? nil : try Self.value(of: key.name, text))
+        self.init(key, text.lowercased() == Self.resetWord ? nil : try key.name.spec.type.parse(text))
     }
 
     /// Reads `name=value`.
@@ -26,51 +19,12 @@ extension Parameter {
     package var assignment: String { "\(key.text)=\(valueText)" }
 
     /// As CONFIG GET shows it.
-    package var valueText: String {
-        guard let value else { return Self.resetWord }
-        let number: UInt8 = UInt8(clamping: value)
-        return switch key.name {
-        case .policy: EvictionPolicy(rawValue: number)?.name ?? "\(value)"
-        case .durability: Durability(rawValue: number)?.name ?? "\(value)"
-        case .clusterCommands: ClusterCommands(number: value).rawValue
-        case .maxmemory, .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive: "\(value)"
-        }
-    }
+    package var valueText: String { value.map(key.name.spec.type.format) ?? Self.resetWord }
 
-    private static func value(of name: Name, _ text: String) throws(BadCommand) -> UInt64 {
-        switch name {
-        case .maxmemory:
-            guard let bytes = bytes(text), name.range.contains(bytes) else {
-                throw BadCommand("argument must be a memory value, such as 100mb or 2gb")
-            }
-            return bytes
-        case .policy:
-            guard let policy = EvictionPolicy(name: text) else { throw notOne(of: EvictionPolicy.allCases.map(\.name)) }
-            return UInt64(policy.rawValue)
-        case .durability:
-            guard let durability = Durability(name: text) else { throw notOne(of: Durability.allCases.map(\.name)) }
-            return UInt64(durability.rawValue)
-        case .clusterCommands:
-            guard let choice = ClusterCommands(rawValue: text) else { throw notOne(of: ClusterCommands.allCases.map(\.rawValue)) }
-            return choice.number
-        case .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive:
-            guard let number = Int64(text) else { throw BadCommand("argument couldn't be parsed into an integer") }
-            guard let value = UInt64(exactly: number), name.range.contains(value) else {
-                throw BadCommand("argument must be between \(name.range.lowerBound) and \(name.range.upperBound) inclusive")
-            }
-            return value
-        }
-    }
-
-    private static func bytes(_ text: String) -> UInt64? {
-        let digits: Substring = text.prefix { $0.isASCII && $0.isNumber }
-        guard let count = UInt64(digits), let unit = units[String(text[digits.endIndex...])] else { return nil }
-        let (bytes, overflows): (UInt64, Bool) = count.multipliedReportingOverflow(by: unit)
-        return overflows ? nil : bytes
-    }
-
-    private static func notOne(of names: [String]) -> BadCommand {
-        BadCommand("argument(s) must be one of the following: \(names.joined(separator: ", "))")
+    /// As the ring's history describes it.
+    package var summary: String {
+        if case .boolean = key.name.spec.type { return "\(key.text) is \(value == 1 ? "on" : "off")" }
+        return "\(key.text) is \(valueText.isEmpty ? "off" : valueText)"
     }
 }
 

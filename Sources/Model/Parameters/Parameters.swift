@@ -1,6 +1,6 @@
 import TorcBase
 
-/// The parameters that are set in a ring, and what they come to for each database. Every question is answered in constant time.
+/// The parameters that are set in a ring, and what they come to for each database. Values that requests read are cached.
 package struct Parameters: Equatable, Sendable {
     /// What holds for one database.
     package struct OfDatabase: Equatable, Sendable {
@@ -18,14 +18,11 @@ package struct Parameters: Equatable, Sendable {
     package private(set) var maxmemory: UInt64 = 0
     package private(set) var policy: EvictionPolicy = .noEviction
     /// Keys that are looked at for each victim.
-    package private(set) var samples: Int = Int(Parameter.Name.samples.defaultValue)
-    package private(set) var lfuLogFactor: UInt64 = Parameter.Name.lfuLogFactor.defaultValue
+    package private(set) var samples: Int = Int(Parameter.Name.samples.spec.defaultValue)
+    package private(set) var lfuLogFactor: UInt64 = Parameter.Name.lfuLogFactor.spec.defaultValue
     /// Minutes without an access after which a key's LFU counter falls by one; 0: it never does.
-    package private(set) var lfuDecayMinutes: UInt64 = Parameter.Name.lfuDecayTime.defaultValue
-    package private(set) var scriptTimeLimitMilliseconds: UInt64 = Parameter.Name.scriptTimeLimit.defaultValue
-    /// For Redis connections; 0 turns each off.
-    package private(set) var idleTimeoutSeconds: Int = 0
-    package private(set) var keepAliveSeconds: Int = Int(Parameter.Name.keepAlive.defaultValue)
+    package private(set) var lfuDecayMinutes: UInt64 = Parameter.Name.lfuDecayTime.spec.defaultValue
+    package private(set) var scriptTimeLimitMilliseconds: UInt64 = Parameter.Name.scriptTimeLimit.spec.defaultValue
     package private(set) var clusterCommands: ClusterCommands = .auto
     package private(set) var hasAsyncDatabases: Bool = false
     /// By number.
@@ -43,8 +40,14 @@ package struct Parameters: Equatable, Sendable {
     /// The assigned value, or nil if there is none.
     package subscript(key: Parameter.Key) -> UInt64? { assigned.first { $0.key == key }?.value }
 
+    /// The ring-wide value in force.
+    package func value(of name: Parameter.Name) -> UInt64 { self[Parameter.Key(name)] ?? name.spec.defaultValue }
+
+    /// True if setting `parameter` would change nothing.
+    package func contains(_ parameter: Parameter) -> Bool { Parameter(parameter.key, self[parameter.key]) == parameter }
+
     /// The level that a ring needs to store all of them.
-    package var level: FeatureLevel { assigned.map(\.key.name.level).max() ?? .five }
+    package var level: FeatureLevel { assigned.map(\.key.name.spec.level).max() ?? .five }
 
     /// The numbers of the databases that have settings of their own, ascending.
     package var configuredDatabases: [UInt8] { Set(assigned.compactMap(\.key.database)).sorted() }
@@ -61,11 +64,9 @@ package struct Parameters: Equatable, Sendable {
 
     private mutating func assign(_ parameter: Parameter) {
         assigned.removeAll { $0.key == parameter.key }
-        guard parameter.value != nil else { return }
+        guard parameter != Parameter(parameter.key, nil) else { return }
         assigned.insert(parameter, at: assigned.firstIndex { $0.key > parameter.key } ?? assigned.count)
     }
-
-    private func value(of name: Parameter.Name) -> UInt64 { self[Parameter.Key(name)] ?? name.defaultValue }
 
     private mutating func resolve() {
         maxmemory = value(of: .maxmemory)
@@ -74,8 +75,6 @@ package struct Parameters: Equatable, Sendable {
         lfuLogFactor = value(of: .lfuLogFactor)
         lfuDecayMinutes = value(of: .lfuDecayTime)
         scriptTimeLimitMilliseconds = value(of: .scriptTimeLimit)
-        idleTimeoutSeconds = Int(clamping: value(of: .idleTimeout))
-        keepAliveSeconds = Int(clamping: value(of: .keepAlive))
         clusterCommands = ClusterCommands(number: value(of: .clusterCommands))
         databases = Array(repeating: OfDatabase(policy: policy), count: Database.count)
         for parameter in assigned {
@@ -84,7 +83,7 @@ package struct Parameters: Equatable, Sendable {
             case .maxmemory: databases[index].maxmemory = value
             case .policy: databases[index].policy = EvictionPolicy(rawValue: UInt8(clamping: value)) ?? .noEviction
             case .durability: databases[index].durability = Durability(rawValue: UInt8(clamping: value)) ?? .quorum
-            case .samples, .lfuLogFactor, .lfuDecayTime, .scriptTimeLimit, .idleTimeout, .keepAlive, .clusterCommands: break
+            default: break
             }
         }
         hasAsyncDatabases = databases.contains { $0.durability == .async }
@@ -94,7 +93,8 @@ package struct Parameters: Equatable, Sendable {
 extension Parameters: WireFormat {
     private static let countMax: Int = Parameter.Name.ofRing.count + Database.count * Parameter.Name.ofDatabase.count
 
-    package func write(to writer: inout ByteWriter) { writer.write(assigned) }
+    /// `RingSettings` writes those that have fields of their own.
+    package func write(to writer: inout ByteWriter) { writer.write(assigned.filter { !$0.key.name.hasOwnField }) }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let parameters: [Parameter] = try reader.readArray(elementBytesMin: Parameter.wireBytesMin)

@@ -55,7 +55,7 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     package static let ringCommands: PeerFeatures = PeerFeatures(rawValue: 1 << 24)
     /// `PeerMessage.channels`.
     package static let channels = PeerFeatures(rawValue: 1 << 14)
-    /// `RingSettings.keyEvents`, and its changes in the ring's history.
+    /// The setting `notify-keyspace-events`, and its changes in the ring's history.
     package static let keyEvents = PeerFeatures(rawValue: 1 << 15)
     /// `PeerMessage.users` and `Procedure.rights`.
     package static let users = PeerFeatures(rawValue: 1 << 16)
@@ -79,7 +79,7 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// Commands in a `RequestRun`, and their replies in a `ResponseRun`.
     package static let commandRuns: PeerFeatures = PeerFeatures(rawValue: 1 << 27)
 
-    /// `PeerMessage.leaseRequest`, and `RingSettings.readLeases` with its changes in the ring's history.
+    /// `PeerMessage.leaseRequest`, and the setting `read-leases` with its changes in the ring's history.
     package static let leases: PeerFeatures = PeerFeatures(rawValue: 1 << 28)
 
     /// `RingSettings.layout`, `Hello.layout`, and `Database.zeroInOneSlot` in requests.

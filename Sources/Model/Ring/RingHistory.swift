@@ -18,10 +18,6 @@ package struct RingHistory: Equatable, Sendable {
         case replicas(Int)
         /// Where a slot is to be; no nodes: the rules of placement say it again.
         case pin(RingSettings.Pin)
-        /// Which events of keys are published from then on.
-        case keyEvents(KeyEventClasses)
-        /// Whether leaders use read leases from then on.
-        case readLeases(Bool)
         /// A parameter's value from then on.
         case parameter(Parameter)
         /// The ring has used what needs this level, so nodes below it are kept out from then on.
@@ -62,13 +58,8 @@ package struct RingHistory: Equatable, Sendable {
                 var pins: [RingSettings.Pin] = settings?.pins.filter { $0.slot != pin.slot } ?? []
                 if !pin.nodes.isEmpty { pins.insert(pin, at: pins.firstIndex { $0.slot > pin.slot } ?? pins.count) }
                 settings?.pins = pins
-            case .keyEvents(let classes): settings?.keyEvents = classes
-            case .readLeases(let isOn):
-                let level: FeatureLevel = max(.three, settings?.level ?? .two)
-                settings?.level = level
-                settings?.readLeases = isOn
             case .parameter(let parameter):
-                let level: FeatureLevel = max(parameter.key.name.level, settings?.level ?? .two)
+                let level: FeatureLevel = max(parameter.key.name.spec.level, settings?.level ?? .two)
                 settings?.level = level
                 settings?.parameters.set(parameter)
             case .level(let used):
@@ -98,6 +89,14 @@ package struct RingHistory: Equatable, Sendable {
         var state = beginning
         for item in items where item.number <= number { state.take(item) }
         return state
+    }
+
+    /// True if the setting has a value. Where the encoding stores "off" as unset, the retained changes tell the two apart.
+    package func assigns(_ key: Parameter.Key) -> Bool {
+        for item in items.reversed() {
+            if case .parameter(let parameter) = item.change, parameter.key == key { return parameter.value != nil }
+        }
+        return beginning.settings?.parameters[key] != nil
     }
 
     package mutating func add(_ change: Change, _ words: String, at time: Timestamp) {
@@ -173,12 +172,12 @@ extension RingHistory.Item: WireFormat {
         case .pin(let pin):
             writer.write(UInt8(3))
             writer.write(pin)
-        case .keyEvents(let classes):
+        case .parameter(let parameter) where parameter.key.name == .keyEvents:
             writer.write(UInt8(4))
-            writer.write(classes.rawValue)
-        case .readLeases(let isOn):
+            writer.write(UInt16(clamping: parameter.value ?? 0))
+        case .parameter(let parameter) where parameter.key.name == .readLeases:
             writer.write(UInt8(5))
-            writer.write(UInt8(isOn ? 1 : 0))
+            writer.write(UInt8(clamping: parameter.value ?? 0))
         case .parameter(let parameter):
             writer.write(UInt8(6))
             writer.write(parameter)
@@ -198,8 +197,8 @@ extension RingHistory.Item: WireFormat {
             guard (1...RingSettings.replicasMax).contains(number) else { throw .invalid("copies") }
             change = .replicas(number)
         case 3: change = .pin(try reader.read())
-        case 4: change = .keyEvents(KeyEventClasses(rawValue: try reader.readUInt16()))
-        case 5: change = .readLeases(try reader.readUInt8() != 0)
+        case 4: change = .parameter(Parameter(.init(.keyEvents), UInt64(try reader.readUInt16())))
+        case 5: change = .parameter(Parameter(.init(.readLeases), try reader.readUInt8() != 0 ? 1 : 0))
         case 6: change = .parameter(try reader.read())
         case 7: change = .level(FeatureLevel(rawValue: try reader.readUInt8()))
         default: throw .invalid("change")

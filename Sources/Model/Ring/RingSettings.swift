@@ -21,22 +21,16 @@ package struct RingSettings: Equatable, Sendable {
     package static let replicasMax = 7
     static let bytesMax = 1024 * 1024
 
-    package static let readLeasesName: String = "read-leases"
-
     /// Of the change that made them.
     package internal(set) var number: UInt64
     /// How many nodes are to keep each key.
     package internal(set) var replicas: Int
     /// By slot, each once.
     package internal(set) var pins: [Pin]
-    package internal(set) var keyEvents: KeyEventClasses
     /// The highest level that any change has needed. It never falls, and nodes below it are not let in.
     package internal(set) var level: FeatureLevel = .two
-    /// Whether leaders answer reads under a lease, without asking another member.
-    package internal(set) var readLeases: Bool = false
     /// Chosen when the ring was founded; no change touches it.
     package private(set) var layout: DatabaseLayout = .sharded
-    /// Memory limits, eviction policies, durability and the time limit of scripts.
     package internal(set) var parameters: Parameters = Parameters()
 
     /// The first settings of a ring with database 0 in one slot.
@@ -59,11 +53,10 @@ package struct RingSettings: Equatable, Sendable {
     /// The first use of level five takes another.
     package var areChanged: Bool { number > (layout == .single ? 2 : 1) + (level >= .five ? 1 : 0) }
 
-    package init(number: UInt64, replicas: Int, pins: [Pin] = [], keyEvents: KeyEventClasses = []) {
+    package init(number: UInt64, replicas: Int, pins: [Pin] = []) {
         self.number = number
         self.replicas = replicas
         self.pins = pins
-        self.keyEvents = keyEvents
     }
 
     /// - Throws: where it is none.
@@ -72,13 +65,16 @@ package struct RingSettings: Equatable, Sendable {
         number = try reader.readUInt64()
         replicas = Int(try reader.readUInt8())
         pins = try reader.readArray(elementBytesMin: Pin.wireBytesMin)
-        keyEvents = reader.isAtEnd ? [] : KeyEventClasses(rawValue: try reader.readUInt16())
+        let keyEvents: UInt16 = reader.isAtEnd ? 0 : try reader.readUInt16()
+        var readLeases: Bool = false
         if !reader.isAtEnd {
             level = max(.two, FeatureLevel(rawValue: try reader.readUInt8()))
             readLeases = try reader.readUInt8() != 0 && level >= .three
         }
         if level >= .four, !reader.isAtEnd { layout = try reader.readUInt8() != 0 ? .single : .sharded }
         if level >= .five, !reader.isAtEnd { parameters = try reader.read() }
+        parameters.set(Parameter(.init(.keyEvents), UInt64(keyEvents)))
+        parameters.set(Parameter(.init(.readLeases), readLeases ? 1 : 0))
         // Later releases may write more behind it.
         guard number > 0, (1...Self.replicasMax).contains(replicas), zip(pins, pins.dropFirst()).allSatisfy({ $0.slot < $1.slot })
         else { throw .invalid("settings of the ring") }
@@ -89,10 +85,11 @@ package struct RingSettings: Equatable, Sendable {
         writer.write(number)
         writer.write(UInt8(clamping: replicas))
         writer.write(pins)
-        if !keyEvents.isEmpty || level > .two { writer.write(keyEvents.rawValue) }
+        let keyEvents: UInt16 = UInt16(clamping: parameters.value(of: .keyEvents))
+        if keyEvents != 0 || level > .two { writer.write(keyEvents) }
         if level > .two {
             writer.write(level.rawValue)
-            writer.write(UInt8(readLeases ? 1 : 0))
+            writer.write(UInt8(clamping: parameters.value(of: .readLeases)))
         }
         if level >= .four { writer.write(UInt8(layout == .single ? 1 : 0)) }
         if level >= .five { writer.write(parameters) }

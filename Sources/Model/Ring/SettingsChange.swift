@@ -4,8 +4,6 @@ package enum SettingsChange: Equatable, Sendable {
     case replicas(Int, whenPossible: Bool = false)
     /// No nodes: the slot is to be where the rules of placement say.
     case pin(RingSettings.Pin)
-    case keyEvents(KeyEventClasses)
-    case readLeases(Bool)
     case parameter(Parameter)
     /// Changes that `RING` takes as `name=value`, made in one step.
     case several([SettingsChange])
@@ -13,9 +11,8 @@ package enum SettingsChange: Equatable, Sendable {
     /// The level that all members must have.
     package var level: FeatureLevel {
         switch self {
-        case .replicas, .pin, .keyEvents: .two
-        case .readLeases: .three
-        case .parameter(let parameter): parameter.key.name.level
+        case .replicas, .pin: .two
+        case .parameter(let parameter): parameter.key.name.spec.level
         case .several(let changes): changes.map(\.level).max() ?? .two
         }
     }
@@ -29,8 +26,6 @@ extension SettingsChange {
     package var command: String {
         switch self {
         case .replicas(let count, let whenPossible): "REPLICAS \(count)" + (whenPossible ? " -when-possible" : "")
-        case .keyEvents(let classes): "RING \(KeyEventClasses.settingName)=\(classes.text)"
-        case .readLeases(let isOn): "RING \(RingSettings.readLeasesName)=\(isOn ? "yes" : "no")"
         case .parameter(let parameter): "RING \(parameter.assignment)"
         case .several(let changes): (["RING"] + changes.map(\.assignment)).joined(separator: " ")
         case .pin(let pin) where pin.nodes.isEmpty: "UNPIN \(pin.slot)"
@@ -65,21 +60,10 @@ extension SettingsChange {
             if let parameter = try Parameter(assignment: word) { return .parameter(parameter) }
         } catch { throw BadCommand("\(error.reason); nothing was changed") }
         let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-        switch (parts[0].lowercased(), parts.count) {
-        case ("replicas", 2): return try read(["REPLICAS", parts[1]])
-        case (KeyEventClasses.settingName, 2):
-            guard let classes = KeyEventClasses(letters: parts[1].utf8) else {
-                throw BadCommand("events of keys are named by letters of Ag$lshzxeKEtmdn, not \(parts[1]); nothing was changed")
-            }
-            return .keyEvents(classes)
-        case (RingSettings.readLeasesName, 2) where ["yes", "no"].contains(parts[1].lowercased()):
-            return .readLeases(parts[1].lowercased() == "yes")
-        default:
-            let others: [String] = Parameter.Name.ofRing.map(\.text) + Parameter.Name.ofDatabase.map { "dbN.\($0.text)" }
-            throw BadCommand(
-                "it is replicas=N, \(KeyEventClasses.settingName)=LETTERS, \(RingSettings.readLeasesName)=yes|no or name=value "
-                    + "for one of \(others.joined(separator: ", ")), not \(word); nothing was changed")
-        }
+        if parts.count == 2, parts[0].lowercased() == "replicas" { return try read(["REPLICAS", parts[1]]) }
+        let names: [String] = Parameter.Name.ofRing.map(\.text) + Parameter.Name.ofDatabase.map { "dbN.\($0.text)" }
+        throw BadCommand(
+            "it is replicas=N or name=value for one of \(names.joined(separator: ", ")), not \(word); nothing was changed")
     }
 
     private static func pin(_ word: String, _ names: [String]) throws(BadCommand) -> RingSettings.Pin {

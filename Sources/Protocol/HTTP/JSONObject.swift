@@ -1,3 +1,5 @@
+import TorcModel
+
 /// A JSON object that is written field by field.
 package struct JSONObject {
     private var text: [UInt8] = [UInt8(ascii: "{")]
@@ -25,6 +27,20 @@ package struct JSONObject {
     package mutating func add(_ name: StaticString, _ value: Bool) {
         begin(name)
         text += (value ? "true" : "false").utf8
+    }
+
+    /// Adds a setting under the name and with the type that the table gives it. An unset one is null.
+    package mutating func add(_ parameter: Parameter) {
+        let spec: Parameter.Spec = parameter.key.name.spec
+        let value: JSONValue =
+            switch spec.type {
+            case _ where parameter.value == nil: .null
+            case .boolean: .boolean(parameter.value == 1)
+            case .bytes, .integer: .number(parameter.valueText)
+            case .choice, .eventClasses: .string(parameter.valueText)
+            }
+        text += "\(text.count > 1 ? "," : "")\"\(spec.jsonField)\":".utf8
+        text += value.bytes
     }
 
     mutating func add(_ name: StaticString, _ result: JSONResult) {

@@ -12,10 +12,7 @@ extension RingReport {
             text.add("change", settings.number == 0 ? nil : Int(clamping: settings.number))
             text.add("replicas", settings.replicas)
             text.addObjects("pins", settings.pins) { $0.write(to: &$1) }
-            text.add("notify_keyspace_events", settings.keyEvents.text)
-            text.add("read_leases", settings.readLeases)
-            text.add("db0", settings.layout.rawValue)
-            settings.parameters.write(to: &text)
+            settings.writeParameters(to: &text)
         case .history(let changes): text.addObjects("changes", changes) { $0.write(to: &$1) }
         case .past(let past): past.write(to: &text)
         }
@@ -51,35 +48,30 @@ extension RingHistory.Item {
         case .node(let record): node = record
         case .replicas(let count): replicas = count
         case .pin(let place): pin = place
-        case .keyEvents, .readLeases, .parameter, .level: break
+        case .parameter, .level: break
         }
         object.addObject("node", node) { $0.write(to: &$1) }
         object.add("replicas", replicas)
         object.addObject("pin", pin) { $0.write(to: &$1) }
-        if case .keyEvents(let classes) = change { object.add("notify_keyspace_events", classes.text) }
-        if case .readLeases(let isOn) = change { object.add("read_leases", isOn) }
-        if case .parameter(let parameter) = change { object.add("setting", parameter.assignment) }
+        guard case .parameter(let parameter) = change else { return }
+        if parameter.key.name.hasOwnField { object.add(parameter) } else { object.add("setting", parameter.assignment) }
     }
 }
 
-extension Parameters {
-    /// A database's `maxmemory` and policy are null where it goes by the ring's.
-    fileprivate func write(to object: inout JSONObject) {
-        object.add("maxmemory", Int(clamping: maxmemory))
-        object.add("maxmemory_policy", policy.name)
-        object.add("maxmemory_samples", samples)
-        object.add("lfu_log_factor", Int(clamping: lfuLogFactor))
-        object.add("lfu_decay_time", Int(clamping: lfuDecayMinutes))
-        object.add("script_time_limit_ms", Int(clamping: scriptTimeLimitMilliseconds))
-        object.add("timeout", idleTimeoutSeconds)
-        object.add("tcp_keepalive", keepAliveSeconds)
-        object.add("cluster_commands", clusterCommands.rawValue)
-        object.addObjects("databases", configuredDatabases) { number, object in
-            let database: OfDatabase = self[Database(number: number)]
+extension RingSettings {
+    /// A database's setting is null where it inherits the ring's.
+    fileprivate func writeParameters(to object: inout JSONObject) {
+        for parameter in parameters.listing where parameter.key.database == nil {
+            // Released programs have the layout at this position.
+            if parameter.key.name == .maxmemory { object.add("db0", layout.rawValue) }
+            object.add(parameter)
+        }
+        object.addObjects("databases", parameters.configuredDatabases) { number, object in
             object.add("number", Int(number))
-            object.add("maxmemory", database.maxmemory.map { Int(clamping: $0) })
-            object.add("maxmemory_policy", self[Parameter.Key(.policy, of: number)] == nil ? nil : database.policy.name)
-            object.add("durability", database.durability.name)
+            for name in Parameter.Name.ofDatabase {
+                let key: Parameter.Key = Parameter.Key(name, of: number)
+                object.add(Parameter(key, parameters[key] ?? key.defaultValue))
+            }
         }
     }
 }

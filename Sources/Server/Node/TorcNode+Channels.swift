@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcModel
 import TorcProcedures
 
 extension TorcNode {
@@ -17,7 +18,7 @@ extension TorcNode {
         redis.runner.subscriberCount = { [unowned redis] in redis.subscriberCount(of: $0, isSharded: $1) }
         ringNode.onSettings = { [unowned self] in
             clients.layout = ringNode.layout
-            clients.redis.idleClients.onParameters(ringParameters, for: clients)
+            clients.redis.onParameters(ringParameters)
             clients.redis.earlyWrites.databases = ringNode.replicator.asyncDatabases
             followKeyEvents()
         }
@@ -25,7 +26,8 @@ extension TorcNode {
 
     /// While none are published writes note none.
     private func followKeyEvents() {
-        guard let classes = ringNode.sharedSettings?.keyEvents, classes.isOn else { return ringNode.replicator.onKeyEvent = nil }
+        let classes: KeyEventClasses = KeyEventClasses(rawValue: UInt16(clamping: ringParameters.value(of: .keyEvents)))
+        guard classes.isOn else { return ringNode.replicator.onKeyEvent = nil }
         ringNode.replicator.onKeyEvent = { [unowned redis = clients.redis] in redis.publish($0, as: classes) }
     }
 }

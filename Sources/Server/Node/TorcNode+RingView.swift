@@ -83,9 +83,7 @@ extension TorcNode: RingView {
             ("port", "\(boundAddress.port)"), ("bind", sockets.ips), ("dir", identity.folder?.path ?? ""),
             ("appendonly", store.isPersistent ? "yes" : "no"), ("appendfsync", options.fsync.rawValue),
             ("replicas", "\(ringNode.replicas)"), ("memory", "\(options.memoryBytes)"),
-            (KeyEventClasses.settingName, ringNode.sharedSettings?.keyEvents.text ?? ""),
-            (RingSettings.readLeasesName, ringNode.sharedSettings?.readLeases == true ? "yes" : "no"),
-        ] + ringParameters.listing.map { ($0.key.text, $0.valueText) }
+        ]
     }
 
     var ringParameters: Parameters { ringNode.replicator.parameters }

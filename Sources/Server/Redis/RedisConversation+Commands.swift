@@ -96,7 +96,11 @@ extension RedisConversation {
             if kind == .waitForSync { return try clients.redis.writeSyncState(command, of: self, &writer) }
             switch try clients.redis.take(kind, command, of: self, &writer) {
             case .answered, .closing: break
-            case .job: throw RedisFault("ERR Command not allowed inside a transaction")
+            case .job(let job):
+                guard let run = (job as? ClosureJob)?.inTransaction else {
+                    throw RedisFault("ERR Command not allowed inside a transaction")
+                }
+                run(&writer)
             case .ring(let query): serve(query, &writer)
             }
         } catch {

@@ -39,9 +39,8 @@ package struct NodeOptions {
     package var layout: DatabaseLayout = .sharded
     /// The setting `cluster-commands` of a new ring.
     package var clusterCommands: ClusterCommands = .auto
-    /// The ring's `maxmemory` and its policy, and any other parameters; each applies if the ring has no value for it.
-    package var maxmemory: Parameter?
-    package var maxmemoryPolicy: Parameter?
+    /// Initial ring settings from flags of their own, which win over `ringSettings`. Each applies if the ring has no value for it.
+    package var namedSettings: [Parameter.Name: Parameter] = [:]
     package var ringSettings: [Parameter] = []
     package var fsync = SyncPolicy.always
     package var zone = ""
@@ -103,7 +102,7 @@ package struct NodeOptions {
     /// The first digits of the commit that the program was built from, or nil if that is unknown.
     static let commit: String? = torc_commit().map { String(cString: $0) }
 
-    var parameters: Parameters { Parameters(ringSettings + [maxmemory, maxmemoryPolicy].compactMap(\.self)) }
+    var parameters: Parameters { Parameters(ringSettings + namedSettings.values) }
 
     /// Where the data is kept: one folder a node, also where several of one machine start in one place.
     package func dataPath(port: UInt16) -> String { data ?? "./data/\(id ?? "node-\(port)")" }

@@ -5,15 +5,14 @@ struct SettingsPlan {
     /// Ring settings that mean the same as in Redis, with Redis's defaults.
     private static let shared: KeyValuePairs<String, String> = [
         "maxmemory": "0", "maxmemory-policy": "noeviction", "maxmemory-samples": "5", "lfu-log-factor": "10",
-        "lfu-decay-time": "1",
-        KeyEventClasses.settingName: "", "timeout": "0", "tcp-keepalive": "300",
+        "lfu-decay-time": "1", "notify-keyspace-events": "", "timeout": "0", "tcp-keepalive": "300",
     ]
-    private static let transient: String = "CONFIG SET changes it until a node restarts"
+    private static let byHand: String = "set it with torc RING"
     /// Other settings whose absence an application or an operator would notice.
     private static let others: [(name: String, usual: String, advice: String)] = [
-        ("slowlog-log-slower-than", "10000", transient), ("slowlog-max-len", "128", transient),
-        ("latency-monitor-threshold", "0", transient), ("acllog-max-len", "128", transient),
-        ("tracking-table-max-keys", "1000000", transient),
+        ("slowlog-log-slower-than", "10000", byHand), ("slowlog-max-len", "128", byHand),
+        ("latency-monitor-threshold", "0", byHand), ("acllog-max-len", "128", byHand),
+        ("tracking-table-max-keys", "1000000", byHand),
         ("lua-time-limit", "5000", "see the ring setting script-time-limit"),
         ("busy-reply-threshold", "5000", "see the ring setting script-time-limit"),
         ("tls-port", "0", "start the nodes with -tls-cert and -tls-key"), ("unixsocket", "", "clients reach Torc over TCP"),
@@ -31,9 +30,10 @@ struct SettingsPlan {
     /// - Parameter ring: its settings that differ from Torc's defaults.
     init(_ source: [String: String], ring: [SavedSetting]) {
         for (name, usual) in Self.shared {
-            guard let text = source[name] else { continue }
+            guard let text = source[name], let key = Parameter.Key(name) else { continue }
             do throws(BadCommand) {
-                let (value, own): (String, String) = try Self.normalized(text, of: name)
+                let value: String = try Parameter(key, text: text).valueText
+                let own: String = Parameter(key, key.defaultValue).valueText
                 guard value != usual, value != ring.first(where: { $0.name == name })?.value ?? own else { continue }
                 changes.append(SavedSetting(name: name, value: value))
             } catch {
@@ -46,13 +46,5 @@ struct SettingsPlan {
         if let count = source["maxclients"].flatMap({ Int($0) }), count > 10_000 {
             notes.append("maxclients=\(count) is not imported: a node takes 10000 clients")
         }
-    }
-
-    private static func normalized(_ text: String, of name: String) throws(BadCommand) -> (value: String, torcDefault: String) {
-        if let key = Parameter.Key(name) {
-            return (try Parameter(key, text: text).valueText, Parameter(key, key.name.defaultValue).valueText)
-        }
-        guard let classes = KeyEventClasses(letters: text.utf8) else { throw BadCommand("Torc has the classes Ag$lshzxeKEtmdn") }
-        return (classes.text, "")
     }
 }

@@ -1,11 +1,17 @@
 import TorcModel
+import TorcProtocol
 
 /// A job that asks no slot: it is for a command that has to come behind all before it, or waits for the ring.
 final class ClosureJob: RedisJob {
     private let body: (RedisConversation) -> Void
+    /// What runs instead inside MULTI, where a command cannot wait. If nil, the command is refused there.
+    let inTransaction: ((inout RESPWriter) -> Void)?
 
-    /// - Parameter body: is to see to it that the job ends.
-    init(_ body: @escaping (RedisConversation) -> Void) { self.body = body }
+    /// - Parameter body: must end the job.
+    init(_ body: @escaping (RedisConversation) -> Void, inTransaction: ((inout RESPWriter) -> Void)? = nil) {
+        self.body = body
+        self.inTransaction = inTransaction
+    }
 
     func begin(_ conversation: RedisConversation) { body(conversation) }
 

@@ -12,8 +12,9 @@ final class IdleClients {
     private var timer: Timer?
 
     func onParameters(_ parameters: Parameters, for clients: Clients) {
-        if parameters.idleTimeoutSeconds != timeoutSeconds { setTimeout(seconds: parameters.idleTimeoutSeconds, for: clients) }
-        if parameters.keepAliveSeconds != keepAliveSeconds { setKeepAlive(seconds: parameters.keepAliveSeconds, for: clients) }
+        let (timeout, keepAlive): (Int, Int) = (Int(parameters.value(of: .idleTimeout)), Int(parameters.value(of: .keepAlive)))
+        if timeout != timeoutSeconds { setTimeout(seconds: timeout, for: clients) }
+        if keepAlive != keepAliveSeconds { setKeepAlive(seconds: keepAlive, for: clients) }
     }
 
     private func setTimeout(seconds: Int, for clients: Clients) {

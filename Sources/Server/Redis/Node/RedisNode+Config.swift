@@ -7,11 +7,6 @@ import TorcWire
 
 /// CONFIG: settings under Redis's names where it has them, and Torc's own.
 extension RedisNode {
-    /// Settings that each node keeps in memory. A change goes to the other nodes too.
-    private static let forwardedSettings: Set<String> = [
-        "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "acllog-max-len", "tracking-table-max-keys",
-    ]
-
     /// Settings of Redis that libraries and tools read, with the values that describe Torc.
     private static let fixedSettings: [(name: String, value: String)] = [
         ("latency-tracking", "no"), ("enable-module-command", "no"), ("cluster-require-full-coverage", "no"),
@@ -26,15 +21,11 @@ extension RedisNode {
         parameters.append(("maxclients", "\(clients?.clientsMax ?? 0)"))
         parameters.append(("proto-max-bulk-len", "\(Limits.valueBytesMax)"))
         parameters += [
-            ("slowlog-log-slower-than", "\(diagnosis.slowLog.threshold)"), ("slowlog-max-len", "\(diagnosis.slowLog.length)"),
-            ("latency-monitor-threshold", "\(diagnosis.latencyThreshold)"),
             ("client-output-buffer-limit", "normal 0 0 0 slave 0 0 0 pubsub \(clients?.limits.subscriberBytesMax ?? 0) 0 0"),
-            ("databases", "\(Database.count)"), ("save", ""),
-            ("requirepass", ""), ("acllog-max-len", "\(clients?.access.log.length ?? 0)"),
-            ("acl-pubsub-default", "resetchannels"), ("tracking-table-max-keys", "\(tracking.keysMax)"),
+            ("databases", "\(Database.count)"), ("save", ""), ("requirepass", ""), ("acl-pubsub-default", "resetchannels"),
             ("enable-debug-command", allowsDebug ? "yes" : "no"),
         ]
-        parameters += Self.fixedSettings
+        parameters += Self.fixedSettings + settings.current.listing.map { ($0.key.text, $0.valueText) }
         return parameters.sorted { $0.name < $1.name }
     }
 
@@ -50,7 +41,7 @@ extension RedisNode {
                 writer.bulk(name)
                 writer.bulk(value)
             }
-        case ("set", 4...): return try set(command, &writer)
+        case ("set", 4...): return try set(try change(by: command), &writer)
         case ("resetstat", 2):
             resetCounters()
             // `evicted_keys` is the ring's sum.
@@ -74,125 +65,128 @@ extension RedisNode {
         return nil
     }
 
-    /// All of it or nothing: what is this node's own is changed once the ring has taken what it shares.
-    private func set(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> Taken {
+    /// What one CONFIG SET asks for. All of it is checked before anything changes.
+    private struct Change {
+        /// The command fails unless the ring stores these.
+        var required: [Parameter] = []
+        /// Those of `Parameter.Scope.ringOrMemory`.
+        var optional: [Parameter] = []
+        var redirects: Bool?
+        var passwordRule: [UInt8]?
+    }
+
+    private func change(by command: RESPCommand) throws(RedisFault) -> Change {
         guard command.count % 2 == 0 else { throw .syntax }
         var names: Set<String> = []
-        var changes: [() -> Void] = []
-        var wishes: [(name: String, change: SettingsChange)] = []
-        var passwordRule: [UInt8]?
-        var forPeers: [[UInt8]] = []
+        var change: Change = Change()
         for index in stride(from: 2, to: command.count, by: 2) {
             let (name, value) = (command.slice(index).text.lowercased(), command.slice(index + 1))
-            // A database's parameters are listed only once they are set.
-            let unlisted: String? = Parameter.Key(name) == nil ? nil : Parameter.resetWord
-            guard let present = parameters.first(where: { $0.name == name })?.value ?? unlisted else {
-                throw RedisFault("ERR Unknown option or number of arguments for CONFIG SET - '", command.slice(index), "'")
-            }
             guard names.insert(name).inserted else { throw .setting(name, "duplicate parameter") }
-            if name == "requirepass" {
-                passwordRule = value.isEmpty ? Array("nopass".utf8) : [UInt8(ascii: ">")] + value
-                continue
+            // Many clients set what they rely on, so the present value is always accepted.
+            let present: String? = parameters.first { $0.name == name }?.value
+            if let parameter = try Self.parameter(name, value) {
+                if parameter.key.name.spec.scope == .ringOrMemory {
+                    change.optional.append(parameter)
+                } else if value.text != present, !settings.stored.contains(parameter) {
+                    change.required.append(parameter)
+                }
+            } else if present == nil {
+                throw RedisFault("ERR Unknown option or number of arguments for CONFIG SET - '", command.slice(index), "'")
+            } else if name == "requirepass" {
+                change.passwordRule = value.isEmpty ? Array("nopass".utf8) : [UInt8(ascii: ">")] + value
+            } else if value.text != present {
+                guard name == "cluster-redirect" else { throw .setting(name, "can't set immutable config") }
+                guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
+                guard value.means("no") || clients?.layout != .single else { throw .setting(name, "database 0 is in one slot") }
+                change.redirects = value.means("yes")
             }
-            if Self.forwardedSettings.contains(name), answersForRing { forPeers += [command[index], command[index + 1]] }
-            // Many clients set what they rely on.
-            if present.utf8.elementsEqual(value) { continue }
-            guard let wish = try sharedChange(of: name, to: value) else {
-                changes.append(try change(of: name, to: value))
-                continue
-            }
-            if case .keyEvents(let classes) = wish, classes.text == present { continue }
-            wishes.append((name, wish))
         }
-        let shared: (name: String, change: SettingsChange)? = wishes.first.map {
-            ($0.name, SettingsChange(all: wishes.map(\.change)))
+        return change
+    }
+
+    /// Nil if `name` is not a ring setting.
+    private static func parameter(_ name: String, _ value: ArraySlice<UInt8>) throws(RedisFault) -> Parameter? {
+        guard let key = Parameter.Key(name) else { return nil }
+        do { return try Parameter(key, text: value.text) } catch { throw .setting(name, error.reason) }
+    }
+
+    private func set(_ change: Change, _ writer: inout RESPWriter) throws(RedisFault) -> Taken {
+        let finish: (inout RESPWriter) -> Void = { [self] writer in
+            applyInMemory(change) {}
+            writer.ok()
         }
-        if !forPeers.isEmpty {
-            let question: CommandQuestion = CommandQuestion(RESPCommand([command[0], command[1]] + forPeers))
-            if passwordRule == nil, shared == nil {
-                var unheard: RESPWriter = RESPWriter(.two)
-                carryOut(changes, &unheard)
-                return .ring(RingQuery(question: question, hasEffect: true) { $1.ok() })
-            }
-            changes.append { self.peers.ask(question) }
+        if let rule = change.passwordRule {
+            if let other = change.required.first { throw .setting("requirepass", "set it apart from \(other.key.text)") }
+            return .job(UsersJob(setting: User.defaultName, [Array("resetpass".utf8), rule]) { finish(&$0) })
         }
-        if let passwordRule {
-            if let shared { throw .setting("requirepass", "set it apart from \(shared.name)") }
-            return .job(
-                UsersJob(setting: User.defaultName, [Array("resetpass".utf8), passwordRule]) { self.carryOut(changes, &$0) })
+        guard change.required.isEmpty, change.optional.isEmpty else {
+            return .job(ClosureJob({ self.store(change, for: $0) }, inTransaction: change.required.isEmpty ? finish : nil))
         }
-        if let shared { return .job(job(for: shared.change, named: shared.name, before: changes)) }
-        carryOut(changes, &writer)
+        finish(&writer)
         return .answered
     }
 
-    /// Nil if `name` is no setting of the ring.
-    private func sharedChange(of name: String, to value: ArraySlice<UInt8>) throws(RedisFault) -> SettingsChange? {
-        switch name {
-        case KeyEventClasses.settingName:
-            guard let classes = KeyEventClasses(letters: value) else {
-                throw .setting(name, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.")
+    private func store(_ change: Change, for conversation: RedisConversation) {
+        store(change.required) { [self] failure in
+            if let failure { return conversation.end { conversation.failSetup(failure) } }
+            let new: [Parameter] = change.optional.filter { $0.value != settings.stored.value(of: $0.key.name) }
+            store(new) { [self] failure in
+                var rest: Change = change
+                if failure == nil { rest.optional.removeAll { new.contains($0) && settings.current.contains($0) } }
+                applyInMemory(rest) { conversation.finish { $0.ok() } }
             }
-            return .keyEvents(classes)
-        case RingSettings.readLeasesName:
-            guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
-            return .readLeases(value.means("yes"))
-        default:
-            guard let key = Parameter.Key(name) else { return nil }
-            do { return .parameter(try Parameter(key, text: value.text)) } catch { throw .setting(name, error.reason) }
         }
+    }
+
+    private func store(_ parameters: [Parameter], then done: @escaping (_ failure: RedisFault?) -> Void) {
+        guard let ring, let first = parameters.first else { return done(nil) }
+        ring.change(SettingsChange(all: parameters.map(SettingsChange.parameter))) { answer in
+            switch answer {
+            case .done, .told: done(nil)
+            case .refused(let reason), .unknown(let reason): done(.setting(first.key.text, reason))
+            }
+        }
+    }
+
+    /// Applies what the ring does not store, and calls `done` once the other nodes have it too.
+    private func applyInMemory(_ change: Change, then done: @escaping () -> Void) {
+        let isForwarded: Bool = answersForRing && !change.optional.isEmpty
+        redirects = change.redirects ?? redirects
+        for parameter in change.optional { settings.override(parameter) }
+        applySettings()
+        guard isForwarded else { return done() }
+        // Earlier releases do not know the value `default`.
+        let pairs: [String] = change.optional.flatMap {
+            [$0.key.text, Parameter($0.key, $0.value ?? $0.key.defaultValue).valueText]
+        }
+        peers.ask(CommandQuestion(RESPCommand((["CONFIG", "SET"] + pairs).map { Array($0.utf8) }))) { _ in done() }
     }
 
     /// CONFIG SET or RESETSTAT as another node passes it on.
     func configure(forPeer command: RESPCommand) throws(RedisFault) {
         if command.count == 2, command.slice(1).means("resetstat") { evictedKeysBefore = ownEvictedKeys }
+        defer { applySettings() }
         for index in stride(from: 2, to: command.count - 1, by: 2) {
-            let name: String = command.slice(index).text.lowercased()
-            if Self.forwardedSettings.contains(name) { try change(of: name, to: command.slice(index + 1))() }
-        }
-        updateTakesPlain()
-    }
-
-    private func carryOut(_ changes: [() -> Void], _ writer: inout RESPWriter) {
-        for change in changes { change() }
-        updateTakesPlain()
-        writer.ok()
-    }
-
-    private func job(for shared: SettingsChange, named name: String, before changes: [() -> Void]) -> ClosureJob {
-        ClosureJob { [self] conversation in
-            ring?.change(shared) { [self] answer in
-                switch answer {
-                case .done, .told:
-                    var writer = RESPWriter(conversation.session.version)
-                    carryOut(changes, &writer)
-                    conversation.end { conversation.say(writer.output) }
-                case .refused(let reason), .unknown(let reason):
-                    conversation.end { conversation.failSetup(.setting(name, reason)) }
-                }
+            if let parameter = try Self.parameter(command.slice(index).text, command.slice(index + 1)) {
+                settings.override(parameter)
             }
         }
     }
 
-    /// Of a setting of this node alone, until it ends.
-    private func change(of name: String, to value: ArraySlice<UInt8>) throws(RedisFault) -> () -> Void {
-        func number(from least: Int64, _ set: @escaping (Diagnosis, Int64) -> Void) throws(RedisFault) -> () -> Void {
-            guard let number = value.integer else { throw .setting(name, "argument couldn't be parsed into an integer") }
-            guard number >= least else { throw .setting(name, "argument must be between \(least) and \(Int64.max) inclusive") }
-            return { set(self.diagnosis, number) }
-        }
-        switch name {
-        case "cluster-redirect":
-            guard value.means("yes") || value.means("no") else { throw .setting(name, "argument must be 'yes' or 'no'") }
-            guard value.means("no") || clients?.layout != .single else { throw .setting(name, "database 0 is in one slot") }
-            return { self.redirects = value.means("yes") }
-        case "slowlog-log-slower-than": return try number(from: -1) { $0.slowLog.threshold = $1 }
-        case "acllog-max-len": return try number(from: 0) { self.clients?.access.log.length = Int($1) }
-        case "tracking-table-max-keys": return try number(from: 0) { self.tracking.keysMax = Int($1) }
-        case "slowlog-max-len": return try number(from: 0) { $0.slowLog.length = $1 }
-        case "latency-monitor-threshold": return try number(from: 0) { $0.latencyThreshold = $1 }
-        default: throw .setting(name, "can't set immutable config")
-        }
+    package func onParameters(_ stored: Parameters) {
+        settings.onStored(stored)
+        if let clients { idleClients.onParameters(stored, for: clients) }
+        applySettings()
+    }
+
+    private func applySettings() {
+        let current: Parameters = settings.current
+        diagnosis.slowLog.threshold = Int64(bitPattern: current.value(of: .slowLogThreshold))
+        diagnosis.slowLog.length = Int64(current.value(of: .slowLogLength))
+        diagnosis.latencyThreshold = Int64(current.value(of: .latencyThreshold))
+        clients?.access.log.length = Int(current.value(of: .aclLogLength))
+        tracking.keysMax = Int(current.value(of: .trackedKeysMax))
+        updateTakesPlain()
     }
 }
 

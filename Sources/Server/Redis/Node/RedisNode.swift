@@ -23,6 +23,7 @@ final class RedisNode {
     var time: Timestamp?
     /// Whether a node that does not lead a key's slot answers with who does, as Redis Cluster.
     var redirects = false { didSet { updateTakesPlain() } }
+    var settings: EffectiveSettings = EffectiveSettings()
     /// `-cluster-commands yes`. It stands in for the ring setting, which a ring cannot store during its upgrade.
     var answersClusterProbes: Bool = false
     /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
