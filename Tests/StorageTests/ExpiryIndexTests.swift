@@ -1,4 +1,5 @@
 import Foundation
+import TorcBase
 import TorcModel
 import TorcStore
 import XCTest
@@ -117,7 +118,7 @@ final class ExpiryIndexTests: XCTestCase {
         let folder = try TemporaryFolder()
         var store = try open(folder)
         defer { store.close() }
-        var random = TorcCluster.Random(seed: 7)
+        var random = TorcBase.Random(seed: 7)
         var model: [[UInt8]: UInt64] = [:]
         var now: UInt64 = 0
         for step in 1...3_000 {

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcStore
 import XCTest
@@ -8,13 +9,13 @@ import XCTest
 final class StoreModelTests: XCTestCase {
     private static let slots = [0, 1, 2, 255, 256, 16_382, 16_383].map(slot)
 
-    private static func randomKey(_ random: inout TorcCluster.Random) -> [UInt8] {
+    private static func randomKey(_ random: inout TorcBase.Random) -> [UInt8] {
         (0..<Int.random(in: 1...3, using: &random)).map { _ in
             [0, 1, 127, 255].randomElement(using: &random) ?? UInt8(0)
         }
     }
 
-    private static func randomStep(_ random: inout TorcCluster.Random) -> StoreModel.Step {
+    private static func randomStep(_ random: inout TorcBase.Random) -> StoreModel.Step {
         let slot = slots[Int.random(in: 0..<slots.count, using: &random)]
         let number = UInt64.random(in: 1...40, using: &random)
         let key = randomKey(&random)
@@ -41,7 +42,7 @@ final class StoreModelTests: XCTestCase {
     ) throws {
         var store = first
         var exchanged = 0
-        var random = TorcCluster.Random(seed: seed)
+        var random = TorcBase.Random(seed: seed)
         var committed = StoreModel()
         var model = committed
         for number in 0..<steps {

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import XCTest
 
 @testable import TorcStorage
@@ -15,7 +16,7 @@ final class HeapTests: XCTestCase {
     }
 
     func test_randomHistory_keepsEveryBlock_andFewHoles() {
-        var random = TorcCluster.Random(seed: 1)
+        var random = TorcBase.Random(seed: 1)
         var heap = Heap(slackBytes: 5_000)
         var blocks = [(start: UnsafeMutableRawPointer, bytes: [UInt8])?](repeating: nil, count: 2_000)
         var moves = 0

@@ -1,4 +1,5 @@
 import Foundation
+import TorcBase
 import XCTest
 
 @testable import TorcStorage
@@ -17,7 +18,7 @@ final class RocksTuningTests: XCTestCase {
         let folder = try TemporaryFolder()
         let database = try RocksDatabase(path: folder.path, tuning: RocksTuning())
         defer { database.close() }
-        var random = TorcCluster.Random(seed: 1)
+        var random = TorcBase.Random(seed: 1)
         let large = (0..<32_768).map { _ in UInt8.random(in: 0...255, using: &random) }
         let small = Array(large.prefix(100))
         try database.write((100..<300).map { .put(.data, key: Self.key($0), value: $0 % 2 == 0 ? small : large) })

@@ -8,7 +8,7 @@ import XCTest
 
 /// Entries of every form, in a table whose blocks move. `TORC_TABLE_SEEDS=100` runs more histories.
 final class TableCompactionTests: XCTestCase {
-    private var random = TorcCluster.Random(seed: 1)
+    private var random = TorcBase.Random(seed: 1)
 
     private func draw(_ count: Int) -> Int { Int(random.next() % UInt64(count)) }
 
@@ -32,7 +32,7 @@ final class TableCompactionTests: XCTestCase {
     }
 
     private func run(_ seed: UInt64) {
-        random = TorcCluster.Random(seed: seed)
+        random = TorcBase.Random(seed: seed)
         let table = Table(seed: seed, slackBytes: seed % 2 == 0 ? 0 : 3_000)
         let slots = [slot(0), slot(1), slot(Slot.count - 1)]
         var models = [[[UInt8]: (entry: Entry?, batch: UInt64)]](repeating: [:], count: slots.count)

@@ -10,13 +10,13 @@ final class TableModelTests: XCTestCase {
     private typealias Model = [[UInt8]: Entry]
 
     /// Few enough keys that they meet again, of all lengths, many a prefix of another.
-    private static func key(_ random: inout TorcCluster.Random, of count: Int) -> [UInt8] {
+    private static func key(_ random: inout TorcBase.Random, of count: Int) -> [UInt8] {
         let number = Int.random(in: 0..<count, using: &random)
         return Array("\(number)".utf8) + [UInt8](repeating: UInt8(number % 256), count: number % 7)
     }
 
     /// One in `largeOnceIn` is a large one, which the table does not copy; 0: none.
-    private static func value(_ random: inout TorcCluster.Random, largeOnceIn: Int) -> Entry {
+    private static func value(_ random: inout TorcBase.Random, largeOnceIn: Int) -> Entry {
         let expiry = UInt64.random(in: 0..<4, using: &random) == 0 ? UInt64.random(in: 0..<500, using: &random) : nil
         let number = UInt64.random(in: 1...1_000, using: &random)
         guard largeOnceIn > 0, Int.random(in: 0..<largeOnceIn, using: &random) == 0 else {
@@ -54,7 +54,7 @@ final class TableModelTests: XCTestCase {
     }
 
     private func run(seed: UInt64, keys: Int, steps: Int, largeOnceIn: Int = 0) throws {
-        var random = TorcCluster.Random(seed: seed)
+        var random = TorcBase.Random(seed: seed)
         let table = Table(seed: seed, slackBytes: [0, 300, 20_000][Int(seed % 3)])
         let slots = [slot(0), slot(7), slot(16_383)]
         var models = [Model](repeating: [:], count: slots.count)
@@ -120,7 +120,7 @@ final class TableModelTests: XCTestCase {
 
     func test_chunks_ofALargeSlotThatChanges_goOnBehindTheKey() throws {
         let table = Table(seed: 1)
-        var random = TorcCluster.Random(seed: 1)
+        var random = TorcBase.Random(seed: 1)
         var untouched: Set<[UInt8]> = []
         for number in 0..<20_000 {
             let key = Array("k\(number)".utf8)
