@@ -44,7 +44,7 @@ package enum EntryHash {
     private static func hash(
         _ head: Head, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, seed: UInt64
     ) -> UInt64 {
-        package let start = withUnsafeBytes(of: head) { XXH3_64bits_withSeed($0.baseAddress, $0.count, seed) }
+        let start = withUnsafeBytes(of: head) { XXH3_64bits_withSeed($0.baseAddress, $0.count, seed) }
         let keyed = XXH3_64bits_withSeed(key.baseAddress, key.count, start)
         return torc_xxh3_wide(value.baseAddress, value.count, keyed)
     }

@@ -21,7 +21,7 @@ extension Expiry {
     package static func all(
         of table: [[UInt8]: Entry], from: Timestamp, countMax: Int
     ) -> [Expiry] {
-        package let all = table.compactMap { key, entry in entry.expiry.map { Expiry(at: $0, key: key) } }
+        let all = table.compactMap { key, entry in entry.expiry.map { Expiry(at: $0, key: key) } }
         return Array(all.filter { $0.at >= from }.sorted().prefix(countMax))
     }
 }

@@ -223,7 +223,7 @@ extension Store {
     package func run(
         of slot: Slot, after key: [UInt8]?, bytesMax: Int
     ) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
-        package let chunk = try chunk(of: slot, after: key, bytesMax: bytesMax)
+        let chunk = try chunk(of: slot, after: key, bytesMax: bytesMax)
         return (EntryRun(chunk.entries.lazy.map { KeyedEntry(key: $0.key, entry: $0.entry) }), chunk.isLast)
     }
 
@@ -234,9 +234,9 @@ extension Store {
     package func forEach(
         in slot: Slot, after key: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool
     ) throws(StoreError) -> [UInt8]? {
-        package let run = try run(of: slot, after: key, bytesMax: 64 << 10)
-        package var walk = EntryWalk(countMax: countMax)
-        package var last: [UInt8]?
+        let run = try run(of: slot, after: key, bytesMax: 64 << 10)
+        var walk = EntryWalk(countMax: countMax)
+        var last: [UInt8]?
         run.entries.forEach { view in
             guard !walk.isCut else { return }
             if walk.take(view, body) { last = Array(view.key) }
