@@ -129,12 +129,14 @@ let package = Package(
             "TorcProcedures",
             on: ["TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcLua"]),
         layer(
-            "TorcServer",
+            "TorcConnections",
             on: [
-                "TorcProcedures", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage",
-                "TorcEngine", "TorcRDB", "TorcUV", "TorcCrypto", "CTorcBoard",
+                "TorcCluster", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto",
                 "CTorcCommit",
             ]),
+        layer("TorcRedisServer", on: ["TorcConnections", "TorcProcedures", "TorcEngine", "TorcRDB"]),
+        layer("TorcHTTPServer", on: ["TorcConnections", "CTorcBoard"]),
+        layer("TorcServer", on: ["TorcRedisServer", "TorcHTTPServer", "TorcConnections", "TorcStorage"]),
         tool("TorcHistory", on: ["TorcBase"]),
         tool(
             "TorcSimulator",

@@ -1,3 +1,4 @@
+import TorcConnections
 import Glibc
 
 /// What `torc-node` does once its command line is read.

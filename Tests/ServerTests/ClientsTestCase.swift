@@ -3,12 +3,17 @@ import TorcProtocol
 import TorcUV
 import XCTest
 
+@testable import TorcHTTPServer
+@testable import TorcRedisServer
+@testable import TorcConnections
 @testable import TorcServer
 
 /// A loop with `Clients` on a loopback port and a sink that the test steers.
 class ClientsTestCase: XCTestCase {
     private(set) var loop: Loop!
     private(set) var clients: Clients!
+    private(set) var redis: RedisNode!
+    private(set) var http: HTTPNode!
     private(set) var sink: TestSink!
     private var listener: Listener!
     private var testClients: [TestClient] = []
@@ -27,6 +32,8 @@ class ClientsTestCase: XCTestCase {
         var limits = limits
         if !expectsLargeAnswers { limits.firstAnswerBytes = 1 }
         let clients = Clients(loop, node: try XCTUnwrap(NodeID("here")), limits: limits)
+        (redis, http) = (RedisNode(clients), HTTPNode(clients))
+        clients.attach(redis: redis, http: http)
         let sink = TestSink(clients)
         clients.requests = sink
         clients.desk = sink

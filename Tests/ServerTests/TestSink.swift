@@ -1,6 +1,7 @@
 import TorcCluster
 import TorcModel
 
+@testable import TorcConnections
 @testable import TorcServer
 
 /// Keeps what clients ask until the test answers it.

@@ -18,7 +18,7 @@ extension TorcNode {
             return false
         }
         let question: CommandQuestion = CommandQuestion(RESPCommand(words.map { Array($0.utf8) }))
-        clients.redis.peers.ask(question) { [unowned self] rows in
+        redis.peers.ask(question) { [unowned self] rows in
             let objects: [[UInt8]] = ((inspectionRows(for: question) ?? []) + rows).map(\.bytes)
             clients.completeStatus(token, text: [UInt8(ascii: "[")] + objects.joined(separator: ",".utf8) + [UInt8(ascii: "]")])
         }
@@ -42,7 +42,7 @@ extension TorcNode {
     }
 
     private var state: JSONValue {
-        let metrics: [Substring] = String(decoding: clients.http.metricsText, as: UTF8.self).split(separator: "\n").filter {
+        let metrics: [Substring] = String(decoding: http.metricsText, as: UTF8.self).split(separator: "\n").filter {
             $0.first != "#"
         }
         return .object([

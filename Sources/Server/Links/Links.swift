@@ -1,3 +1,4 @@
+import TorcConnections
 import TorcBase
 import TorcCluster
 import TorcCrypto

@@ -1,4 +1,6 @@
 import TorcBase
+import TorcCluster
+import TorcConnections
 import TorcModel
 import TorcWire
 

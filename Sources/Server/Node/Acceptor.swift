@@ -1,3 +1,4 @@
+import TorcConnections
 import TorcCrypto
 import TorcProtocol
 import TorcUV

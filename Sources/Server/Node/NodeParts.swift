@@ -1,3 +1,6 @@
+import TorcCluster
+import TorcConnections
+import TorcRedisServer
 import TorcModel
 import TorcStorage
 import TorcStore

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcWire
 
 extension TorcNode {
@@ -9,11 +10,11 @@ extension TorcNode {
                 StatusNotes.Figure(name: "connections_max", value: Int64(clients.clientsMax)),
                 StatusNotes.Figure(name: "unread_bytes", value: Int64(clients.room.unreadBytes)),
                 StatusNotes.Figure(name: "unread_bytes_max", value: Int64(clients.limits.outputBytesMax)),
-                StatusNotes.Figure(name: "started_at_ms", value: Int64(clamping: clients.http.startedAt)),
+                StatusNotes.Figure(name: "started_at_ms", value: Int64(clamping: http.startedAt)),
                 StatusNotes.Figure(name: RingSummary.shedFigure, value: Int64(clamping: recentlyShedRequests)),
                 StatusNotes.Figure(name: RingSummary.brokenLinksFigure, value: Int64(ringNode.brokenLinks.count)),
             ] + clients.load.figures + resourceFigures + [Machines.ownFigure].compactMap(\.self),
             warnings: [descriptors.warning(nodes: linkCount), memory.warning].compactMap { $0 },
-            version: NodeOptions.version + (NodeOptions.commit.map { "+\($0)" } ?? ""))
+            version: NodeOptions.version + (Product.commit.map { "+\($0)" } ?? ""))
     }
 }

@@ -1,3 +1,4 @@
+import TorcConnections
 import Glibc
 import TorcBase
 import TorcCluster

@@ -6,6 +6,7 @@ import TorcStorage
 /// What Prometheus is told of replication, gossip and storage.
 extension TorcNode {
     func measure(_ text: inout MetricsText) {
+        measureRing(&text)
         text.add(
             "torc_ring_member", .gauge, "Names the node's ring, once it has one; 0 for a gateway, otherwise 1.", by: "ring_id",
             ringNode.ringID.map { [("\($0)", options.role == .gateway ? 0 : 1)] } ?? [])
@@ -22,6 +23,23 @@ extension TorcNode {
             store.shortage == nil ? 0 : 1)
         measureMemory(&text)
         (store as? any MeasuredStore)?.measure(&text)
+    }
+
+    private func measureRing(_ text: inout MetricsText) {
+        let counts = counts
+        text.add("torc_ready", .gauge, "1 where the node serves its keys.", unreadiness == nil ? 1 : 0)
+        text.add("torc_ring_nodes", .gauge, "Nodes of the ring, as this one knows it.", nodes.count)
+        text.add("torc_ring_nodes_alive", .gauge, "Those that live.", nodes.count { isAlive($0.node) })
+        text.add("torc_peer_connections", .gauge, "Nodes that this one is connected to.", linkedNodes.count)
+        text.add("torc_slots_targeted", .gauge, "Slots that the node should hold.", slotsTargeted)
+        text.add("torc_slots_held", .gauge, "Slots of which it has data.", counts.held)
+        text.add("torc_slots_led", .gauge, "Slots that it leads.", counts.open)
+        text.add("torc_slots_unsettled", .gauge, "Slots in which something is still to be done.", slotsUnsettled)
+        text.add("torc_keys", .gauge, "Keys that the node has copies of.", counts.keys)
+        let led = redis.databases().reduce(keysLed.keys) { $0 + $1.counts.keys }
+        text.add("torc_keys_led", .gauge, "Keys of the slots that it leads: over all nodes each once.", led)
+        text.add("torc_data_bytes", .gauge, "Bytes of keys and values that it has copies of.", counts.bytes)
+        text.add("torc_keys_expired_total", .counter, "Keys removed because their time was over.", expiredKeys)
     }
 
     private func measureMemory(_ text: inout MetricsText) {

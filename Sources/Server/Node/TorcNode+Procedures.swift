@@ -7,7 +7,7 @@ extension TorcNode {
     private static let turnMicrosecondsMax: UInt64 = 100_000
 
     func wireProcedures() {
-        let (replicator, redis) = (ringNode.replicator, clients.redis)
+        let (replicator, redis) = (ringNode.replicator, redis)
         replicator.procedures.runner = redis.runner
         replicator.procedures.isTurnLong = { [unowned self] in
             now.microseconds + Self.turnMicrosecondsMax < TurnClock.read(loop).microseconds

@@ -7,8 +7,7 @@ extension TorcNode {
 
     /// Every tick, and when a link opens.
     func followIsolation() {
-        clients.redis.cutOffReason = ringNode.isolation?.reason
-        clients.redis.cutOffClients.onTick(of: clients, now: now)
+        redis.onIsolation(ringNode.isolation?.reason, now: now)
     }
 
     func measureReach(_ text: inout MetricsText) {

@@ -1,3 +1,4 @@
+import TorcConnections
 import TorcCluster
 import TorcModel
 import TorcRedis

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConnections
 import TorcCluster
 import TorcModel
 import TorcWire
@@ -51,7 +52,7 @@ extension TorcNode: NodeDesk {
     func requestSlotOfDrawnNode(token: UInt64) {
         guard isInRing(for: token) else { return }
         // Where clients are told to go elsewhere themselves, this node draws from its own.
-        ringNode.requestDrawnSlot(isOwn: clients.redis.redirects) { [unowned self] in
+        ringNode.requestDrawnSlot(isOwn: redis.redirects) { [unowned self] in
             complete(token, with: UInt64($0?.index ?? Slot.count))
         }
     }

@@ -1,3 +1,6 @@
+import TorcHTTPServer
+import TorcRedisServer
+import TorcConnections
 import Glibc
 import TorcBase
 import TorcCluster
@@ -30,14 +33,17 @@ final class TorcNode {
     let trust: Trust
     let book: AddressBook
     let clients: Clients
+    let redis: RedisNode
+    let http: HTTPNode
     let clientAddresses: ClientAddresses
     private let readOnlyListeners: [Listener]
-    private var sentinel: SentinelPort?
+    var sentinel: (port: SentinelPort, acceptor: Acceptor)?
     // They speak to this object, so they are made when it is there (`wire`).
     private(set) lazy var ringNode = makeRingNode()
     private(set) lazy var links = Links(loop: loop, book: book, trust: trust, owner: self)
     private(set) lazy var acceptor = makeAcceptor()
-    private(set) lazy var topology: SentinelTopology = SentinelTopology(of: self)
+    private(set) lazy var topology: SentinelTopology = SentinelTopology(
+        of: self, names: options.sentinel.names, downAfter: options.failoverAfter)
     private(set) lazy var secretDesk = SecretDesk(self)
     /// Not made without a secret, so that OpenSSL is not set up.
     lazy var seal = PacketSeal(ownAddress: address.description)
@@ -72,11 +78,13 @@ final class TorcNode {
         trust = parts.trust
         book = AddressBook(parts.loop)
         clients = Clients(parts.loop, node: parts.identity.node, limits: parts.clientLimits)
+        (redis, http) = (RedisNode(clients), HTTPNode(clients))
+        clients.attach(redis: redis, http: http)
         turner = Timer(parts.loop) {}
         clientAddresses = parts.clientAddresses
         readOnlyListeners = parts.readOnlyListeners
         wire()
-        if !parts.sentinelListeners.isEmpty { sentinel = SentinelPort(parts.sentinelListeners, of: self) }
+        openSentinelPort(parts.sentinelListeners)
     }
 
     private func makeAcceptor() -> Acceptor {
@@ -124,15 +132,14 @@ final class TorcNode {
         clients.desk = self
         clients.willHandOver = { [unowned self] in _ = now }
         clients.onWarning = { [log] in log.warning($0) }
-        clients.redis.ring = self
-        clients.redis.clients = clients
+        clients.ring = self
         wireChannels()
         wireUsers()
-        clients.redis.redirects = options.redisCluster
-        clients.redis.answersClusterProbes = options.clusterCommands == .yes
-        clients.redis.allowsDebug = options.debugCommand
-        clients.http.rules = BrowserRules(origin: options.httpCORS, hosts: options.httpHosts)
-        clients.http.redirects = options.httpRedirect
+        redis.redirects = options.redisCluster
+        redis.answersClusterProbes = options.clusterCommands == .yes
+        redis.allowsDebug = options.debugCommand
+        http.rules = BrowserRules(origin: options.httpCORS, hosts: options.httpHosts)
+        http.redirects = options.httpRedirect
         ringNode.onAdministered = { [unowned self] in clients.complete($0, with: $1) }
         for datagram in sockets.datagrams {
             datagram.onReceive = { [unowned self] in receivePacket(Array($0), from: $1) }
@@ -166,7 +173,7 @@ final class TorcNode {
         if clock.begin(loop) {
             let node = ringNode
             node.onTime(clock.time, Timestamp(milliseconds: loop.walltime))
-            clients.redis.time = node.replicator.wallTime
+            clients.time = node.replicator.wallTime
         }
         return clock.time
     }
@@ -188,7 +195,7 @@ final class TorcNode {
         // Each member that comes takes some from the clients.
         clients.clientsMax = descriptors.clientsMax(nodes: linkCount)
         topology.onTick()
-        sentinel?.onTick()
+        sentinel?.port.onTick()
         clients.load.onTick()
         clients.access.keeper?.onTick()
     }
@@ -229,7 +236,7 @@ final class TorcNode {
         let end = TurnClock.read(loop)
         guard end.microseconds >= clock.time.microseconds + 1_000 else { return }
         let span = end.since(clock.time)
-        clients.redis.diagnosis.note("turn", microseconds: Int64(span.wholeMicroseconds), at: loop.walltime)
+        redis.noteTurn(lasting: span)
         guard span >= TorcNode.turnTimeMax else { return }
         slowTurns += 1
         log.warning("one turn of the loop took \(span.wholeMicroseconds / 1_000) ms")

@@ -1,4 +1,5 @@
-import CTorcCommit
+import TorcRedisServer
+import TorcConnections
 import TorcBase
 import TorcModel
 import TorcStorage
@@ -99,8 +100,6 @@ package struct NodeOptions {
     package init() {}
 
     package static let version = Product.version
-    /// The first digits of the commit that the program was built from, or nil if that is unknown.
-    static let commit: String? = torc_commit().map { String(cString: $0) }
 
     var parameters: Parameters { Parameters(ringSettings + namedSettings.values) }
 

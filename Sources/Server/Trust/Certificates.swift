@@ -1,3 +1,4 @@
+import TorcConnections
 import Glibc
 import TorcCrypto
 import TorcUV

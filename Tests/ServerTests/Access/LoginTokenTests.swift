@@ -1,6 +1,7 @@
 import TorcRedis
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 final class LoginTokenTests: XCTestCase {

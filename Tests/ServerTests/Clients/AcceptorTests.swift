@@ -1,6 +1,7 @@
 import TorcUV
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 /// Who may stay silent, and for how long.

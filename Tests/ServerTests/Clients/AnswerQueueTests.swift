@@ -1,6 +1,7 @@
 import TorcProtocol
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 final class AnswerQueueTests: XCTestCase {

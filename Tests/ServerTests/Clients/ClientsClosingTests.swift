@@ -2,6 +2,7 @@ import TorcBase
 import TorcUV
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 private func get(_ key: String) -> String { "{\"type\":\"GET\",\"key\":\"\(key)\"}\n" }

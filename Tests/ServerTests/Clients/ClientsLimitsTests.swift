@@ -3,6 +3,7 @@ import TorcModel
 import TorcUV
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 private func get(_ key: String) -> String { "{\"type\":\"GET\",\"key\":\"\(key)\"}\n" }

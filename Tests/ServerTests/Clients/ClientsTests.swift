@@ -4,6 +4,7 @@ import TorcModel
 import TorcUV
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 private func get(_ key: String, id: Int) -> String { "{\"type\":\"GET\",\"key\":\"\(key)\",\"id\":\(id)}\n" }

@@ -1,6 +1,7 @@
 import TorcUV
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 private func get(_ key: String) -> String { "*2\r\n$3\r\nGET\r\n$\(key.utf8.count)\r\n\(key)\r\n" }

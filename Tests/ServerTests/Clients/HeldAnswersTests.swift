@@ -1,6 +1,7 @@
 import TorcStore
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 private func get(_ key: String) -> String { "{\"type\":\"GET\",\"key\":\"\(key)\"}\n" }

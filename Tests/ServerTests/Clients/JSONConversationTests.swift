@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 /// Requests that are answered where they are read, and others, on one connection.

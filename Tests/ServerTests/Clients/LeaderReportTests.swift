@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 final class LeaderReportTests: ClientsTestCase {

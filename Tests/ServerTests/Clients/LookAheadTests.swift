@@ -3,6 +3,7 @@ import TorcModel
 import TorcProtocol
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 final class LookAheadTests: XCTestCase {

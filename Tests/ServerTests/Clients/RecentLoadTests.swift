@@ -1,5 +1,6 @@
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 final class RecentLoadTests: XCTestCase {

@@ -2,6 +2,7 @@ import TorcCluster
 import TorcModel
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 final class RequestSamplerTests: ClientsTestCase {

@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcHTTPServer
 @testable import TorcServer
 
 final class HTTPConversationTests: ClientsTestCase {
@@ -100,7 +101,7 @@ final class HTTPConversationTests: ClientsTestCase {
             ("GET / HTTP/1.1\r\nHo", ["408"]), ("PUT /a HTTP/1.1\r\nContent-Length: 9\r\n\r\nab", ["408"]),
             (request("GET /"), ["200"]),
         ] {
-            clients.http.patience = patience
+            http.patience = patience
             let client = try connect()
             client.send(bytes)
             run { client.isAtEnd }
@@ -113,7 +114,7 @@ final class HTTPConversationTests: ClientsTestCase {
         other.send("GET / HTTP/1.1\r\nHo")
         run { other.isAtEnd }
         XCTAssertFalse(waiting.isAtEnd, "it waits for an answer")
-        clients.http.patience.idle = 60_000
+        http.patience.idle = 60_000
         sink.answer(with: .notFound)
         run { self.statuses(waiting) == ["404"] }
     }

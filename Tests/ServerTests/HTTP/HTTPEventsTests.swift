@@ -1,5 +1,7 @@
 import XCTest
 
+@testable import TorcHTTPServer
+@testable import TorcConnections
 @testable import TorcServer
 
 /// `GET /cluster/events`.
@@ -17,7 +19,7 @@ final class HTTPEventsTests: ClientsTestCase {
     }
 
     func test_manyWatch_theRingIsAskedOnce_andAllAreTold() throws {
-        clients.http.events.interval = .milliseconds(1)
+        http.events.interval = .milliseconds(1)
         let watchers = try (0..<20).map { _ in try watch() }
         run {
             watchers.allSatisfy {
@@ -37,7 +39,7 @@ final class HTTPEventsTests: ClientsTestCase {
     }
 
     func test_whoeverLeaves_theOthersAreTold_andTheLastEndsIt() throws {
-        clients.http.events.interval = .milliseconds(1)
+        http.events.interval = .milliseconds(1)
         var watchers = try (0..<4).map { _ in try watch() }
         run { self.sink.statusRequests.count == 1 }
         // In the name of one of them the ring was asked: it goes before there is an answer.
@@ -61,7 +63,7 @@ final class HTTPEventsTests: ClientsTestCase {
     }
 
     func test_slowReader_missesRounds_andOneThatTakesNothingIsClosed() throws {
-        clients.http.events.interval = .milliseconds(1)
+        http.events.interval = .milliseconds(1)
         let (slow, quick) = (try watch(), try watch())
         run { slow.text.contains("event: node") && quick.text.contains("event: node") }
         slow.reads = false
@@ -87,13 +89,13 @@ final class HTTPEventsTests: ClientsTestCase {
             run { quick.lineCount == before + 3 * (round + 1) }
         }
         // Only now: a stall while the quick one takes a round would close it too.
-        clients.http.patience.body = 500
+        http.patience.body = 500
         run { self.clients.count == 1 }
         XCTAssertFalse(quick.isAtEnd)
     }
 
     func test_nodeWithoutARing_saysSo_andAHeadIsAHead() throws {
-        clients.http.events.interval = .milliseconds(1)
+        http.events.interval = .milliseconds(1)
         let (watcher, head) = (try watch(), try watch("HEAD"))
         run { !self.sink.statusRequests.isEmpty }
         clients.complete(sink.statusRequests[0], with: .unavailable("this node is in no ring yet"), servedBy: clients.node)

@@ -3,6 +3,7 @@ import TorcCluster
 import TorcModel
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 /// What is asked of the node over HTTP, and not of its keys.

@@ -5,6 +5,7 @@ import TorcUV
 import TorcWire
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 /// What bounds the queue of a peer that takes nothing.

@@ -2,6 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
+@testable import TorcConnections
 @testable import TorcServer
 
 /// Takes every peer, and writes down what becomes of it.

@@ -1,5 +1,6 @@
 import XCTest
 
+@testable import TorcRedisServer
 @testable import TorcServer
 
 final class CommandTimesTests: XCTestCase {

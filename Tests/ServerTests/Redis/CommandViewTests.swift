@@ -5,6 +5,8 @@ import TorcRedis
 import TorcWire
 import XCTest
 
+@testable import TorcRedisServer
+@testable import TorcConnections
 @testable import TorcServer
 
 /// Commands that are handed over from the read buffer, and pipelines that publish.
@@ -69,10 +71,10 @@ final class CommandViewTests: RedisTestCase {
         let marks = Marks()
         let router = ChannelRouter(outbox: marks)
         router.onLinkOpened(with: sink.server)
-        clients.redis.channels.router = router
+        redis.channels.router = router
         let client = try connect()
         client.send("HELLO 3\r\n" + (0..<50).map { array("SUBSCRIBE c\($0)") }.joined() + array("SET a 1"))
-        run { self.clients.redis.channels.audiences.items(of: .channel).count == 50 }
+        run { self.redis.channels.audiences.items(of: .channel).count == 50 }
         run(turns: 20)
         XCTAssertFalse(client.text.contains("subscribe"))
         XCTAssertEqual(sink.submissions, 0)

@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcRedisServer
 @testable import TorcCluster
 @testable import TorcServer
 
@@ -8,7 +9,7 @@ final class EarlyWritesTests: RedisTestCase {
     private let slot = Slot(key: Array("a".utf8))
 
     func test_wait_afterWritesInSeveralSlots_answersForTheOneThatFewestHave() throws {
-        clients.redis.earlyWrites.databases = AsyncDatabases([.zero])
+        redis.earlyWrites.databases = AsyncDatabases([.zero])
         var ofFirst = Outcome.answer(.count(1))
         sink.answerAtOnce = { [unowned self] in
             if case .query(.holders) = $0.operation, $0.slot == slot { ofFirst } else { outcome($0) }

@@ -2,6 +2,7 @@ import TorcModel
 import TorcRedis
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcServer
 
 /// Commands and replies of a connection.

@@ -2,6 +2,8 @@ import TorcCluster
 import TorcModel
 import XCTest
 
+@testable import TorcRedisServer
+@testable import TorcConnections
 @testable import TorcRedis
 @testable import TorcServer
 
@@ -160,7 +162,7 @@ final class RedisJobsTests: RedisTestCase {
             var cursor = "0"
             var found: [String] = []
             repeat {
-                clients.redis.places = PlaceMemory()
+                redis.places = PlaceMemory()
                 let words = reply(to: "SCAN \(cursor) COUNT 7", from: client).split(separator: " ").map(String.init)
                 cursor = words[2]
                 found += words.filter { $0.hasPrefix("k") }
@@ -180,7 +182,7 @@ final class RedisJobsTests: RedisTestCase {
         }
         let last = try XCTUnwrap(words.last)
         table[Slot(key: Array(last.utf8))]?[Array(last.utf8)] = nil
-        clients.redis.places = PlaceMemory()
+        redis.places = PlaceMemory()
         var found = Set(words.filter { $0.hasPrefix("k") })
         found.formUnion(keys(in: reply(to: "SCAN \(words[2]) COUNT 1000", from: client)))
         XCTAssertEqual(found, Set(all))

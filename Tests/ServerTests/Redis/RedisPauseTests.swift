@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcRedisServer
 @testable import TorcRedis
 @testable import TorcServer
 
@@ -44,7 +45,7 @@ final class RedisPauseTests: RedisTestCase {
         run { self.sink.submissions > 0 }
         XCTAssertGreaterThanOrEqual(ContinuousClock.now - began, .milliseconds(150))
         run { self.sink.pending.count == 1 }
-        XCTAssertNil(clients.redis.pause)
+        XCTAssertNil(redis.pause)
     }
 
     func test_heldCommand_ofAClientThatEnds_isNotDone() throws {

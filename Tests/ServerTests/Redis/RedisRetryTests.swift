@@ -1,6 +1,8 @@
 import TorcModel
 import XCTest
 
+@testable import TorcRedisServer
+@testable import TorcConnections
 @testable import TorcServer
 
 /// No reply makes a client repeat a write that took effect, or go on in the wrong state.
@@ -139,7 +141,7 @@ final class RedisRetryTests: RedisTestCase {
 
     func test_select_duringAnUpgrade_isAccepted_andNothingGoesToDatabaseZero() throws {
         var obstacle: String? = "no majority"
-        clients.redis.obstacle = { obstacle }
+        redis.obstacle = { obstacle }
         sink.answerAtOnce = { [unowned self] in outcome($0) }
         let client = try connect()
         XCTAssertEqual(reply(to: "SELECT 1", from: client), "+OK")

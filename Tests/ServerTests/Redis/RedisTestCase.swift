@@ -3,6 +3,8 @@ import TorcModel
 import TorcTestSupport
 import XCTest
 
+@testable import TorcRedisServer
+@testable import TorcConnections
 @testable import TorcServer
 
 /// Redis clients of a node whose ring is a dictionary.
@@ -19,9 +21,8 @@ class RedisTestCase: ClientsTestCase {
 
     override func serve(limits: ClientLimits = ClientLimits(), expectsLargeAnswers: Bool = false) throws {
         try super.serve(limits: limits, expectsLargeAnswers: expectsLargeAnswers)
-        clients.redis.clients = clients
         // The sink knows no flush markers.
-        clients.redis.obstacleToLevel = { $0 >= .five ? "n2 is of an earlier release" : nil }
+        redis.obstacleToLevel = { $0 >= .five ? "n2 is of an earlier release" : nil }
     }
 
     func put(_ keys: some Sequence<String>) {

@@ -1,6 +1,7 @@
 import TorcBase
 import XCTest
 
+@testable import TorcRedisServer
 @testable import TorcServer
 
 /// MGET, MSET and DEL of more keys than one round has.

@@ -1,0 +1,148 @@
+import TorcCrypto
+import TorcRedis
+import TorcUV
+
+/// Whose the connections of a node are, and what they may do.
+///
+/// Invariant: each conversation has the rights that `book` gives its connection's login, from before its first byte is read. They
+/// are handed to it (`Conversation.obey`) whenever either changes, so no request looks a user up.
+package final class Access {
+    private static let tickInterval = Duration.milliseconds(50)
+    /// So long after its start a node has clients wait until it knows the ring's users, in milliseconds. Mostly that takes a moment.
+    private static let startPatience: UInt64 = 2_000
+
+    package unowned let clients: Clients
+    package private(set) var book = UserBook(tokenKey: Crypto.randomBytes(UserBook.tokenKeyBytes))
+    /// Whether `book` is the ring's.
+    package private(set) var isKnown = true
+    /// Whether anybody has ever said who the users are.
+    package private(set) var hasUsers = false
+    private(set) var hasPasswords = false
+    /// Whether a default user without a password is for clients on this machine only, as in Redis's protected mode.
+    package var isForLoopbackWhileOpen = false
+    /// Nil until the node is there.
+    package var keeper: UserKeeper?
+    package var log = DenialLog()
+    package var guests = Guests()
+    /// Hears that `book` or `isKnown` may have changed.
+    package var onChange: () -> Void = {}
+    let queue: LoginQueue
+    /// What `queue` remembers is of no use outside of this process.
+    let fingerprintKey = Crypto.randomBytes(32)
+    /// The latest of each place.
+    package var tries: [Int: LoginQueue.Try] = [:]
+    private var held: [ClientConnection] = []
+    private var holdsUntil: UInt64?
+    private var timer: Timer?
+
+    package init(_ clients: Clients) {
+        self.clients = clients
+        queue = LoginQueue { [loop = clients.loop] in loop.turnTime }
+        timer = Timer(clients.loop) { [unowned self] in onTick() }
+    }
+
+    package func close() {
+        timer?.close()
+        for open in tries.values { open.cancel() }
+        (timer, held, keeper, onChange) = (nil, [], nil, {})
+    }
+
+    // MARK: Connections
+
+    /// Makes it as a new one: the default user's where he needs no password, else nobody's.
+    package func logOut(_ connection: ClientConnection) { set(admits(.anonymous, connection) ? .anonymous : nil, of: connection) }
+
+    func admits(_ login: Login, _ connection: ClientConnection) -> Bool {
+        guard book[login.user]?.admits(login.proof) == true else { return false }
+        return !isForLoopbackWhileOpen || login != .anonymous || connection.remoteAddress?.isLoopback == true
+    }
+
+    /// - Returns: whether what it has under way is still allowed.
+    @discardableResult
+    package func set(_ login: Login?, of connection: ClientConnection) -> Bool {
+        connection.login = login
+        guard let login, let user = book[login.user] else {
+            guests.add(connection.place, at: clients.loop.turnTime)
+            wake()
+            return connection.conversation.obey(!isKnown ? .ofEarlyGuest : book.isOpen ? .ofStranger : .ofGuest)
+        }
+        guests.remove(connection.place)
+        return connection.conversation.obey(isKnown ? user.rights : .ofEarlyUser)
+    }
+
+    /// Whether a new connection is to wait until it is told to go on. Not one of HTTP, which may be a probe.
+    package func holds(_ connection: ClientConnection) -> Bool {
+        guard !isKnown, connection.conversation.speaks != .http else { return false }
+        let until = holdsUntil ?? clients.loop.turnTime + Self.startPatience
+        holdsUntil = until
+        guard clients.loop.turnTime < until else { return false }
+        held.append(connection)
+        wake()
+        return true
+    }
+
+    package func remove(_ place: Int) {
+        guests.remove(place)
+        tries.removeValue(forKey: place)?.cancel()
+    }
+
+    /// Closes the connection that has been here longest without logging in.
+    /// - Returns: whether there was one.
+    package func makeRoom() -> Bool {
+        guard let place = guests.oldest else { return false }
+        guests.remove(place)
+        clients.connection(at: place)?.drop()
+        return true
+    }
+
+    package func note(_ denial: Denial, in context: DenialLog.Context = .toplevel, at place: Int, user: [UInt8]? = nil) {
+        guard denial.isLogged, let connection = clients.connection(at: place) else { return }
+        let client = clients.redisServer.description(of: connection)
+        log.add(
+            denial, in: context, user: user ?? connection.user, client: client, at: clients.loop.turnTime,
+            wallTime: clients.loop.walltime)
+    }
+
+    // MARK: Changes
+
+    /// - Parameters:
+    ///   - new: nil: the ring has no users.
+    ///   - isLate: this node may have let somebody in whom the ring would not have any more.
+    package func follow(_ new: UserBook?, isKnown: Bool, isLate: Bool) {
+        book = new ?? UserBook(tokenKey: book.tokenKey)
+        (self.isKnown, hasUsers, hasPasswords) = (isKnown, new != nil, book.hasPasswords)
+        for connection in Array(clients.connections) where connection.isOpen { review(connection, isLate: isLate) }
+        if isKnown { release() }
+        onChange()
+    }
+
+    /// As in Redis a login outlasts its password, and `off`. Not in HTTP, where each request logs in.
+    private func review(_ connection: ClientConnection, isLate: Bool) {
+        guard let login = connection.login else { return logOut(connection) }
+        let isHTTP = connection.conversation.speaks == .http
+        let stays = isLate || isHTTP ? admits(login, connection) : book[login.user] != nil
+        let mayGoOn = set(stays ? login : nil, of: connection)
+        guard !mayGoOn || !stays && !isHTTP && connection.hasLoggedIn else { return }
+        // Who removes himself hears that it is done.
+        if connection.conversation.isChangingUsers { connection.end() } else { connection.close() }
+    }
+
+    // MARK: Time
+
+    package func wake() {
+        if timer?.isStarted == false { timer?.start(after: Self.tickInterval, every: Self.tickInterval) }
+    }
+
+    private func onTick() {
+        let now = clients.loop.turnTime
+        queue.onTick()
+        if now >= holdsUntil ?? 0 { release() }
+        for place in guests.overdue(at: now) { clients.connection(at: place)?.drop() }
+        if queue.isIdle, guests.isEmpty, held.isEmpty { timer?.stop() }
+    }
+
+    private func release() {
+        for connection in held { clients.goOnNextTurn(connection) }
+        held = []
+    }
+}

@@ -1,0 +1,447 @@
+import TorcBase
+import TorcModel
+import TorcRedis
+import TorcUV
+
+/// The connection of a client: when it is read, when it is written, when it ends. What is said on it is its
+/// conversation's.
+///
+///     serving ── too many requests open, or too many answers wait ──▶ paused
+///        │    ◀──────── half of them answered, and room for more ─────────┘
+///        │ ── the conversation is blocked ──▶ waiting
+///        │    ◀──────── it is not any more ──────┘
+///        │ ── it brings much, and the turn is full ──▶ late
+///        │    ◀──────── its place in a later turn ──────┘
+///        └── its input ends, or cannot be read on ──▶ ending ── all answered ──▶ closed
+///
+/// While paused nothing is read and nothing of what has been read is taken up. While waiting or late a little is read: to
+/// notice a client that is gone, and to have the next requests there when its place comes. `Clients` owns it, and it keeps
+/// `Clients` alive, until its stream has closed.
+///
+/// A client that has not read its answers is served on while there is room for them (`AnswerRoom`): it may be one that
+/// writes all it wants to ask before it reads.
+///
+/// Invariant: a request that has arrived whole is taken up, even if its client has closed or reset the connection since. A broken
+/// connection goes through the same phases, and only its answers are discarded. Blocked requests are the exception (`hurry`).
+package final class ClientConnection {
+    private enum Phase { case serving, late, paused, waiting, ending }
+
+    /// Of what is read while waiting or late.
+    private static let readAheadMax = 64 * 1024
+    /// Of 64 KiB: a large value is left to come a tenth of a millisecond at a time.
+    private static let readsPerTurn = 2
+    /// What a connection may hold of a request however much all of them hold.
+    private static let inputBytesMin = 64 * 1024
+
+    private let stream: TorcUV.Stream
+    private let clients: Clients
+    package let place: Int
+    /// `Access` says it; nil: it is a guest.
+    package var login: Login?
+    /// Its client has logged in by itself, and will again when it reconnects.
+    var hasLoggedIn = false
+    package let conversation: any Conversation
+    private var phase = Phase.serving
+    /// Its input ended while something was under way before what else had come.
+    private var hasEnded = false
+    /// Read since a moment when none of its requests was open: as much as those may have of memory, and have to write.
+    private var bytesAhead = 0
+    /// How large an answer must be expected to be, by the latest ones: what bounds the requests that are
+    /// taken up ahead, since nobody knows how much a GET will bring.
+    private var expectedAnswerBytes: Int
+    /// Bytes that have come and are not taken up, as `Clients` knows them.
+    package private(set) var inputBytes = 0
+    /// When it was read last, in the loop's time.
+    package private(set) var lastRead: UInt64 = 0
+    /// Whether `Clients` will call `endTurn` or `holdTurn`.
+    var isTouched = false
+    /// Whether `Clients` will call `serveArrival`.
+    private var hasArrived = false
+    /// Whether `Clients` will call `goOn` in a later turn.
+    var hasPlaceInLine = false
+    /// Answers of turns that have ended and that must not leave yet.
+    private var held: [Output] = []
+    private var heldBytes = 0
+    /// What the answers that wait for the client to take them have of memory, as `Clients` knows it.
+    package private(set) var unreadBytes = 0
+    /// When the client was last seen to take some of them, in the loop's time, and what the stream had written then.
+    package private(set) var lastTaken: UInt64 = 0
+    private var writesEnded = 0
+    /// Whether `Clients` will call `look`.
+    private var isWatched = false
+
+    package init(_ stream: TorcUV.Stream, clients: Clients, place: Int, _ conversation: any Conversation) {
+        self.stream = stream
+        self.clients = clients
+        self.place = place
+        self.conversation = conversation
+        expectedAnswerBytes = clients.limits.firstAnswerBytes
+    }
+
+    /// The sequence of the next request in this place.
+    package var nextSequence: UInt64 { conversation.nextSequence }
+    package var remoteAddress: SocketAddress? { stream.remoteAddress }
+    package var isEncrypted: Bool { stream.isEncrypted }
+    package var user: [UInt8] { login?.user ?? User.defaultName }
+    package var localAddress: SocketAddress? { stream.localAddress }
+
+    /// Starts to serve; `firstBytes` have been read already.
+    package func start(firstBytes: [UInt8]) {
+        stream.readsPerTurn = Self.readsPerTurn
+        stream.onRead = { [unowned self] in onRead($0) }
+        stream.onEnd = { [unowned self] in onEnd() }
+        stream.onBreak = { [unowned self] in onBreak() }
+        stream.onDrained = { [unowned self] in
+            countUnread()
+            if phase != .late { goOn() }
+        }
+        stream.onClose = { [unowned self] _ in
+            conversation.close()
+            countInput()
+            countUnread()
+            clients.remove(place)
+        }
+        clients.access.logOut(self)
+        if clients.access.holds(self) { phase = .waiting }
+        firstBytes.withUnsafeBytes { onRead($0) }
+    }
+
+    package func close() { stream.close() }
+
+    package func setKeepAlive(seconds: Int) { stream.setKeepAlive(seconds: seconds) }
+
+    package var isOpen: Bool { stream.isOpen }
+    /// True once no answer can reach the client.
+    package var isBroken: Bool { stream.isBroken }
+    /// True if the client has closed or reset its side while a request was waiting.
+    package var hasClientLeft: Bool { hasEnded || isBroken }
+    /// True while the socket is not read.
+    package var isPaused: Bool { phase == .paused }
+
+    /// Whether the answer to that request, and to all before it, has been made.
+    func hasAnswered(_ sequence: UInt64) -> Bool {
+        conversation.nextSequence - UInt64(conversation.openRequests) > sequence
+    }
+
+    /// Whether answers that have been made must not leave yet.
+    package var isHolding: Bool { !held.isEmpty }
+
+    // MARK: - Requests
+
+    private func onRead(_ bytes: UnsafeRawBufferPointer) {
+        guard phase == .serving || phase == .late || phase == .waiting else { return }
+        lastRead = clients.loop.turnTime
+        clients.traffic.noteRead(bytes.count)
+        bytesAhead += bytes.count
+        conversation.append(bytes)
+        switch phase {
+        case .serving where bytes.count <= Arrivals.pieceBytesMax: return arrive()
+        // So much of one request is the middle of a large value: there is nothing to be late with.
+        case .serving: if clients.hasTime || conversation.pendingBytes > Self.readAheadMax { serve() } else { beLate() }
+        case .late: boundInput()
+        case .waiting, .paused, .ending: wait()
+        }
+        countInput()
+    }
+
+    private func arrive() {
+        guard !hasArrived else { return }
+        hasArrived = true
+        clients.arrive(self)
+    }
+
+    /// Takes up what has come in this turn.
+    func serveArrival() {
+        guard hasArrived else { return }
+        hasArrived = false
+        guard phase == .serving else { return }
+        serve()
+        countInput()
+    }
+
+    private func countInput() {
+        let bytes = stream.isOpen ? conversation.pendingBytes : 0
+        let change = bytes - inputBytes
+        inputBytes = bytes
+        clients.countInput(change)
+    }
+
+    /// Whether its request may be given up, where all connections hold too much.
+    var mayBeDropped: Bool { inputBytes > Self.inputBytesMin && stream.isOpen && phase != .ending }
+
+    /// Gives up what it holds of a request.
+    package func dropInput(_ reason: String) {
+        conversation.dropInput(reason)
+        countInput()
+        end()
+    }
+
+    private func onEnd() {
+        serveArrival()
+        switch phase {
+        case .ending: return
+        case .waiting:
+            hasEnded = true
+            conversation.hurry()
+        // What has come before is taken up first.
+        case .paused, .late: hasEnded = true
+        case .serving where conversation.isBlocked:
+            hasEnded = true
+            wait()
+        case .serving:
+            conversation.endInput()
+            end()
+        }
+    }
+
+    private func onBreak() {
+        countUnread()
+        conversation.hurry()
+        onAnswer()
+    }
+
+    /// Takes up what has been read.
+    private func serve() {
+        while phase == .serving, stream.isOpen {
+            let openMax = requestsMax
+            guard conversation.openRequests < openMax || isBegun, !isClogged else { return pause() }
+            switch conversation.takeNext(openMax: openMax) {
+            case .taken:
+                if conversation.hasOutput { onAnswer() }
+                // The clock is asked only where something is left to be late with.
+                if conversation.pendingBytes > 0, clients.isTurnFull { return beLate() }
+            case .takenAll:
+                if conversation.hasOutput { onAnswer() }
+                return
+            case .needsBytes: return
+            case .blocked: return wait()
+            case .ends: end()
+            case .isHTTP: clients.dropHTTP(self)
+            }
+        }
+    }
+
+    // MARK: - Answers
+
+    package func complete(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
+        hear { $0.complete(sequence, with: outcome, servedBy: server) }
+    }
+
+    package func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
+        hear { $0.answer(sequence, answer, servedBy: server) }
+    }
+
+    /// One request has its answer.
+    private func hear(_ answer: (any Conversation) -> Void) {
+        guard stream.isOpen else { return }
+        let before = conversation.answerBytes
+        answer(conversation)
+        expectAnswers(like: conversation.answerBytes - before)
+        onAnswer()
+    }
+
+    private func expectAnswers(like bytes: Int) {
+        expectedAnswerBytes = max(bytes, expectedAnswerBytes - expectedAnswerBytes / 8, 1)
+    }
+
+    package func confirm(_ sequence: UInt64) {
+        guard stream.isOpen else { return }
+        let before = conversation.answerBytes
+        let count = conversation.confirm(sequence)
+        if count > 0 { expectAnswers(like: (conversation.answerBytes - before) / count) }
+        onAnswer()
+    }
+
+    package func completeStatus(_ sequence: UInt64, _ text: [UInt8]) {
+        conversation.completeStatus(sequence, text)
+        onAnswer()
+    }
+
+    /// Nothing was done, for a reason that is nobody's fault.
+    package func refuse(_ sequence: UInt64, _ reason: String) {
+        conversation.refuse(sequence, reason)
+        onAnswer()
+    }
+
+    /// The conversation has something to say, or can go on.
+    package func onAnswer() {
+        guard stream.isOpen else { return }
+        guard conversation.answerBytes <= clients.limits.outputBytesMax else {
+            return clients.drop(self, "\(conversation.answerBytes) bytes of answers to it are under way")
+        }
+        clients.touch(self)
+    }
+
+    /// Writes the answers of this turn.
+    package func endTurn() {
+        isTouched = false
+        guard stream.isOpen else { return }
+        write(conversation.output)
+        conversation.clearOutput()
+        onWritten()
+    }
+
+    private func write(_ output: Output) {
+        clients.traffic.noteWrite(output.count)
+        output.forEachPiece(bytes: { stream.write($0) }, shared: { stream.write(shared: $0) })
+        countUnread()
+    }
+
+    /// Whether it is still told what it has not asked for.
+    package var isListening: Bool { stream.isOpen && phase != .ending }
+
+    /// All that the system has not taken for it yet.
+    package var waitingBytes: Int { unreadBytes + heldBytes + conversation.answerBytes }
+
+    /// - Precondition: no answer waits that is to come before.
+    package func write(unasked bytes: [UInt8]) {
+        guard isListening else { return }
+        clients.traffic.noteWrite(bytes.count)
+        stream.write(bytes)
+        countUnread()
+    }
+
+    private func countUnread() {
+        let bytes = stream.writeQueueMemory
+        guard bytes != unreadBytes else { return }
+        let change = bytes - unreadBytes
+        unreadBytes = bytes
+        if bytes > 0, !isWatched {
+            isWatched = true
+            lastTaken = clients.loop.turnTime
+            clients.watch(self)
+        }
+        clients.countUnread(change)
+        if login == nil, !clients.access.guests.note(unread: bytes, at: place), isOpen { drop() }
+    }
+
+    /// Sees how far the client has got with its answers.
+    /// - Returns: whether it still has some to take.
+    package func look() -> Bool {
+        let before = unreadBytes
+        countUnread()
+        if unreadBytes < before || stream.writesEnded != writesEnded {
+            writesEnded = stream.writesEnded
+            lastTaken = clients.loop.turnTime
+        }
+        if phase == .paused, mayGoOn { clients.goOnNextTurn(self) }
+        isWatched = unreadBytes > 0
+        return isWatched
+    }
+
+    /// Ends it at once, answered or not.
+    package func drop() {
+        stream.close()
+        countUnread()
+    }
+
+    /// Writes the answers of this turn where they show nothing of what must be durable before.
+    /// - Returns: whether that is so.
+    func endTurnIfFree() -> Bool {
+        guard held.isEmpty, !conversation.showsData else { return false }
+        endTurn()
+        return true
+    }
+
+    /// The answers of this turn must not leave yet.
+    func holdTurn() {
+        isTouched = false
+        guard stream.isOpen else { return }
+        held.append(conversation.output)
+        heldBytes += conversation.output.count
+        conversation.clearOutput()
+        if phase == .serving, isClogged { pause() }
+    }
+
+    /// Those of the earliest turn that were held may leave.
+    func releaseTurn() {
+        guard stream.isOpen, !held.isEmpty else { return }
+        let answers = held.removeFirst()
+        heldBytes -= answers.count
+        write(answers)
+        onWritten()
+    }
+
+    private func onWritten() {
+        switch phase {
+        case .serving: if isClogged { pause() }
+        case .late: return
+        case .paused, .waiting: if mayGoOn { clients.goOnNextTurn(self) }
+        case .ending:
+            // What waits to be written, in this turn or later, is to be written before.
+            let isDone = conversation.openRequests == 0 && !conversation.isBlocked && !conversation.hasOutput
+            if isDone, held.isEmpty { stream.shutdownAfterWrites() }
+        }
+    }
+
+    // MARK: - Phases
+
+    /// How many requests may be open: as many as will hardly bring more than `outputBytesAhead`; where they have brought
+    /// `requestBytesAhead` no more until all are answered.
+    private var requestsMax: Int {
+        guard bytesAhead <= clients.limits.requestBytesAhead else { return 0 }
+        return max(1, min(clients.limits.outputBytesAhead / expectedAnswerBytes, clients.limits.pipelinedRequestsMax))
+    }
+    /// Those that wait for others or for the disk will leave whatever the client does; of the others there may be many.
+    private var isClogged: Bool {
+        conversation.answerBytes + heldBytes > clients.limits.outputBytesToPause || unreadBytes > clients.room.unreadBytesToPause
+    }
+    private var mayGoOn: Bool {
+        !isClogged && !conversation.isBlocked && conversation.openRequests <= requestsMax / 2
+    }
+
+    /// Whether none is open: what is read from here on is ahead.
+    private var isBegun: Bool {
+        guard conversation.openRequests == 0 else { return false }
+        bytesAhead = 0
+        return true
+    }
+
+    private func pause() {
+        phase = .paused
+        stream.pauseReading()
+    }
+
+    private func wait() {
+        if conversation.pendingBytes > Self.readAheadMax {
+            pause()
+        } else {
+            phase = .waiting
+            stream.resumeReading()
+        }
+        if hasClientLeft { conversation.hurry() }
+    }
+
+    /// The others are served first, and what this turn has made is answered.
+    private func beLate() {
+        // The command that was just taken up may have ended the connection.
+        guard phase != .ending else { return }
+        phase = .late
+        boundInput()
+        clients.goOnNextTurn(self)
+    }
+
+    /// The conversation has something to take up, although nothing may have come.
+    package func goOnSoon() { if phase == .serving { phase = .waiting } }
+
+    private func boundInput() {
+        if conversation.pendingBytes > Self.readAheadMax { stream.pauseReading() }
+    }
+
+    package func goOn() {
+        guard phase == .late || (phase == .paused || phase == .waiting) && mayGoOn, stream.isOpen else { return }
+        phase = .serving
+        serve()
+        countInput()
+        guard phase == .serving else { return }
+        if hasEnded { return onEnd() }
+        stream.resumeReading()
+    }
+
+    /// Takes no more requests; closes when all that it has are answered.
+    package func end() {
+        phase = .ending
+        stream.pauseReading()
+        clients.touch(self)
+    }
+}

@@ -1,0 +1,348 @@
+import TorcCluster
+import TorcModel
+import TorcProtocol
+import TorcRedis
+import TorcStore
+import TorcUV
+
+/// The clients of a node: takes connections in, hands on what they ask, and the answers back.
+///
+/// What small pieces bring is taken up when a turn has read all that has come: call `serveArrivals` at its end, first of
+/// all. Answers are gathered over a turn: call `flush` at its end, last of all. Requests are submitted while the
+/// turn runs, never from within `flush()`, so what they set off still belongs to a turn that comes to its end.
+package final class Clients {
+    /// Named as who answers, where no other node served the request.
+    package let node: NodeID
+    package let limits: ClientLimits
+    /// Without these, requests are answered as unavailable.
+    package var requests: (any RequestTaker)?
+    package var desk: (any NodeDesk)?
+    /// Called before requests are handed over: who takes them is to know what time it is.
+    package var willHandOver: () -> Void = {}
+    package let loop: Loop
+    /// The ring's layout. It is settled before `access` lets any request at a key, but connections may be older than that.
+    package var layout: DatabaseLayout = .sharded {
+        didSet {
+            guard layout != oldValue else { return }
+            for connection in connections { connection.conversation.followLayout() }
+        }
+    }
+    /// Nil before the node has started and after it has stopped.
+    package unowned var ring: (any RingView)?
+    /// The ring's time of day, or nil before the node has started.
+    package var time: Timestamp?
+    /// Handlers, by token, for requests whose outcome matters even if their connection has closed.
+    package var orphans: [UInt64: (Outcome) -> Void] = [:]
+    private(set) var redisServer: (any CommandServer)!
+    private(set) var httpServer: (any ProtocolServer)!
+    /// Who they are, and what they may do.
+    package private(set) var access: Access!
+    /// What the requests take.
+    package private(set) var load: ClientLoad!
+    /// Whether its sampler is to hear of the end of this turn.
+    var isSampling = false
+    /// Whether messages or invalidations wait for the end of this turn, or commands are being timed.
+    package var hasRedisWork = false
+    package private(set) var places = ClientPlaces()
+    package var count: Int { places.count }
+    /// How many there may be now: `limits` says how many at the most.
+    package var clientsMax: Int
+    /// Bytes that have come on all connections and are not taken up.
+    package private(set) var inputBytes = 0
+    /// For answers that clients have not taken.
+    package private(set) var room: AnswerRoom
+    /// What is kept for clients: of their requests, and answers that they have not taken.
+    package var memoryBytes: Int { inputBytes + room.unreadBytes }
+    /// Told what an operator should know of the clients.
+    package var onWarning: ((String) -> Void)?
+    /// Clients that were turned away because there were as many as there may be.
+    package private(set) var refusedCount: UInt64 = 0
+    package var traffic: ClientTraffic = ClientTraffic()
+
+    private let parser = JSONRequestParser()
+    /// Connections with something to do at the end of the turn.
+    private var touched: [ClientConnection] = []
+    private var line: ServingLine
+    private var arrivals = Arrivals()
+    /// So many are served at once; 1: the first that comes is awaited, for its time.
+    private var arrivalsMax = Arrivals.countMax
+    private var held = HeldTurns()
+    private var nextTurn: Timer?
+    /// Connections whose clients have answers to take, and when they are looked at.
+    private var slowReaders: [ClientConnection] = []
+    private var watch: Timer?
+    var complaints = Complaints()
+
+    package init(_ loop: Loop, node: NodeID, limits: ClientLimits = ClientLimits()) {
+        precondition(limits.clientsMax <= ClientToken.placesMax)
+        self.loop = loop
+        self.node = node
+        self.limits = limits
+        clientsMax = limits.clientsMax
+        room = AnswerRoom(limits)
+        line = ServingLine(loop, timeMax: limits.servingTimeMax)
+        access = Access(self)
+        load = ClientLoad(self)
+        nextTurn = Timer(loop) { [unowned self] in goOn() }
+        watch = Timer(loop) { [unowned self] in lookAtSlowReaders() }
+    }
+
+    deinit {
+        access.close()
+        nextTurn?.close()
+        watch?.close()
+    }
+
+    /// Must be called before the loop runs.
+    package func attach(redis: any CommandServer, http: any ProtocolServer) { (redisServer, httpServer) = (redis, http) }
+
+    /// Takes over a connection.
+    /// - Parameters:
+    ///   - firstBytes: what has been read of it, to be told what it speaks.
+    ///   - kind: what it speaks.
+    ///   - asReplica: whether it came to the read-only port.
+    package func admit(_ stream: TorcUV.Stream, firstBytes: [UInt8], kind: ProtocolKind, asReplica: Bool = false) {
+        guard kind != .tls && kind != .peer else { return refuseForeign(stream, kind) }
+        guard count < clientsMax || count < ClientToken.placesMax && access.makeRoom() else {
+            refusedCount += 1
+            return refuse(stream, kind)
+        }
+        let (place, firstSequence) = places.take()
+        let connection = ClientConnection(stream, clients: self, place: place, conversation(kind, place, firstSequence))
+        places.fill(place, with: connection)
+        if kind == .resp { redisServer.onAdmitted(connection, asReplica: asReplica) }
+        connection.start(firstBytes: firstBytes)
+    }
+
+    /// Takes up what has come in this turn and was left for its end.
+    package func serveArrivals() {
+        // Taken out: it is not to be changed while it calls.
+        var arrived = Arrivals()
+        swap(&arrived, &arrivals)
+        arrived.serve(by: self)
+        // Its memory is used again.
+        if arrivals.isEmpty { swap(&arrived, &arrivals) }
+    }
+
+    /// Writes the answers of this turn: one write for each connection.
+    /// - Parameter ticket: what must be durable before they leave (`release`); nil: nothing.
+    package func flush(behind ticket: Ticket? = nil) {
+        if hasRedisWork { redisServer.willWriteReplies() }
+        if !touched.isEmpty { write(behind: ticket) }
+        if hasRedisWork { endRedisTurn(behind: ticket) }
+        line.endTurn()
+        if !line.isEmpty { nextTurn?.start(after: .zero) }
+        if isSampling { load.sampler.endTurn() }
+    }
+
+    /// Messages leave behind the answers: nobody waits for a thousand writes to others, and what publishers send meanwhile is all
+    /// there for the next turn.
+    private func endRedisTurn(behind ticket: Ticket?) {
+        redisServer.didWriteReplies(isSettled: ticket == nil && held.isEmpty)
+        if !touched.isEmpty { write(behind: ticket) }
+    }
+
+    private func write(behind ticket: Ticket?) {
+        // Nothing overtakes what is held, durable or not: `release` has not seen that yet.
+        if let ticket = ticket ?? held.latest {
+            let holding = touched.filter { !$0.endTurnIfFree() }
+            for connection in holding { connection.holdTurn() }
+            if !holding.isEmpty { held.add(holding, behind: ticket) }
+        } else {
+            for connection in touched { connection.endTurn() }
+        }
+        touched.removeAll(keepingCapacity: true)
+    }
+
+    /// Whether answers of earlier turns wait.
+    package var isHolding: Bool { !held.isEmpty }
+
+    /// What the answers that were held last wait for.
+    var latestHeld: Ticket? { held.latest }
+
+    package func isHolding(_ ticket: Ticket) -> Bool { held.isAny(through: ticket) }
+
+    /// Writes the answers that waited for this, or less, to be durable. To be called before the answers of a turn are
+    /// written: no connection's answers overtake one another.
+    package func release(through durable: Ticket) {
+        for turn in held.take(through: durable) { for connection in turn.connections { connection.releaseTurn() } }
+    }
+
+    /// Closes every connection at once, answered or not, and lets go of the node. The end.
+    package func closeAll() {
+        load.sampler.close()
+        requests = nil
+        desk = nil
+        willHandOver = {}
+        ring = nil
+        redisServer.close()
+        nextTurn?.close()
+        nextTurn = nil
+        watch?.close()
+        watch = nil
+        httpServer.close()
+        access.close()
+        for connection in connections { connection.close() }
+        redisServer.didWriteReplies(isSettled: false)
+        _ = line.take()
+        held = HeldTurns()
+    }
+
+    // MARK: - For the connections
+
+    /// - Returns: how many were taken up; none where the node stops.
+    package func take(
+        _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
+    ) -> Int {
+        willHandOver()
+        return self.requests?.take(requests, token: token, hear) ?? 0
+    }
+
+    /// - Parameter name: the client's own for a write; nil: it gave none.
+    package func submit(
+        _ operation: Operation, key: [UInt8], slot: Slot, consistency: Consistency, name: RequestName? = nil, token: UInt64
+    ) {
+        guard let requests else {
+            let reason = "this node stops"
+            return complete(token, with: name?.isRetry == true ? .unknown(reason) : .unavailable(reason), servedBy: node)
+        }
+        willHandOver()
+        requests.submit(
+            operation, key: key, slot: slot, consistency: consistency, token: token, request: name.map(ClientRequest.init))
+    }
+
+    /// Runs a Redis command for a JSON or HTTP client. The token may be completed before this returns.
+    /// - Parameter rights: the caller's ACL, or nil if unrestricted.
+    package func submit(
+        _ command: LoneCommand, consistency: Consistency, name: RequestName? = nil, rights: Rights?, token: UInt64
+    ) {
+        redisServer.submit(command, consistency: consistency, name: name, rights: rights, token: token)
+    }
+
+    /// The number of blocked clients, in all protocols.
+    package var waitingCount: Int { connections.count { $0.conversation.isWaiting } }
+
+    /// A blocking command is to wait no longer; it may be answered before this returns.
+    package func endWaiting(_ token: UInt64) {
+        willHandOver()
+        requests?.endWaiting(token)
+    }
+
+    package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { self.requests?.prefetch(requests) }
+
+    /// - Parameter ask: is to see to it that `token` is answered.
+    package func ask(_ token: UInt64, _ ask: (any NodeDesk) -> Void) {
+        guard let desk else { return complete(token, with: .unavailable("this node stops"), servedBy: node) }
+        ask(desk)
+    }
+
+    /// The connections, in no order.
+    package var connections: some Sequence<ClientConnection> { places.connections }
+
+    package func connection(at place: Int) -> ClientConnection? { places.connection(at: place) }
+
+    func arrive(_ connection: ClientConnection) {
+        arrivals.add(connection)
+        if arrivals.count >= arrivalsMax { onManyArrivals() }
+    }
+
+    private func onManyArrivals() {
+        guard arrivalsMax == 1 else { return serveArrivals() }
+        arrivalsMax = Arrivals.countMax
+        load.sampler.begin()
+    }
+
+    /// Has the sampler hear of the next request that comes by itself.
+    func awaitArrival() { arrivalsMax = 1 }
+
+    package func touch(_ connection: ClientConnection) {
+        guard !connection.isTouched else { return }
+        connection.isTouched = true
+        touched.append(connection)
+    }
+
+    /// One of the connections holds more now, or less.
+    func countInput(_ change: Int) {
+        inputBytes += change
+        while change > 0, inputBytes > limits.inputBytesMax, let silent = longestSilent {
+            silent.dropInput("this node holds \(inputBytes) bytes of unfinished requests, its limit; send it again")
+        }
+    }
+
+    /// Of those that hold much.
+    private var longestSilent: ClientConnection? {
+        connections.filter(\.mayBeDropped).min { $0.lastRead < $1.lastRead }
+    }
+
+    /// Answers that one client has not taken take more memory now, or less.
+    func countUnread(_ change: Int) {
+        room.unreadBytes += change
+        while change > 0, room.isUsedUp, let slowest = slowReaders.max(by: { $0.unreadBytes < $1.unreadBytes }) {
+            drop(slowest, "\(slowest.unreadBytes) bytes of answers wait for it to read them")
+        }
+    }
+
+    /// It has answers that its client has not taken.
+    package func watch(_ connection: ClientConnection) {
+        if slowReaders.isEmpty { watch?.start(after: AnswerRoom.lookInterval, every: AnswerRoom.lookInterval) }
+        slowReaders.append(connection)
+    }
+
+    func forgetSlowReader(_ connection: ClientConnection) { slowReaders.removeAll { $0 === connection } }
+
+    private func lookAtSlowReaders() {
+        let now = loop.turnTime
+        let looked = slowReaders
+        slowReaders = []
+        slowReaders = looked.filter { $0.look() } + slowReaders
+        if slowReaders.isEmpty { watch?.stop() }
+        guard room.isShort else { return }
+        for silent in slowReaders.filter({ room.isStuck($0.unreadBytes, for: now - $0.lastTaken) }) {
+            drop(silent, "\(silent.unreadBytes) bytes of answers wait for it, and it reads none of them")
+        }
+    }
+
+    func goOnNextTurn(_ connection: ClientConnection) { line.add(connection) }
+
+    /// Whether those who bring much have had their part of this turn.
+    var isTurnFull: Bool { line.isTurnFull }
+
+    /// Whether another one that brings much can be served in this turn.
+    var hasTime: Bool { line.hasTime }
+
+    package func remove(_ place: Int) {
+        load.jsonRequests += places.countJSONRequests(at: place)
+        places.remove(place)
+        access.remove(place)
+    }
+
+    /// Requests over JSON since they were counted last, of each connection whose place is `part` modulo `parts`.
+    func countRequests(ofPart part: Int, of parts: Int) {
+        for place in stride(from: part, to: places.end, by: parts) {
+            load.jsonRequests += places.countJSONRequests(at: place)
+        }
+    }
+
+    // MARK: - Inside
+
+    /// Serves those in line, the first of them however full the turn is. Who is late again goes behind the others.
+    private func goOn() {
+        guard !line.isEmpty else { return }
+        let connections = line.take()
+        var served = 0
+        repeat {
+            connections[served].hasPlaceInLine = false
+            connections[served].goOn()
+            served += 1
+        } while served < connections.count && !isTurnFull
+        line.putBack(connections[served...])
+    }
+
+    private func conversation(_ kind: ProtocolKind, _ place: Int, _ first: UInt64) -> any Conversation {
+        switch kind {
+        case .resp: redisServer.makeConversation(place: place, firstSequence: first)
+        case .http: httpServer.makeConversation(place: place, firstSequence: first)
+        case .json, .tls, .peer: JSONConversation(clients: self, place: place, firstSequence: first, parser: parser)
+        }
+    }
+}

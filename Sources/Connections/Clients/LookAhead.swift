@@ -1,0 +1,165 @@
+import TorcModel
+import TorcProtocol
+import TorcRedis
+
+/// Plain commands that are read before their turn has come, so that the memory that they will need is on its way by
+/// then: in a large table nearly every look-up waits for memory several times, and those of several commands can do so
+/// at once.
+package struct LookAhead {
+    package struct Item {
+        package let command: PlainCommand
+        package let slot: Slot
+        package var isWrite: Bool { command.isWrite }
+    }
+
+    /// As many as a processor fetches at a time, and somewhat more.
+    package static let countMax = 16
+
+    private var items: [Item] = []
+    private var next = 0
+    /// Whose keys they name. It changes only where none waits.
+    package var database = Database.zero
+    /// What they do not allow is not read here: it goes the long way, and is refused there.
+    package var rights: Rights? { didSet { removeAll() } }
+    /// Whether none of those that were read has been taken.
+    var isFresh: Bool { next == 0 }
+
+    package init() {}
+
+    /// Those that wait, the reader's next command first.
+    package var waiting: ArraySlice<Item> { items[next...] }
+
+    /// Sees to it that there are some, if the reader's next command is a plain one.
+    /// - Returns: whether there are.
+    mutating func look(into reader: some PlainCommandReader) -> Bool {
+        if next == items.count { fill(from: reader) }
+        guard next < items.count, reader.isNext(items[next].command) else {
+            removeAll()
+            return false
+        }
+        return true
+    }
+
+    /// The last that was taken of those that were read together.
+    package var lastTaken: Item? { next > 0 ? items[next - 1] : nil }
+
+    /// So many of them are taken; the reader is to go on behind them.
+    package mutating func take(_ count: Int) { next += count }
+
+    /// Hands those that wait to the coordinator, and takes them.
+    /// - Parameters:
+    ///   - gets: the level of consistency of a GET; `writes`, of a write.
+    ///   - token: of the first; those of the others follow.
+    ///   - hear: is told of each how far it has come; returns whether the next is to be taken up.
+    /// - Returns: how many were taken up.
+    mutating func hand(
+        to clients: Clients, from reader: some PlainCommandReader, gets: Consistency, writes: Consistency, token: UInt64,
+        _ hear: (RequestView, Reception) -> Bool
+    ) -> Int {
+        var count = 0
+        withViews(in: reader, gets: gets, writes: writes) { requests in
+            if isFresh, requests.count > 1 { clients.prefetch(requests) }
+            count = clients.take(requests, token: token, hear)
+        }
+        next += count
+        return count
+    }
+
+    /// Shows the reader's next command, if there is only one and it is a plain one.
+    /// - Parameter gets: the level of consistency of a GET.
+    mutating func showOnly(in reader: some PlainCommandReader, gets: Consistency = .quorum, _ body: (RequestView) -> Void) {
+        guard look(into: reader), items.count - next == 1 else { return }
+        withViews(in: reader, gets: gets, writes: .quorum) { body($0[0]) }
+    }
+
+    /// Shows those that wait as they lie.
+    private func withViews(
+        in reader: some PlainCommandReader, gets: Consistency, writes: Consistency,
+        _ body: (UnsafeBufferPointer<RequestView>) -> Void
+    ) {
+        reader.withBytes { bytes in
+            withUnsafeTemporaryAllocation(of: RequestView.self, capacity: items.count - next) { views in
+                for index in views.indices {
+                    let item = items[next + index]
+                    let kind: RequestView.Kind
+                    if let value = item.command.value {
+                        kind = .set(UnsafeRawBufferPointer(rebasing: bytes[value]))
+                    } else {
+                        kind = .get
+                    }
+                    let view = RequestView(
+                        kind, slot: item.slot,
+                        key: UnsafeRawBufferPointer(rebasing: bytes[item.command.key]),
+                        consistency: item.isWrite ? writes : gets)
+                    views.initializeElement(at: index, to: view)
+                }
+                if database == .zero { body(UnsafeBufferPointer(views)) } else { Self.withNames(in: views, body) }
+            }
+        }
+    }
+
+    /// Shows them with what their keys are called in the slot of their database.
+    @inline(never)
+    private static func withNames(
+        in views: UnsafeMutableBufferPointer<RequestView>, _ body: (UnsafeBufferPointer<RequestView>) -> Void
+    ) {
+        withUnsafeTemporaryAllocation(byteCount: views.reduce(0) { $0 + Space.prefixBytes + $1.key.count }, alignment: 1) {
+            names in
+            var start = 0
+            for (index, view) in views.enumerated() {
+                let name = UnsafeMutableRawBufferPointer(
+                    rebasing: names[start..<(start + Space.prefixBytes + view.key.count)])
+                Space.database.writeName(of: view.key, in: view.slot, to: name)
+                views[index] = RequestView(
+                    view.kind, slot: view.slot, key: UnsafeRawBufferPointer(name), consistency: view.consistency)
+                start += name.count
+            }
+            body(UnsafeBufferPointer(views))
+        }
+    }
+
+    /// The bytes of the reader are not where they were.
+    package mutating func removeAll() {
+        guard !items.isEmpty else { return }
+        items.removeAll(keepingCapacity: true)
+        next = 0
+    }
+
+    private mutating func fill(from reader: some PlainCommandReader) {
+        removeAll()
+        reader.withBytes { bytes in
+            var last: PlainCommand?
+            while items.count < Self.countMax, let command = reader.plain(after: last, in: bytes) {
+                let slot = database.slot ?? Slot(key: UnsafeRawBufferPointer(rebasing: bytes[command.key]))
+                items.append(Item(command: command, slot: slot))
+                last = command
+            }
+            if rights != nil { dropDenied(in: bytes) }
+        }
+    }
+
+    @inline(never)
+    private mutating func dropDenied(in bytes: UnsafeRawBufferPointer) {
+        guard let rights else { return }
+        let denied = items.firstIndex {
+            !rights.allows($0.command, key: UnsafeRawBufferPointer(rebasing: bytes[$0.command.key]), in: database)
+        }
+        if let denied { items.removeSubrange(denied...) }
+    }
+}
+
+/// The same for RESP. These are not generic, so their bodies are specialized here whether or not the caller's module can see them.
+extension LookAhead {
+    package mutating func look(intoRESP reader: RESPReader) -> Bool { look(into: reader) }
+
+    package mutating func showOnly(inRESP reader: RESPReader, gets: Consistency, _ body: (RequestView) -> Void) {
+        showOnly(in: reader, gets: gets, body)
+    }
+
+    package mutating func hand(
+        to clients: Clients, fromRESP reader: RESPReader, gets: Consistency, writes: Consistency, token: UInt64,
+        _ hear: (RequestView, Reception) -> Bool
+    ) -> Int {
+        hand(to: clients, from: reader, gets: gets, writes: writes, token: token, hear)
+    }
+}

@@ -1,0 +1,277 @@
+import TorcBase
+import TorcModel
+import TorcProtocol
+import TorcRedis
+
+/// A client that speaks the public protocol.
+final class JSONConversation: Conversation {
+    /// Kept by the connection, which keeps this.
+    private unowned(unsafe) let clients: Clients
+    private let place: Int
+    private let parser: JSONRequestParser
+    private var reader: JSONRequestReader
+    private var writer: JSONPlainWriter
+    /// Plain requests that are found ahead, and all others; one of them has none.
+    private var plain = LookAhead()
+    private var ahead = JSONLookAhead()
+    private var answers: AnswerQueue<JSONRequest>
+    /// The sequence of a command that may wait, or use several slots. What comes behind it is taken up when it has its answer.
+    private var waiter: UInt64?
+    /// Sends that command, if it has to wait until all before it are answered.
+    private var sendWaiter: (() -> Void)?
+    private var isLoggingIn = false
+
+    init(clients: Clients, place: Int, firstSequence: UInt64, parser: JSONRequestParser) {
+        self.clients = clients
+        self.place = place
+        self.parser = parser
+        reader = JSONRequestReader(parser: parser)
+        writer = JSONPlainWriter(node: clients.node)
+        answers = AnswerQueue(first: firstSequence)
+        followLayout()
+    }
+
+    func followLayout() {
+        reader.layout = clients.layout
+        ahead.resolve(in: clients.layout)
+        plain.removeAll()
+        plain.database = clients.layout.zero
+    }
+
+    var speaks: ProtocolKind { .json }
+    var openRequests: Int { answers.count }
+    var answerBytes: Int { answers.bytes }
+    var hasOutput: Bool { answers.hasOutput }
+    var output: Output { answers.output }
+    var showsData: Bool { hasOutput }
+    var isBlocked: Bool { waiter != nil || isLoggingIn }
+    private var commandToken: UInt64? { waiter.map { ClientToken(place: place, sequence: $0).rawValue } }
+    var nextSequence: UInt64 { answers.tail }
+    var isWaiting: Bool { commandToken.flatMap { clients.requests?.isWaiting($0) } == true }
+    var pendingBytes: Int { reader.pendingBytes + ahead.bytes }
+
+    func append(_ bytes: UnsafeRawBufferPointer) {
+        reader.append(bytes)
+        plain.removeAll()
+    }
+
+    func clearOutput() { answers.clearOutput() }
+    func close() { hurry() }
+
+    func hurry() {
+        if let commandToken { clients.endWaiting(commandToken) }
+    }
+
+    func lookAhead(_ see: (RequestView) -> Void) {
+        if ahead.isEmpty, plain.database == .zero { plain.showOnly(in: reader, see) }
+    }
+
+    func takeNext(openMax: Int) -> ConversationStep {
+        guard !isBlocked else { return .blocked }
+        // The plain route echoes the name of an entry as its key, which is right in a sharded database 0 only.
+        if ahead.isEmpty, plain.database == .zero, plain.look(into: reader), takePlain(openMax: openMax) {
+            return reader.pendingBytes == 0 ? .takenAll : .taken
+        }
+        do throws(JSONRequestError) {
+            guard let item = try ahead.next(of: reader, clients.prefetch) else {
+                guard plain.rights?.isOfGuest == true, pendingBytes > Guests.requestBytesMax else { return .needsBytes }
+                dropInput("NOAUTH a request may have \(Guests.requestBytesMax) bytes before AUTH")
+                return .ends
+            }
+            submit(item.request, item.slot)
+        } catch {
+            if error.isHTTP { return .isHTTP }
+            refuse(error)
+            if error.closes { return .ends }
+        }
+        return .taken
+    }
+
+    func endInput() {
+        hurry()
+        guard pendingBytes > 0 else { return }
+        refuse(JSONRequestError(JSONFault("bad JSON: the input ends within an object", closes: true)))
+    }
+
+    func dropInput(_ reason: String) {
+        hurry()
+        reader = JSONRequestReader(parser: parser)
+        reader.layout = clients.layout
+        plain.removeAll()
+        ahead = JSONLookAhead()
+        refuse(JSONRequestError(JSONFault(reason, closes: true)))
+    }
+
+    /// Hands the plain requests that have come to the coordinator.
+    /// - Returns: whether any was taken up.
+    private func takePlain(openMax: Int) -> Bool {
+        // Of those whose answers are to be confirmed, the latest.
+        var found: UInt64?
+        // Answered before any that waits.
+        var (direct, isFree) = (0, answers.isEmpty)
+        let outputMax = clients.limits.outputBytesToPause
+        var output = answers.lendOutput()
+        let count = plain.hand(
+            to: clients, from: reader, gets: .quorum, writes: .quorum,
+            token: ClientToken(place: place, sequence: answers.tail).rawValue
+        ) { request, reception in
+            if isFree {
+                if case .answered(let answer) = reception {
+                    writer.write(answer, key: request.key, into: &output.bytes)
+                    direct += 1
+                    return output.count < outputMax
+                }
+                answers.pass(direct)
+                isFree = false
+            }
+            switch reception {
+            case .answered(let answer):
+                answers.appendAnswer { writer.write(answer, key: request.key, into: &$0.bytes) }
+            case .unconfirmed(let answer):
+                found = answers.append(JSONRequest(request), behind: found) {
+                    writer.write(answer, key: request.key, into: &$0.bytes)
+                }
+            case .underWay:
+                _ = answers.append(JSONRequest(request))
+                return answers.count < openMax
+            }
+            return true
+        }
+        if isFree { answers.pass(direct) }
+        answers.takeBack(output)
+        if let last = plain.lastTaken { reader.skip(last.command) }
+        return count > 0
+    }
+
+    private func submit(_ request: JSONRequest, _ slot: Slot) {
+        if let rights = plain.rights, isDenied(request, by: rights) { return }
+        if case .command(let words) = request.kind { return submit(words, of: request) }
+        let token = ClientToken(place: place, sequence: answers.append(request)).rawValue
+        switch request.kind {
+        case .command: break
+        case .auth(let user, let password): logIn(as: user ?? User.defaultName, password, answers.tail - 1)
+        case .operation(let operation):
+            let name = request.database.name(of: request.key)
+            let question: Operation = operation.question(about: name, of: request.database, in: slot, seen: request.seenInSlot)
+            let own: RequestName? = request.name.map(ownName)
+            guard case .batch = operation, request.database == .zero, !operation.isOf(slot) else {
+                return clients.submit(question, key: name, slot: slot, consistency: request.consistency, name: own, token: token)
+            }
+            sendAlone { [unowned clients] in
+                clients.submit(question, key: name, slot: slot, consistency: request.consistency, name: own, token: token)
+            }
+        case .status: clients.ask(token) { $0.requestStatus(token: token) }
+        case .slots: clients.ask(token) { $0.requestLeaders(of: request.key.isEmpty ? nil : slot, token: token) }
+        case .administration(let text): clients.ask(token) { $0.administer(text, token: token) }
+        }
+    }
+
+    private func submit(_ words: RESPCommand, of request: JSONRequest) {
+        do throws(RedisFault) {
+            let command = try LoneCommand(words, in: request.database)
+            guard request.name == nil || !command.mayWait else {
+                throw RedisFault("ERR a command that waits takes no client and seq: it cannot be sent again")
+            }
+            var request = request
+            // What the client has seen goes by its slot.
+            request.key = command.key ?? []
+            let sequence = answers.append(request)
+            let send: () -> Void = { [unowned self, request] in
+                clients.submit(
+                    command, consistency: request.consistency, name: request.name.map(ownName), rights: plain.rights,
+                    token: ClientToken(place: place, sequence: sequence).rawValue)
+            }
+            let mayHideKeys: Bool = command.database == .zero && (command.info.usesFunctions || command.info.hasHiddenKeys)
+            if command.spansSlots || mayHideKeys { return sendAlone(send) }
+            if command.mayWait || command.info.usesFunctions { waiter = sequence }
+            send()
+        } catch {
+            complete(answers.append(request), with: error.outcome, servedBy: clients.node)
+        }
+    }
+
+    /// Only requests of one slot keep their order by themselves. So the latest request, which may use several, runs alone.
+    private func sendAlone(_ send: @escaping () -> Void) {
+        (waiter, sendWaiter) = (answers.tail - 1, send)
+        sendWaiterIfFirst()
+    }
+
+    private func sendWaiterIfFirst() { if sendWaiter != nil, answers.oldest == waiter { sendWaiter.take()?() } }
+
+    private func refuse(_ error: JSONRequestError) {
+        answers.appendAnswer { JSONResponseWriter.write(error, node: clients.node, into: &$0.bytes) }
+    }
+
+    // MARK: Rights
+
+    func obey(_ rights: Rights?) -> Bool {
+        plain.rights = rights
+        return waiter.flatMap { answers.waiting($0) }.flatMap { rights?.denial(of: Demand.all(of: $0)) } == nil
+    }
+
+    @inline(never)
+    private func isDenied(_ request: JSONRequest, by rights: Rights) -> Bool {
+        guard let denial = rights.denial(of: Demand.all(of: request)) else { return false }
+        clients.access.note(denial, at: place)
+        // Another node may have carried out an earlier attempt.
+        let isUnknown = denial.reason == .tooEarly && request.name?.isRetry == true
+        refuse(JSONRequestError(JSONFault(denial.text + (isUnknown ? Outcome.unknownEnd : "")), id: request.id, key: request.key))
+        return true
+    }
+
+    /// Else who guesses what another user calls his writes gets their answers, or has them passed over. 0xFF is in no UTF-8.
+    private func ownName(_ name: RequestName) -> RequestName {
+        guard clients.access.hasUsers, let user = clients.connection(at: place)?.user, user != User.defaultName else {
+            return name
+        }
+        return RequestName(client: name.client + [0xFF] + user, sequence: name.sequence, isRetry: name.isRetry)
+    }
+
+    private func logIn(as user: [UInt8], _ password: [UInt8], _ sequence: UInt64) {
+        isLoggingIn = true
+        clients.access.logIn(at: place, as: user, password) { [self] denial in
+            isLoggingIn = false
+            if let denial { refuse(sequence, denial.text) } else { completeStatus(sequence, user) }
+            clients.connection(at: place)?.onAnswer()
+        }
+    }
+
+    // MARK: Answers
+
+    func complete(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
+        if waiter == sequence { waiter = nil }
+        answers.answer(sequence) { request, output in
+            JSONResponseWriter.write(outcome, to: request, node: server, into: &output.bytes)
+        }
+        sendWaiterIfFirst()
+    }
+
+    func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
+        complete(sequence, with: Outcome(answer), servedBy: server)
+    }
+
+    func confirm(_ sequence: UInt64) -> Int {
+        defer { sendWaiterIfFirst() }
+        return answers.confirm(sequence)
+    }
+
+    func completeStatus(_ sequence: UInt64, _ text: [UInt8]) {
+        answers.answer(sequence) { request, output in
+            JSONResponseWriter.write(status: text, to: request, node: clients.node, into: &output.bytes)
+        }
+        sendWaiterIfFirst()
+    }
+
+    func refuse(_ sequence: UInt64, _ reason: String) {
+        answers.answer(sequence) { request, output in
+            JSONResponseWriter.write(
+                JSONRequestError(JSONFault(reason), id: request.id), node: clients.node, into: &output.bytes)
+        }
+        sendWaiterIfFirst()
+    }
+}
+
+extension JSONRequest {
+    /// A copy of a plain one.
+    fileprivate init(_ request: RequestView) { self.init(kind: .operation(request.operation), key: Array(request.key)) }
+}

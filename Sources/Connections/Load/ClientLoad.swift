@@ -1,0 +1,46 @@
+import TorcWire
+
+/// How much clients ask of this node, and how long that takes.
+package final class ClientLoad {
+    /// Of the node's ticks, each of which looks at a part of the connections: all have been looked at after a second.
+    private static let ticksPerCount = 20
+
+    private unowned let clients: Clients
+    let sampler: RequestSampler
+    /// Since the node started; those of the last second may be missing.
+    var jsonRequests: UInt64 = 0
+    private var recent = RecentLoad()
+    private var recentErrors: RecentLoad = RecentLoad()
+    private var ticks = 0
+
+    package init(_ clients: Clients) {
+        self.clients = clients
+        sampler = RequestSampler(clients)
+        sampler.onTime = { [unowned self] in recent.note(nanoseconds: $0, at: clients.loop.turnTime) }
+    }
+
+    /// To be called every 50 ms.
+    package func onTick() {
+        sampler.arm()
+        clients.countRequests(ofPart: ticks % Self.ticksPerCount, of: Self.ticksPerCount)
+        if ticks % Self.ticksPerCount == 0 {
+            recent.note(count: requests, at: clients.loop.turnTime)
+            recentErrors.note(count: errors, at: clients.loop.turnTime)
+        }
+        ticks += 1
+    }
+
+    /// All that clients have asked of this node since it started.
+    package var requests: UInt64 { clients.redisServer.requestCount + jsonRequests + clients.httpServer.requestCount }
+
+    /// Error replies to Redis clients, and HTTP responses of 500 and above.
+    package var errors: UInt64 { clients.redisServer.errorCount + clients.httpServer.errorCount }
+
+    /// Of the last ten seconds, for STATUS.
+    package var figures: [StatusNotes.Figure] {
+        let times = recent.microseconds(ofParts: [0.5, 0.99], at: clients.loop.turnTime)
+        return [StatusNotes.Figure(name: "requests_per_second", value: Int64(clamping: recent.requestsPerSecond))]
+            + zip(["p50_us", "p99_us"], times).map { StatusNotes.Figure(name: $0, value: Int64($1)) }
+            + [StatusNotes.Figure(name: "errors_per_second", value: Int64(clamping: recentErrors.requestsPerSecond))]
+    }
+}

@@ -1,0 +1,376 @@
+import TorcConnections
+import TorcBase
+import TorcModel
+import TorcProtocol
+import TorcRedis
+
+/// A client that speaks HTTP: a program, a person with `curl`, or a browser.
+///
+/// One request is under way at a time; those that come behind it wait until it is answered. So what a client sends ahead is
+/// done in its order, whatever it is about.
+final class HTTPConversation: Conversation {
+    enum Open {
+        case key(HTTPKeyRequest, HTTPExchange)
+        case command(HTTPExchange)
+        case desk(HTTPExchange, DeskAnswer)
+        /// A question of the job.
+        case question(tag: Int)
+    }
+
+    /// What is made of an answer of the node's own.
+    enum DeskAnswer {
+        /// JSON already.
+        case status
+        /// In words.
+        case result
+        /// For all who watch the ring: nothing is answered here.
+        case events
+    }
+
+    /// Kept by the connection, which keeps this.
+    unowned(unsafe) let clients: Clients
+    let http: HTTPNode
+    let place: Int
+    let gate: HTTPGate
+    var isLoggingIn = false
+    let reader = HTTPMessageReader()
+    private var answers: AnswerQueue<Open>
+    private var job: (any HTTPJob)?
+    /// The GET whose form the reader remembers.
+    var usual: (request: HTTPKeyRequest, exchange: HTTPExchange)?
+    /// The request under way, and since when in the loop's time in nanoseconds.
+    private var current: (method: String, since: UInt64)?
+    /// The client wants no more, or cannot be understood any more.
+    private var hasEnded = false
+    /// When the head of the next request began to come, in the loop's time; nil: it has not, or has come.
+    private(set) var headSince: UInt64?
+
+    init(_ http: HTTPNode, place: Int, firstSequence: UInt64) {
+        self.http = http
+        clients = http.clients
+        self.place = place
+        answers = AnswerQueue(first: firstSequence)
+        gate = HTTPGate(clients, place: place)
+        http.add(self)
+    }
+
+    var speaks: ProtocolKind { .http }
+    var openRequests: Int { answers.count }
+    var answerBytes: Int { answers.bytes }
+    var hasOutput: Bool { answers.hasOutput }
+    var output: Output { answers.output }
+    /// Not what the node says of itself, as that it lives.
+    private(set) var showsData = false
+    var isBlocked: Bool { job != nil || !answers.isEmpty || isLoggingIn }
+    var isWaiting: Bool { commandToken.flatMap { clients.requests?.isWaiting($0) } == true }
+    var pendingBytes: Int { reader.pendingBytes }
+    var nextSequence: UInt64 { answers.tail }
+    /// Whether it waits for the rest of a request.
+    var isWithinMessage: Bool { !isBlocked && reader.isWithinMessage }
+
+    func append(_ bytes: UnsafeRawBufferPointer) { reader.append(bytes) }
+    func lookAhead(_ see: (RequestView) -> Void) {}
+    func clearOutput() {
+        answers.clearOutput()
+        showsData = false
+    }
+
+    func hurry() {
+        job?.hurry()
+        endWaiting()
+    }
+
+    /// Of the command that is under way.
+    private var commandToken: UInt64? {
+        guard !answers.isEmpty, case .command = answers.waiting(answers.tail - 1) else { return nil }
+        return ClientToken(place: place, sequence: answers.tail - 1).rawValue
+    }
+
+    private func endWaiting() {
+        if let commandToken { clients.endWaiting(commandToken) }
+    }
+
+    func close() {
+        endWaiting()
+        job = nil
+        http.remove(self)
+    }
+
+    // MARK: Requests
+
+    func takeNext(openMax: Int) -> ConversationStep {
+        guard !isLoggingIn else { return .blocked }
+        // A connection that ends is not read, and nobody would notice that the client of a waiting command has gone.
+        guard !hasEnded else { return commandToken != nil ? .blocked : .ends }
+        guard !isBlocked else { return reader.pendingBytes > 0 ? .blocked : .needsBytes }
+        if takeUsual() { return .taken }
+        do throws(HTTPFault) {
+            switch try reader.next() {
+            case .message(let message):
+                headSince = nil
+                hasEnded = !message.keepsAlive
+                current = (message.method, clients.loop.now)
+                if gate.knows(message) { take(message) } else { identify(message) { [self] in take(message, failure: $0) } }
+            case .awaitsContinue: identifyBeforeBody { [self] in answers.appendAnswer { $0.bytes += HTTPResponseWriter.goOn } }
+            case .needsBytes:
+                headSince = reader.isWithinHead ? headSince ?? clients.loop.turnTime : nil
+                guard reader.pendingBytes > Guests.requestBytesMax, identifyBeforeBody() else { return .needsBytes }
+            }
+        } catch {
+            refuse(error)
+            return .ends
+        }
+        return .taken
+    }
+
+    func endInput() {
+        endWaiting()
+        if reader.isWithinMessage { refuse(HTTPFault(.badRequest, "the input ends within a request", closes: true)) }
+    }
+
+    func dropInput(_ reason: String) {
+        endWaiting()
+        // Its answer would come behind the last one.
+        job = nil
+        refuse(HTTPFault(.requestTimeout, reason, closes: true))
+    }
+
+    /// It is the last answer.
+    private func refuse(_ fault: HTTPFault) {
+        hasEnded = true
+        reader.end()
+        say(HTTPResponse(fault), .last)
+    }
+
+    /// - Parameter failure: why its client is nobody.
+    private func take(_ message: HTTPMessage, failure: Denial? = nil) {
+        let exchange = HTTPExchange(message, reader: http.rules.reader(of: message))
+        do throws(HTTPFault) {
+            let request = try HTTPRequest(message, layout: clients.layout)
+            try http.rules.check(request, of: message, isKnown: http.isNode)
+            try gate.check(request, failure: failure)
+            carryOut(request, message, exchange)
+        } catch {
+            say(HTTPResponse(error, to: message), exchange)
+        }
+    }
+
+    /// A request like the last one, but for its key: what `take` would come to, with fewer steps.
+    private func takeUsual() -> Bool {
+        guard let usual, !http.redirects else { return false }
+        return reader.nextOfForm { key in
+            guard gate.rights?.allowsGet(of: key) != false else { return false }
+            let request = RequestView(.get, slot: Slot(key: key), key: key, consistency: .quorum)
+            let token = ClientToken(place: place, sequence: answers.tail).rawValue
+            current = ("GET", clients.loop.now)
+            headSince = nil
+            http.requestCount += 1
+            showsData = true
+            let count = withUnsafePointer(to: request) {
+                clients.take(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
+                    switch reception {
+                    case .answered(let answer):
+                        answers.appendAnswer { write(answer, usual.exchange, &$0) }
+                        answers.pass(1)
+                        noteEnd()
+                    case .unconfirmed(let answer):
+                        _ = answers.append(.key(usual.request, usual.exchange), behind: nil) {
+                            write(answer, usual.exchange, &$0)
+                        }
+                    case .underWay: _ = answers.append(.key(usual.request, usual.exchange))
+                    }
+                    return true
+                }
+            }
+            return count > 0
+        }
+    }
+
+    private func carryOut(_ request: HTTPRequest, _ message: HTTPMessage, _ exchange: HTTPExchange) {
+        switch request.kind {
+        case .key(let request):
+            http.requestCount += 1
+            let slot = request.slot
+            if let leader = http.leaderElsewhere(of: slot, for: request) {
+                let isEncrypted = clients.connection(at: place)?.isEncrypted == true
+                return say(HTTPResponse(redirecting: message, to: leader, isEncrypted: isEncrypted), exchange)
+            }
+            if case .write = request.operation, case let precondition = HTTPPrecondition(message), !precondition.needsOneAttempt {
+                return begin(HTTPConditionalWriteJob(request, under: precondition, exchange))
+            }
+            if request.isPlainGet, exchange.isUsual, message.body.isEmpty {
+                usual = (request, exchange)
+                reader.rememberForm()
+            }
+            let sequence = answers.append(.key(request, exchange))
+            submit(request.question(in: slot), key: request.name, slot, request.consistency, sequence)
+        case .keys(let page):
+            http.requestCount += 1
+            if let slot = page.database.slot { return begin(HTTPDatabaseKeysJob(page, in: slot, exchange)) }
+            begin(HTTPKeysJob(page, exchange))
+        case .command(let request):
+            http.requestCount += 1
+            submit(request, exchange)
+        case .collection(let page):
+            http.requestCount += 1
+            begin(HTTPCollectionJob(page, exchange))
+        case .node(let request): carryOut(request, exchange)
+        case .login: say(gate.token, exchange)
+        case .options: say(http.options(for: message), exchange)
+        case .help: say(http.help(namesNode: gate.rights?.isOfGuest != true), exchange)
+        case .board: say(HTTPBoard.response, exchange)
+        }
+    }
+
+    private func submit(_ request: HTTPCommandRequest, _ exchange: HTTPExchange) {
+        do throws(RedisFault) {
+            let command = try LoneCommand(request.words, in: request.database)
+            // How long it waits says nothing of the node.
+            if command.mayWait { current = nil }
+            let token = ClientToken(place: place, sequence: answers.append(.command(exchange))).rawValue
+            clients.submit(command, consistency: request.consistency, rights: gate.rights, token: token)
+        } catch {
+            say(HTTPCommandRequest.response(to: error.outcome), exchange)
+        }
+    }
+
+    private func submit(_ operation: Operation, key: [UInt8], _ slot: Slot, _ level: Consistency, _ sequence: UInt64) {
+        clients.submit(
+            operation, key: key, slot: slot, consistency: level, token: ClientToken(place: place, sequence: sequence).rawValue)
+    }
+
+    /// - Parameter ask: is to see to it that the token is answered.
+    func askDesk(_ exchange: HTTPExchange, _ answer: DeskAnswer, _ ask: (any NodeDesk, _ token: UInt64) -> Void) {
+        let token = ClientToken(place: place, sequence: answers.append(.desk(exchange, answer))).rawValue
+        clients.ask(token) { ask($0, token) }
+    }
+
+    // MARK: Jobs
+
+    func begin(_ job: any HTTPJob) {
+        self.job = job
+        job.begin(self)
+    }
+
+    /// A question of the job to a slot; it hears the outcome, perhaps at once.
+    func ask(_ operation: Operation, key: [UInt8] = [], _ slot: Slot, at level: Consistency = .quorum, tag: Int) {
+        submit(operation, key: key, slot, level, answers.append(.question(tag: tag)))
+    }
+
+    /// The job is done.
+    func finish(_ response: HTTPResponse, _ exchange: HTTPExchange) {
+        guard job != nil else { return }
+        job = nil
+        say(response, exchange)
+        clients.connection(at: place)?.onAnswer()
+    }
+
+    // MARK: Answers that go on
+
+    /// Begins one that ends with the connection: nothing else is taken from the client.
+    func sayFirst(_ response: HTTPResponse, _ exchange: HTTPExchange) {
+        hasEnded = true
+        reader.end()
+        say(response, exchange.last)
+    }
+
+    /// More of it; all who hear it have the same bytes.
+    func sayMore(_ bytes: [UInt8]) {
+        guard job != nil else { return }
+        answers.appendAnswer { $0.append(shared: bytes) }
+        clients.connection(at: place)?.onAnswer()
+    }
+
+    /// That was all.
+    func sayNoMore() {
+        job = nil
+        clients.connection(at: place)?.onAnswer()
+    }
+
+    // MARK: Answers
+
+    func say(_ response: HTTPResponse, _ exchange: HTTPExchange) {
+        answers.appendAnswer { write(response, exchange, &$0) }
+    }
+
+    func complete(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
+        switch answers.waiting(sequence) {
+        case .key(let request, let exchange):
+            showsData = true
+            var response = request.response(to: outcome)
+            if request.consistency == .one, server == clients.node {
+                response.lag = clients.ring?.lag(of: request.slot)?.wholeMilliseconds
+            }
+            answer(sequence, response, exchange)
+        case .command(let exchange):
+            showsData = true
+            answer(sequence, HTTPCommandRequest.response(to: outcome), exchange)
+        case .question(let tag):
+            showsData = true
+            answers.answer(sequence) { _, _ in }
+            job?.take(outcome, of: tag)
+        case .desk(_, .events): publish(sequence, HTTPResponse(HTTPFault(outcome)).body)
+        case .desk(let exchange, _): answer(sequence, HTTPResponse(HTTPFault(ofOrder: outcome)), exchange)
+        case nil: return
+        }
+    }
+
+    private func answer(_ sequence: UInt64, _ response: HTTPResponse, _ exchange: HTTPExchange) {
+        answers.answer(sequence) { write(response, exchange, &$1) }
+    }
+
+    func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
+        complete(sequence, with: Outcome(answer), servedBy: server)
+    }
+
+    func confirm(_ sequence: UInt64) -> Int {
+        let count = answers.confirm(sequence)
+        if count > 0 {
+            showsData = true
+            noteEnd()
+        }
+        return count
+    }
+
+    func completeStatus(_ sequence: UInt64, _ text: [UInt8]) {
+        guard case .desk(let exchange, let form) = answers.waiting(sequence) else { return }
+        switch form {
+        case .status: answer(sequence, HTTPResponse(.ok, .json, text + "\n".utf8), exchange)
+        case .events: publish(sequence, text)
+        case .result:
+            var object = JSONObject()
+            object.add("result", String(decoding: text, as: UTF8.self))
+            answer(sequence, HTTPResponse(.ok, .json, object.line), exchange)
+        }
+    }
+
+    private func publish(_ sequence: UInt64, _ text: [UInt8]) {
+        answers.answer(sequence) { _, _ in }
+        http.events.publish(text)
+    }
+
+    func refuse(_ sequence: UInt64, _ reason: String) {
+        guard case .desk(let exchange, _) = answers.waiting(sequence) else { return }
+        answer(sequence, HTTPResponse(HTTPFault(.badRequest, reason)), exchange)
+    }
+
+    private func write(_ response: HTTPResponse, _ exchange: HTTPExchange, _ output: inout Output) {
+        http.write(response, to: exchange, at: now, into: &output)
+        noteEnd()
+    }
+
+    private func write(_ answer: AnswerView, _ exchange: HTTPExchange, _ output: inout Output) {
+        if case .value(let entry?) = answer, !entry.isCollection, entry.value.count < Limits.largeValueBytes {
+            http.write(entry, to: exchange, at: now, into: &output)
+        } else {
+            http.write(HTTPKeyRequest.response(toPlainGet: Outcome(answer)), to: exchange, at: now, into: &output)
+        }
+    }
+
+    private func noteEnd() {
+        if let (method, since) = current { http.note(method, nanoseconds: clients.loop.now - since) }
+        current = nil
+    }
+
+    var now: Timestamp { clients.time ?? Timestamp(milliseconds: clients.loop.walltime) }
+}

@@ -1,0 +1,117 @@
+import TorcConnections
+import TorcCrypto
+import TorcProtocol
+import TorcRedis
+
+/// Whose the requests of one HTTP connection are.
+///
+/// Invariant: a request goes by its own `Authorization` alone, since a proxy sends those of many people on one connection. That it is
+/// the same as the last one only saves checking it again.
+final class HTTPGate {
+    private unowned let clients: Clients
+    private let place: Int
+    private(set) var rights: Rights?
+    /// Those of the latest request.
+    private var demands: [Demand] = []
+    /// The field that the connection's login is of.
+    private var accepted: [UInt8]?
+    /// When its token ends, in seconds since 1970; nil: it has none.
+    private(set) var tokenEnd: UInt64?
+
+    init(_ clients: Clients, place: Int) { (self.clients, self.place) = (clients, place) }
+
+    private var seconds: UInt64 { (clients.time?.milliseconds ?? clients.loop.walltime) / 1_000 }
+
+    var isExpired: Bool { tokenEnd.map { seconds >= $0 } ?? false }
+
+    /// - Returns: whether the latest request would still be allowed.
+    func obey(_ rights: Rights?) -> Bool {
+        self.rights = rights
+        if rights?.isOfGuest == true { (accepted, tokenEnd) = (nil, nil) }
+        return rights?.denial(of: demands) == nil
+    }
+
+    /// Whether the connection's login is that of this request. A ring without users passes over the field, as it always has: a proxy
+    /// before it may have its own.
+    func knows(_ message: HTTPMessage) -> Bool {
+        guard clients.access.hasUsers || rights?.isOfGuest == true else { return true }
+        guard let accepted, !isExpired else { return false }
+        return Crypto.areEqual(accepted, Array((message[.authorization] ?? "").utf8))
+    }
+
+    /// Calls `take`, at once or later, when the connection's login is that of this request.
+    func identify(_ message: HTTPMessage, _ take: @escaping (Denial?) -> Void) {
+        guard let connection = clients.connection(at: place) else { return }
+        let (access, field): (Access, String) = (clients.access, message[.authorization] ?? "")
+        access.set(nil, of: connection)
+        let end = { [self] (denial: Denial?) in
+            if denial == nil { accepted = Array(field.utf8) }
+            take(denial)
+        }
+        switch HTTPCredentials(field) {
+        case .basic(let user, let password): access.logIn(at: place, as: user.isEmpty ? User.defaultName : user, password, end)
+        case .bearer(let text):
+            guard let token = LoginToken(text: text) else { return access.logIn(at: place, as: User.defaultName, text, end) }
+            let denial = access.logIn(connection, with: token, at: seconds)
+            if denial == nil { tokenEnd = token.end }
+            end(denial)
+        case nil:
+            guard field.isEmpty else { return end(Denial(.wrongPassword)) }
+            access.logOut(connection)
+            end(connection.login == nil ? Denial(rights?.refusal ?? .notLoggedIn) : nil)
+        }
+    }
+
+    /// - Parameter failure: why its client is nobody.
+    func check(_ request: HTTPRequest, failure: Denial?) throws(HTTPFault) {
+        // Only what lasts is looked at again when rules change.
+        demands = rights != nil || request.mayLast ? Demand.all(of: request) : []
+        guard rights != nil else { return }
+        // A probe may keep its connection.
+        guard !demands.isEmpty else { return clients.access.guests.renew(place, at: clients.loop.turnTime) }
+        if let failure { throw HTTPFault(failure) }
+        try check(demands)
+    }
+
+    func check(_ demands: [Demand]) throws(HTTPFault) {
+        guard let denial = rights?.denial(of: demands) else { return }
+        clients.access.note(denial, at: place)
+        throw HTTPFault(denial)
+    }
+
+    /// `POST /login`.
+    var token: HTTPResponse {
+        guard clients.access.isKnown else { return HTTPResponse(HTTPFault(Denial(.tooEarly))) }
+        guard tokenEnd == nil, let login = clients.connection(at: place)?.login else {
+            return HTTPResponse(HTTPFault(.forbidden, "NOPERM a token is given for a password, not for another token"))
+        }
+        let token: LoginToken
+        do { token = try LoginToken(for: login, in: clients.access.book, at: seconds) } catch {
+            return HTTPResponse(HTTPFault(.serviceUnavailable, "\(error)"))
+        }
+        var object = JSONObject()
+        object.add("token", token.text[...].text)
+        object.add("user", login.user[...].text)
+        object.add("expires_in", Int(LoginToken.lifeSeconds))
+        return HTTPResponse(.ok, .json, object.line)
+    }
+}
+
+extension HTTPRequest {
+    fileprivate var mayLast: Bool {
+        switch kind {
+        case .command, .node: true
+        default: false
+        }
+    }
+}
+
+extension HTTPFault {
+    init(_ denial: Denial) {
+        switch denial.reason {
+        case .notLoggedIn, .wrongPassword, .stranger: self.init(.unauthorized, denial.text)
+        case .tooEarly, .tooManyLogins: self.init(.serviceUnavailable, denial.text, isPassing: true)
+        case .command, .key, .channel, .database, .sortOption, .readOnly: self.init(.forbidden, denial.text)
+        }
+    }
+}

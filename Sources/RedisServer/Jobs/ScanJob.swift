@@ -1,0 +1,114 @@
+import TorcConnections
+import TorcCluster
+import TorcModel
+import TorcProtocol
+import TorcRedis
+
+/// SCAN: one call of it. It finds the place that its cursor means, then walks on from there.
+final class ScanJob: RedisJob {
+    /// Slots of one call that hold nothing.
+    private static let emptySlotsMax = 2_048
+    /// Behind the tags of the walk.
+    private static let search = 1 << 16
+
+    private let request: ScanRequest
+    private var walk: RingWalk?
+    private var keys: [[UInt8]] = []
+    private var seen = 0
+    private var slots = 0
+    /// Whether the slot's primary is asked for marks; one of the first release tells its keys only.
+    private var asksForMark = true
+    private weak var conversation: RedisConversation?
+
+    init(_ request: ScanRequest) { self.request = request }
+
+    func begin(_ conversation: RedisConversation) {
+        self.conversation = conversation
+        guard let mark = request.cursor.mark, let slot = Slot(request.cursor.slot) else { return start(after: nil) }
+        let places = conversation.redis.places
+        guard let key = places.key(of: mark, in: slot) else { return search(slot, mark, after: nil) }
+        places.pass(key, in: slot)
+        start(after: key)
+    }
+
+    func take(_ outcome: Outcome, of tag: Int) {
+        if tag == Self.search { takePlace(outcome) } else { walk?.take(outcome, of: tag) }
+    }
+
+    // MARK: The place of a cursor that another node gave
+
+    private func search(_ slot: Slot, _ mark: KeyMark, after key: [UInt8]?) {
+        let query = asksForMark ? SlotQuery.place(mark, after: key) : .keys(after: key, countMax: 1_000)
+        conversation?.ask(.query(query), slot: slot, tag: Self.search)
+    }
+
+    /// Where the cursor's key is no more, and nobody remembers it, the slot begins anew: some keys are seen twice, none is
+    /// left out.
+    private func takePlace(_ outcome: Outcome) {
+        guard let mark = request.cursor.mark, let slot = Slot(request.cursor.slot) else { return }
+        if case .answer(.keys(let found, let after, _)) = outcome {
+            let key = found.first { KeyMark(of: $0) == mark }
+            if key == nil, let after { return search(slot, mark, after: after) }
+            start(after: key)
+        } else if case .unsupported = outcome {
+            asksForMark = false
+            search(slot, mark, after: nil)
+        } else {
+            end(RedisFault(outcome))
+        }
+    }
+
+    // MARK: The walk
+
+    private func start(after key: [UInt8]?) {
+        guard let conversation else { return }
+        let database = conversation.session.database
+        let walk = RingWalk(
+            conversation, over: WalkScope(database), from: RingWalk.Position(slot: request.cursor.slot, after: key),
+            pageMax: request.count,
+            window: conversation.redis.slots(with: request.count))
+        walk.onKeys = { [unowned self] in take($1.map(database.key), $2, of: $0) }
+        walk.onEnd = { [unowned self] in end($0) }
+        self.walk = walk
+        walk.begin()
+    }
+
+    private func take(_ found: [[UInt8]], _ next: RingWalk.Position, of slot: Slot) -> RingWalk.Verdict {
+        keys += found.filter(request.matches)
+        // What has expired was looked at too.
+        seen += next.after == nil ? found.count : max(found.count, request.count)
+        if next.after == nil { slots += 1 }
+        guard seen >= request.count || slots >= Self.emptySlotsMax, !next.isAtEnd, finish(next) else { return .goOn }
+        return .stop
+    }
+
+    /// - Returns: whether there is a cursor for that place; else the page goes on.
+    private func finish(_ next: RingWalk.Position) -> Bool {
+        guard let conversation else { return true }
+        var cursor = ScanCursor(slot: next.isAtEnd ? 0 : next.slot, mark: nil)
+        if let key = next.after, let slot = Slot(next.slot) {
+            guard conversation.redis.places.keep(key, in: slot) else { return false }
+            cursor = ScanCursor(slot: next.slot, mark: KeyMark(of: key))
+        }
+        let write = { (keys: [[UInt8]], writer: inout RESPWriter) in
+            writer.array(2)
+            writer.bulk(String(cursor.rawValue))
+            writer.bulks(keys)
+        }
+        // A ring with a node of an earlier release has strings only.
+        if let type = request.type, !keys.isEmpty, conversation.redis.obstacle() == nil {
+            conversation.begin(TypeFilterJob(keys, in: conversation.session.database, type: type, write: write))
+        } else {
+            conversation.finish { write(request.type ?? "string" == "string" ? keys : [], &$0) }
+        }
+        return true
+    }
+
+    private func end(_ fault: RedisFault?) {
+        if let fault {
+            conversation?.finish { $0.refuse(fault) }
+        } else {
+            _ = finish(RingWalk.Position(slot: Slot.count))
+        }
+    }
+}

@@ -1,0 +1,32 @@
+import TorcBase
+import TorcCluster
+import TorcModel
+
+/// Inputs from the node.
+extension RedisNode {
+    package func connect(to router: ChannelRouter) {
+        channels.router = router
+        tracking.feed = router.changes
+        channels.onMonitorLine = { [unowned self] in deliver(monitorLine: String(decoding: $0, as: UTF8.self)) }
+        router.onMonitoredChange = { [unowned self] in
+            diagnosis.hasRemoteMonitors = channels.router?.isMonitored == true
+            updateTakesPlain()
+        }
+        runner.subscriberCount = { [unowned self] in subscriberCount(of: $0, isSharded: $1) }
+    }
+
+    package func onSettings(_ parameters: Parameters, asyncDatabases: AsyncDatabases) {
+        onParameters(parameters)
+        earlyWrites.databases = asyncDatabases
+    }
+
+    /// - Parameter reason: why the node is cut off from its ring, or nil if it is not.
+    package func onIsolation(_ reason: String?, now: Instant) {
+        cutOffReason = reason
+        cutOffClients.onTick(of: self, now: now)
+    }
+
+    package func noteTurn(lasting span: Duration) {
+        diagnosis.note("turn", microseconds: Int64(span.wholeMicroseconds), at: clients.loop.walltime)
+    }
+}

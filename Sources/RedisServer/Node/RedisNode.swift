@@ -1,0 +1,226 @@
+import TorcBase
+import TorcConnections
+import TorcCluster
+import TorcModel
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+import TorcUV
+
+/// What the Redis clients of a node have in common, and the commands that concern the node.
+package final class RedisNode {
+    enum Taken {
+        case answered
+        /// The same, and the connection is to be closed.
+        case closing
+        case job(any RedisJob)
+        case ring(RingQuery)
+    }
+
+    let node: NodeID
+    /// Nil until the node is there, and once it stops.
+    var ring: (any RingView)? { clients.ring }
+    unowned let clients: Clients
+    /// Whether a node that does not lead a key's slot answers with who does, as Redis Cluster.
+    package var redirects = false { didSet { updateTakesPlain() } }
+    var settings: EffectiveSettings = EffectiveSettings()
+    /// `-cluster-commands yes`. It stands in for the ring setting, which a ring cannot store during its upgrade.
+    package var answersClusterProbes: Bool = false
+    /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
+    var spanningScripts: Set<[UInt8]> = []
+    package var crossSlotCounts: () -> CrossSlotTransactions.Counts = { CrossSlotTransactions.Counts() }
+    /// Whether all parts of the command would take effect within this call.
+    package var writesAtOnce: (SplitCommand) -> Bool = { _ in false }
+    /// Which commands of clients wait; nil: there is no pause.
+    var pause: Pause.Scope? { didSet { updateTakesPlain() } }
+    var pauseEnd = ContinuousClock.now
+    var pauseTimer: Timer?
+    /// Nil: the node is not cut off from the majority of its ring.
+    var cutOffReason: String? { didSet { updateTakesPlain() } }
+    let cutOffClients: CutOffClients = CutOffClients()
+    /// Whether plain commands are carried out without a look at what they are.
+    private(set) var takesPlain = true
+    /// Whether DEBUG is served: for tests.
+    package var allowsDebug = false
+    /// Where the latest pages that this node gave end.
+    var places = PlaceMemory()
+    var counters = CommandCounters()
+    var rate = CommandRate()
+    var inputRate: CommandRate = CommandRate()
+    var outputRate: CommandRate = CommandRate()
+    let idleClients: IdleClients = IdleClients()
+    /// The resident memory of the process before it served a client.
+    let startupBytes: UInt64 = UInt64(TorcUV.Process.residentBytes)
+    let earlyWrites: EarlyWrites = EarlyWrites()
+    let channels = Channels()
+    let tracking: Tracking = Tracking()
+    let diagnosis = Diagnosis()
+    package private(set) lazy var peers: PeerAsker = PeerAsker(of: self)
+    private(set) lazy var census: ClientCensus = ClientCensus(of: self)
+    private(set) var ids: ClientIDs
+    /// Connections, and what had expired, when CONFIG RESETSTAT had the counters begin anew.
+    private var idsBefore: Int64 = 0
+    private(set) var expiredKeysBefore: UInt64 = 0
+    var evictedKeysBefore: UInt64 = 0
+    let begin = ContinuousClock.now
+    /// The Unix time of `begin`. It is computed once, since a LASTSAVE that changed would announce a save.
+    private(set) lazy var startSeconds: UInt64 = {
+        let now: UInt64 = clients.loop.walltime / 1_000
+        return now - min(now, UInt64((ContinuousClock.now - begin).components.seconds))
+    }()
+
+    package let runner = CommandRunner()
+    let scripts: ScriptCache
+    private(set) lazy var scriptLease: ScriptLease = ScriptLease(of: self)
+    private(set) lazy var functions: FunctionStore = FunctionStore(of: self)
+    /// As `Procedures.isTurnLong`.
+    package var isTurnLong: () -> Bool = { false }
+    var longProbes: LongProbes = LongProbes()
+    package var scriptTimeLimit: () -> Duration = { .seconds(60) }
+    /// Ends the scripts that hold a slot here; returns how many there were.
+    package var killLongScripts: () -> Int = { 0 }
+    /// Why the ring has no databases but 0 yet; nil: it has.
+    package var obstacle: () -> String? = { nil }
+    /// Why the ring cannot use what needs a feature level; nil if it can.
+    package var obstacleToLevel: (FeatureLevel) -> String? = { _ in nil }
+    /// One slot for each node that leads any.
+    package var slotOfEachLeader: () -> [Slot] = { [] }
+    /// The databases in one slot that this node leads.
+    package var databases: () -> [(database: Database, counts: KeyCounts)] = { [] }
+    /// In milliseconds.
+    package var averageTTL: (Database) -> UInt64 = { _ in 0 }
+    package var runningScripts: () -> [(procedure: Procedure, time: Duration)] = { [] }
+
+    package init(_ clients: Clients) {
+        self.clients = clients
+        node = clients.node
+        ids = ClientIDs(node)
+        scripts = ScriptCache(for: runner)
+    }
+
+    func updateTakesPlain() { takesPlain = !redirects && pause == nil && cutOffReason == nil && !diagnosis.looksAtAll }
+
+    func nextClientID() -> Int64 {
+        guard let ring else { return ids.next() }
+        return ids.next(at: clients.loop.turnTime) { ring.nodes.map(\.node) + ring.gateways }
+    }
+
+    /// Of Redis clients, whether they are still there or not.
+    var connections: Int64 { ids.count - idsBefore }
+
+    func resetCounters() {
+        counters = CommandCounters()
+        clients.traffic = ClientTraffic()
+        idsBefore = ids.count
+        expiredKeysBefore = ring?.expiredKeys ?? 0
+        evictedKeysBefore = ownEvictedKeys
+    }
+
+    func take(
+        _ kind: NodeCommand, _ command: RESPCommand, of conversation: RedisConversation, _ writer: inout RESPWriter
+    ) throws(RedisFault) -> Taken {
+        if case .cluster = kind { try checkAnswersCluster(to: conversation.session) }
+        if kind.hasOthersBeneath, Help.isAsked(command) {
+            writer.simples(Help.text(of: command.nameText.uppercased()))
+            return .answered
+        }
+        if let taken = try takeForRing(kind, command, of: conversation, &writer) { return taken }
+        switch kind {
+        case .databaseSize:
+            guard redirects, let ring else { return .job(CountJob()) }
+            writer.integer(Int64(clamping: ring.keysLed.keys))
+        case .scan: return .job(ScanJob(try ScanRequest(command)))
+        case .keys: return .job(KeysJob(command[1]))
+        case .randomKey: return .job(RandomKeyJob())
+        case .flush, .flushAll:
+            guard NodeCommand.isFlush(command) else { throw .syntax }
+            let isOfAll = kind == .flushAll && obstacle() == nil
+            let scopes: [WalkScope] =
+                isOfAll
+                ? [WalkScope(conversation.session.layout.zero), .otherDatabases] : [WalkScope(conversation.session.database)]
+            return .job(
+                FlushJob(scopes) { [tracking] conversation in
+                    // As in Redis, even if the keys were deleted one by one, or there were none.
+                    tracking.feed?.noteFlush()
+                    conversation.finish { $0.ok() }
+                })
+        case .script: return .job(try takeScript(command))
+        case .function: return .job(RedisConversation.running(function: command))
+        case .client: return try takeClient(command, of: conversation, &writer)
+        case .acl: return try takeACL(command, of: conversation, &writer)
+        case .cluster: return try takeCluster(command, &writer)
+        case .config: return try takeConfig(command, &writer)
+        case .info: writer.text(information(command, asReplica: conversation.session.isOfReplica))
+        case .role: role(asReplica: conversation.session.isOfReplica).write(to: &writer)
+        case .subscribe(let kind): try conversation.subscribe(kind, command)
+        case .unsubscribe(let kind): conversation.unsubscribe(kind, command)
+        case .publish(let kind): try publish(kind, command, &writer)
+        case .monitor: takeMonitor(of: conversation, &writer)
+        case .save, .backgroundSave: try takeSave(kind, command, &writer)
+        case .waitForSync: return try takeSyncWait(command, of: conversation, &writer)
+        case .replicationOptions:
+            try conversation.snapshotRequest.take(options: command)
+            writer.ok()
+        case .sync: return .job(try SnapshotJob(for: conversation))
+        case .module: writer.array(0)
+        case .pubSub, .lastSave, .memory, .lolwut: try report(kind, command, &writer)
+        case .latency where command.slice(1).means("histogram"): writeHistograms(command, &writer)
+        case .slowLog, .latency: throw .unknownForm(command.slice(1), of: command.nameText.uppercased())
+        case .debug: try takeDebug(command, &writer)
+        }
+        return .answered
+    }
+
+    /// The commands that need no connection, change nothing and ask no other node.
+    private func report(_ kind: NodeCommand, _ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
+        switch kind {
+        case .info: writer.text(information(command))
+        case .pubSub: try takePubSub(command, &writer)
+        case .lastSave: writer.integer(Int64(clamping: lastSaveSeconds))
+        case .memory: if command.slice(1).means("stats") { writeMemoryFigures(&writer) } else { writer.text(memoryReport) }
+        case .lolwut:
+            if command.count > 2, command.slice(1).means("version") { _ = try command.integer(2) }
+            writer.text("Torc \(Product.version), Redis ver. \(RedisVersion.text)\n")
+        default: throw .notForScripts
+        }
+    }
+
+    package func reportToScript(_ kind: NodeCommand, _ command: RESPCommand, _ version: RESPVersion) -> [UInt8] {
+        var writer: RESPWriter = RESPWriter(version)
+        do throws(RedisFault) { try report(kind, command, &writer) } catch { writer.refuse(error) }
+        return writer.output.whole
+    }
+
+    /// Whether SCAN, KEYS and RANDOMKEY are about a slot: where clients go to the slot's node themselves they ask every
+    /// node, so each has to answer for its own.
+    package func walksOver(_ slot: Slot) -> Bool {
+        guard redirects, let ring else { return true }
+        return ring.configuration(of: slot)?.primary == ring.member
+    }
+
+    /// About how many slots have so many keys together.
+    func slots(with keys: Int) -> Int {
+        guard let counts = ring?.counts, counts.keys > 0 else { return RingWalk.windowMax }
+        return min(keys * counts.held / Int(clamping: counts.keys) + 1, RingWalk.windowMax)
+    }
+
+    /// - Throws: `MOVED`, where another node leads the slot and clients are to be told.
+    func redirect(_ slot: Slot, isRead: Bool, _ session: borrowing RedisSession) throws(RedisFault) {
+        guard redirects, let ring, let primary = ring.configuration(of: slot)?.primary, primary != ring.member,
+            !(isRead && session.isReadOnly && ring.isComplete(slot)), ring.isAlive(primary.node),
+            let record = ring.record(of: primary.node)
+        else { return }
+        throw RedisFault("MOVED \(slot) \(record.address.host):\(record.address.port)")
+    }
+
+    private func takeDebug(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
+        guard allowsDebug else {
+            throw RedisFault("ERR DEBUG command not allowed: it is for tests, which start the node with -debug-command")
+        }
+        guard command.slice(1).means("sleep"), command.count == 3, let seconds = Double(command.slice(2).text),
+            (0...60).contains(seconds)
+        else { throw .unknownSubcommand(command.slice(1), of: "DEBUG") }
+        TorcUV.Process.sleep(.milliseconds(Int64(seconds * 1_000)))
+        writer.ok()
+    }
+}

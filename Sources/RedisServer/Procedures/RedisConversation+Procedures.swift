@@ -1,0 +1,143 @@
+import TorcConnections
+import TorcBase
+import TorcModel
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+
+/// Transactions, and scripts that have not run yet.
+extension RedisConversation {
+    /// Bytes of script texts that one connection may have under way.
+    static let scriptBytesUnderWayMax: Int = 4 << 20
+
+    /// Queues the commands on keys that come next in a transaction, which then share one copy.
+    /// - Returns: whether any was taken up.
+    func queueCommands() -> Bool {
+        guard session.isQueueing, redis.takesPlain, subscriber == nil else { return false }
+        guard let database = session.queueDatabase, clients.ring?.memoryRefusal(in: database) == nil else { return false }
+        return withUnsafeTemporaryAllocation(of: Unmanaged<CommandInfo>.self, capacity: LookAhead.countMax) { infos in
+            // Counted first, so that the copy holds nothing that the transaction's size leaves out.
+            var (count, size): (Int, Int) = (0, 0)
+            func add(_ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer) -> Bool {
+                guard let info = CommandTable.find(arguments[0]), info.isForSeries, info.accepts(count: arguments.count) else {
+                    return false
+                }
+                infos.initializeElement(at: count, to: Unmanaged.passUnretained(info))
+                (count, size) = (count + 1, size + resp.count)
+                return count < infos.count
+            }
+            while reader.showWords(behind: size, add) {}
+            guard count > 0 else { return false }
+            var (queued, queuedSize): (Int, Int) = (0, 0)
+            _ = reader.peek(behind: 0, countMax: count) { command, size in
+                let info: CommandInfo = infos[queued].takeUnretainedValue()
+                guard session.tryToQueue(command, info) else { return false }
+                redis.counters.take(info.place, isRejected: false)
+                (queued, queuedSize) = (queued + 1, queuedSize + size)
+                return true
+            }
+            guard queued > 0 else { return false }
+            reader.skip(bytes: queuedSize)
+            say { for _ in 0..<queued { $0.simple("QUEUED") } }
+            return true
+        }
+    }
+
+    /// - Parameters:
+    ///   - hasAskedRing: for the scripts that this node does not know.
+    ///   - hasLease: true if the `ScriptLease` was renewed for this call.
+    ///   - functions: the libraries, if they were read for this call.
+    func carryOut(_ call: ProcedureCall, hasAskedRing: Bool = false, hasLease: Bool = false, functions: FunctionSet? = nil) {
+        if call.transaction?.needsHolders == true {
+            var call = call
+            return schedule(
+                WaitJob(before: { [unowned self] in
+                    call.transaction?.holders = $0
+                    carryOut(call)
+                }))
+        }
+        if let split = call.split, !hasCrossSlotTransactions { return send(split, in: call.transaction) }
+        if call.commands.isEmpty, let transaction = call.transaction {
+            var writer: RESPWriter = RESPWriter(session.version)
+            transaction.write(at: now, to: &writer, serve: serve) { _ in }
+            return say(writer.output)
+        }
+        let functions: FunctionSet? = functions ?? currentFunctions
+        if functions == nil, call.uses(.function) { return schedule(Self.readingFunctions { $0.carryOut(call, functions: $1) }) }
+        let isBySHA: Bool = call.uses(.sha)
+        if !hasLease, isBySHA || call.uses(.text), redis.scriptLease.mustRenew(toFind: isBySHA) {
+            return schedule(Self.renewingScriptLease(toFind: isBySHA) { $0.carryOut(call, hasLease: true, functions: functions) })
+        }
+        do throws(RedisFault) {
+            let prepared = try PreparedProcedure(
+                call, session.version, scripts: redis.scripts, functions: functions, rights: session.rights)
+            if !prepared.missing.isEmpty {
+                guard hasAskedRing else {
+                    return schedule(
+                        ScriptFetchJob(prepared.missing) {
+                            $0.carryOut(call, hasAskedRing: true, hasLease: true, functions: functions)
+                        })
+                }
+                guard call.transaction != nil else { throw .noScript }
+            }
+            if redis.pause != nil, prepared.procedure.isWrite { return holdDuringPause(call) }
+            guard let slot = call.slot else { return schedule(ProbeJob(prepared)) }
+            if redis.redirects { try redis.redirect(slot, isRead: false, session) }
+            submit(prepared, to: slot)
+            paceScripts(
+                sent: prepared.procedure.scriptBytes(withReferences: true),
+                awaitsFirstRun: call.transaction == nil && prepared.repeatsUntriedScript)
+        } catch {
+            refuse(error)
+        }
+    }
+
+    private func holdDuringPause(_ call: ProcedureCall) {
+        schedule(
+            HeldCommand { conversation in
+                conversation.carryOut(call)
+                return .taken
+            })
+    }
+
+    /// - Parameter toFind: true if the command looks for a script by its SHA-1, and so cannot do without the lease.
+    static func renewingScriptLease(toFind: Bool, before goOn: @escaping (RedisConversation) -> Void) -> any RedisJob {
+        ClosureJob { conversation in
+            conversation.redis.scriptLease.renew { [weak conversation] failure in
+                guard let conversation else { return }
+                if let failure, toFind { conversation.finish(with: failure) } else { conversation.end { goOn(conversation) } }
+            }
+        }
+    }
+
+    /// Makes the rest of a pipeline wait for the replies so far, in two cases. Once a script that is called repeatedly has run,
+    /// further calls can share a series and so its text. And each procedure carries its texts,
+    /// so a few kilobytes of EVALSHA could overflow a peer link.
+    func paceScripts(sent bytes: Int, awaitsFirstRun: Bool) {
+        scriptBytesUnderWay = (answers.count > 1 ? scriptBytesUnderWay : 0) + bytes
+        guard awaitsFirstRun || scriptBytesUnderWay > Self.scriptBytesUnderWayMax, reader.pendingBytes > 0, !answers.isEmpty,
+            job == nil, nextJob == nil
+        else { return }
+        schedule(ClosureJob { $0.end {} })
+    }
+
+    func submit(_ prepared: PreparedProcedure, to slot: Slot) {
+        guard mustRunAlone(prepared, in: slot) else { return send(prepared, to: slot) }
+        runAlone { $0.send(prepared, to: slot) }
+    }
+
+    private func send(_ prepared: PreparedProcedure, to slot: Slot) {
+        let sequence = answers.append(.procedure(prepared, slot, isMuted: session.muting != .none))
+        let mayBeUndone: Bool = prepared.procedure.usesOnlyStrings && prepared.procedure.isWrite
+        submit(.procedure(prepared.procedure), [], slot, mayBeUndone ? session.consistency : levelOfLeader, sequence)
+    }
+
+    func reply(to prepared: PreparedProcedure, _ outcome: Outcome) -> Output {
+        prepared.note(outcome)
+        noteDenials(in: outcome, of: prepared.procedure)
+        var writer = RESPWriter(prepared.procedure.version)
+        prepared.call.write(outcome, at: now, to: &writer, serve: serve)
+        noteError(writer.output, place: nil)
+        return writer.output
+    }
+}

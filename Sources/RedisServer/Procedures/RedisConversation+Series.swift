@@ -1,0 +1,201 @@
+import TorcBase
+import TorcModel
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+
+/// Commands of a pipeline that go to one slot together, and their replies.
+extension RedisConversation {
+    /// Fewer are not worth that what is behind them waits.
+    static let seriesCountMin = 8
+    private static let seriesCountMax = 128
+    private static let seriesBytesMax = 256 << 10
+
+    /// Sends a command, and with it those that follow in the pipeline for the same slot, if that pays.
+    func sendSeries(from command: RESPCommand, _ info: CommandInfo, _ script: Script?, to slot: Slot) {
+        guard command.size + 4 * command.count + (script?.text.count ?? 0) <= Limits.procedureBytesMax else {
+            return refuse(RedisFault(info.isOnStrings ? .batchTooLarge : .procedureTooLarge))
+        }
+        if info.isOnStrings, sendBurst(from: command, info, to: slot) { return }
+        let series = CommandSeries(command, info, script, in: slot, of: self)
+        if info.handsOver || info.hasHiddenKeys, session.database == .zero, sendInOrder(series, info) { return }
+        if !info.isOnStrings, mayGather, mayContinue(in: slot) {
+            gather(into: series) { count, isAll in count >= Self.seriesCountMin || isAll }
+        }
+        if series.isJob { job = series }
+        series.begin(self)
+        if let script { paceScripts(sent: script.text.count, awaitsFirstRun: false) }
+    }
+
+    var mayGather: Bool { reader.pendingBytes > 0 && session.takesPlain && redis.takesPlain && seen == nil }
+
+    /// False if a look shows that the next command is of another slot, as it mostly is in database 0.
+    private func mayContinue(in slot: Slot) -> Bool {
+        guard session.database == .zero else { return true }
+        let isElsewhere: Bool = reader.showWords(behind: 0) { words, _ in
+            guard let info = CommandTable.find(words[0]), info.accepts(count: words.count) else { return true }
+            return info.evidentSlot(of: words, in: .zero).map { $0 != slot } ?? false
+        }
+        return !isElsewhere
+    }
+
+    /// Commands on strings need no series, and what follows a series has to wait for it. So they form one only as a burst: a whole
+    /// pipeline for one slot, on a connection that has nothing else under way.
+    private var mayBeBurst: Bool {
+        session.database != .zero && answers.isEmpty && session.consistency != .one && reader.pendingBytes < Self.seriesBytesMax
+            && clients.requests?.isAlone == false
+    }
+
+    /// Whether commands from the read buffer are better left to a series, in which they share one log entry. At a node that is alone they
+    /// share a draft without one.
+    func areBetterAsSeries(_ requests: UnsafeBufferPointer<RequestView>, size: Int, isOnStrings: Bool) -> Bool {
+        guard requests.count > 1, requests[1].slot == requests[0].slot else { return false }
+        let count: Int = requests.prefix { $0.slot == requests[0].slot }.count
+        if isOnStrings { return count >= Self.seriesCountMin && mayBeBurst }
+        return (count >= Self.seriesCountMin || count == requests.count && size == reader.pendingBytes)
+            && clients.requests?.isAlone == false
+    }
+
+    /// Whether the plain commands that come next are better sent as a burst.
+    var startsBurstOfWrites: Bool {
+        ahead.waiting.count >= Self.seriesCountMin && mayBeBurst && ahead.waiting.allSatisfy(\.isWrite)
+    }
+
+    /// Sends a command on strings together with the rest of its pipeline, as one procedure.
+    /// - Returns: false if they are no burst, and nothing was done.
+    func sendBurst(from command: RESPCommand, _ info: CommandInfo, to slot: Slot) -> Bool {
+        guard mayBeBurst, mayGather, info.isForSeries, command.size < Limits.largeValueBytes else { return false }
+        let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
+        gather(into: series) { count, isAll in count >= Self.seriesCountMin && isAll }
+        guard series.procedure.commands.count > 1 else { return false }
+        job = series
+        series.begin(self)
+        return true
+    }
+
+    func carryOut(script command: RESPCommand, _ info: CommandInfo, in slot: Slot?) {
+        do throws(RedisFault) {
+            guard let slot, redis.pause == nil, case .script(let kind) = info.kind,
+                let script = provenScript(of: command, kind)
+            else {
+                return carryOut(try ProcedureCall(command, info, in: session.database))
+            }
+            if redis.redirects { try redis.redirect(slot, isRead: false, session) }
+            sendSeries(from: command, info, script, to: slot)
+        } catch {
+            refuse(error)
+        }
+    }
+
+    private func provenScript(of command: RESPCommand, _ kind: ScriptCommand) -> Script? {
+        var script: Script?
+        command.withWord(1) { script = provenScript(named: $0, kind) }
+        return script
+    }
+
+    func provenScript(named word: UnsafeRawBufferPointer, _ kind: ScriptCommand) -> Script? {
+        let script: Script? =
+            kind.isFunction
+            ? currentFunctions?.proven(word)
+            : redis.scriptLease.isCurrent ? redis.scripts.proven(word, kind) : nil
+        return redis.spanningScripts.isEmpty || !maySpanSlots(script) ? script : nil
+    }
+
+    /// Takes up what follows it for the same slot, or for any slot if it is a cross-slot transaction.
+    /// - Parameter isWorthIt: is told how many commands the series would have, and whether they are all that has arrived.
+    func gather(into series: CommandSeries, if isWorthIt: (_ count: Int, _ isAll: Bool) -> Bool) {
+        var (procedure, mayWait, isOnStrings) = (series.procedure, series.mayWait, series.isOnStrings)
+        // A write would have the values that were read before it logged with its reply.
+        let takesWrites: Bool = procedure.isWrite || !isOnStrings
+        var (offset, scriptBytes, places) = (0, 0, [Int]())
+        // A leader without script references is sent a text again whenever the script changes.
+        var repeatedBytes: Int = 0
+        func take(_ command: RESPCommand, size: Int) -> Bool {
+            guard places.count + 1 < Self.seriesCountMax, offset + scriptBytes < Self.seriesBytesMax,
+                repeatedBytes < Self.scriptBytesUnderWayMax,
+                let info = CommandTable.find(command),
+                info.isForSeries, info.accepts(count: command.count), takesWrites || !info.isWrite,
+                let slot = try? info.slot(of: command, in: session.database),
+                procedure.spansSlots ? info.kind.isData && !info.mayWait : slot == series.slot && mayJoin(info, in: slot),
+                session.rights?.denial(of: command, at: info.place, in: session.database) == nil
+            else { return false }
+            var script: Script?
+            if case .script(let kind) = info.kind {
+                script = provenScript(of: command, kind)
+                guard let script, script.text.count < Self.seriesBytesMax else { return false }
+                if procedure.scripts.last ?? nil !== script {
+                    let isRepeated: Bool = procedure.scripts.contains { $0 === script }
+                    if isRepeated { repeatedBytes += script.text.count } else { scriptBytes += script.text.count }
+                }
+            }
+            if places.isEmpty {
+                places.reserveCapacity(16)
+                procedure.commands.reserveCapacity(16)
+            }
+            procedure.commands.append(command)
+            procedure.note(info, script)
+            places.append(info.place)
+            offset += size
+            (mayWait, isOnStrings) = (mayWait || info.mayWait, isOnStrings && info.isOnStrings)
+            return true
+        }
+        // In database 0 the next one is mostly of another slot.
+        while reader.peek(behind: offset, countMax: places.count < 2 && session.database == .zero ? 2 : 16, take) {}
+        guard let last = places.last, isWorthIt(places.count + 1, offset == reader.pendingBytes) else { return }
+        (series.procedure, series.mayWait, series.isOnStrings) = (procedure, mayWait, isOnStrings)
+        reader.skip(bytes: offset)
+        session.note(last)
+        for place in places { redis.counters.take(place, isRejected: false) }
+    }
+
+    func complete(_ sequence: UInt64, of series: CommandSeries, with outcome: Outcome) {
+        noteDenials(in: outcome, of: series.procedure)
+        let pieces: Output = takePieces(of: sequence)
+        var writer = RESPWriter(series.procedure.version)
+        var count = series.procedure.commands.count
+        if series.isAbandoned, series.withdraw(after: outcome, at: redis) {
+            guard connection?.hasClientLeft == false else {
+                answers.answer(sequence) { _, _ in }
+                return dropBlockedClient()
+            }
+            // The node is cut off and has ended the wait itself, which looks like a timeout.
+            writer.nullArray()
+        } else if let reply = outcome.procedureReply, !reply.bytes.isEmpty || count > 1 {
+            writer.output = pieces
+            count = write(reply, of: series, to: &writer)
+        } else {
+            let fault = RedisFault(ofProcedure: outcome)
+            if fault.isRetryable, series.commandsLeft.count == 1, !series.isMuted {
+                if job === series { job = nil }
+                return refuse(sequence, retryable: fault)
+            }
+            // These end the one command that ran long. The others have not begun.
+            if outcome == .refused(.killed) || outcome == .refused(.procedureTooSlow) { count = 1 }
+            for _ in 0..<count { writer.refuse(fault.withoutRetry) }
+            noteError(writer.output, place: nil)
+        }
+        answers.answer(sequence) { _, output in if !series.isMuted { output += writer.output } }
+        guard job === series else { return }
+        // The rest goes in a later step: its replies may be long, and the client may not be reading.
+        (job, nextJob) = (nil, series.pass(count) ? series : nil)
+        if nextJob != nil { clients.connection(at: place)?.goOnSoon() }
+    }
+
+    /// - Returns: how many commands have replies.
+    private func write(_ reply: ProcedureReply, of series: CommandSeries, to writer: inout RESPWriter) -> Int {
+        var (reply, count) = (reply, 0)
+        writer.output.bytes.reserveCapacity(min(reply.bytes.count, Limits.largeValueBytes))
+        while let bytes = reply.next(publish: { redis.publishUnheard($0) }) {
+            if bytes.first == UInt8(ascii: "-") {
+                redis.counters.fail(bytes, place: series.isJob ? nil : series.commandPlace)
+            }
+            if let fault = series.timeoutFault.take() {
+                writer.refuse(fault)
+            } else {
+                writer.output.append(slice: bytes)
+            }
+            count += 1
+        }
+        return count
+    }
+}

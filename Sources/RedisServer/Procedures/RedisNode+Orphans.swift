@@ -1,0 +1,67 @@
+import TorcConnections
+import TorcModel
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+
+/// What a script or transaction publishes leaves also where its client is gone: others may wait to hear that its lock is free.
+/// The same goes for a function that was called over JSON or HTTP.
+extension RedisNode {
+    func addOrphan(_ open: RedisConversation.Open, token: UInt64) {
+        clients.orphans[token] = { [unowned self] in completeOrphan(open, with: $0) }
+    }
+
+    private func completeOrphan(_ open: RedisConversation.Open, with outcome: Outcome) {
+        var unheard = RESPWriter(.two)
+        let now = Timestamp(milliseconds: 0)
+        switch open {
+        case .procedure(let prepared, _, _):
+            prepared.note(outcome)
+            prepared.call.write(outcome, at: now, to: &unheard, serve: publishOnly)
+        case .series(let series):
+            var reply = outcome.procedureReply
+            while reply?.next(publish: publishUnheard) != nil {}
+            _ = giveBack(outcome, of: series)
+        case .command:
+            var reply: ProcedureReply? = outcome.procedureReply
+            _ = reply?.next(publish: publishUnheard)
+        default: break
+        }
+    }
+
+    /// Puts back where it was what a blocking command has popped for a client that is gone.
+    /// - Returns: whether there was anything.
+    func giveBack(_ outcome: Outcome, of series: CommandSeries) -> Bool {
+        var reply = outcome.procedureReply
+        guard series.mayWait else { return false }
+        let pushes = series.procedure.commands.compactMap { reply?.next { _ in }.flatMap($0.undoing) }
+        guard !pushes.isEmpty else { return false }
+        // A command that blocks on several slots is alone in its series, and has popped from one of them.
+        let database: Database = series.procedure.database
+        clients.requests?.giveBack(
+            Procedure(pushes.reversed(), in: database, .two, isWrite: true), in: database.slot(of: pushes[0][1]))
+        return true
+    }
+
+    func publishUnheard(_ command: RESPCommand) {
+        var unheard = RESPWriter(.two)
+        publishOnly(command, &unheard)
+    }
+
+    private func publishOnly(_ command: RESPCommand, _ writer: inout RESPWriter) {
+        if case .node(.publish(let kind))? = CommandTable.find(command.slice(0))?.kind { try? publish(kind, command, &writer) }
+    }
+}
+
+extension RedisConversation {
+    func leaveOrphans() {
+        for sequence in (answers.tail - UInt64(answers.count))..<answers.tail {
+            guard let open = answers.waiting(sequence) else { continue }
+            switch open {
+            case .procedure, .series, .command(_, _, publishes: true):
+                redis.addOrphan(open, token: ClientToken(place: place, sequence: sequence).rawValue)
+            default: break
+            }
+        }
+    }
+}

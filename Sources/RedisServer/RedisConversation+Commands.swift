@@ -1,0 +1,143 @@
+import TorcConnections
+import TorcBase
+import TorcModel
+import TorcProtocol
+import TorcRedis
+
+/// Commands that are not plain: what a session makes of them, and what that asks of slots, of the node or of a job.
+extension RedisConversation {
+    func take(_ command: RESPCommand) -> ConversationStep {
+        if session.queuedCommands > 0, asksRing(before: command) { return .taken }
+        if let pause = redis.pause, pause.holds(command, of: session) {
+            schedule(HeldCommand { $0.take(command) })
+            return .taken
+        }
+        if session.mustAwaitRing(command) {
+            awaitRing { [unowned self] in _ = take(command) }
+            return .taken
+        }
+        if session.isShedding { endSheddingOnNewInput() }
+        defer { if session.readsCopies != (seen != nil) { followSession() } }
+        let since = willTake(command)
+        defer { didTake(command, since: since) }
+        session.isOfCluster = redis.redirects
+        if let database = session.queueDatabase { session.memoryRefusal = clients.ring?.memoryRefusal(in: database) }
+        var writer = RESPWriter(session.version)
+        let step = session.take(command, at: clients.ring?.time ?? now, &writer)
+        if step.isWork { hasSentWork = true }
+        if let tracker { track(step, of: command, for: tracker) }
+        ahead.database = session.database
+        redis.counters.take(session.lastCommand, isRejected: session.hasRejected)
+        if let reason = redis.cutOffReason, let refusal = refusalWhileCutOff(of: step, reason) {
+            refuse(refusal)
+            return .taken
+        }
+        switch step {
+        case .answered: say(reply: writer.output, command: session.hasRejected ? nil : session.lastCommand)
+        case .closing:
+            endTracking()
+            say(writer.output)
+            return .ends
+        case .reset:
+            if let connection = clients.connection(at: place) { clients.access.logOut(connection) }
+            say(writer.output)
+        case .denied(let denial, let context):
+            clients.access.note(denial, in: context, at: place)
+            say(reply: writer.output, command: nil)
+        case .logIn(let call): logIn(call)
+        case .data(let info, let slot): send(command, info, to: slot)
+        case .crossSlot(let info, let slot): send(command, info, acrossSlotsFrom: slot)
+        case .split(let split): sendAtomicallyIfWrite(split)
+        case .node(.publish(let kind)) where !mayPublish: awaitPublishing { [unowned self] in _ = take(.publish(kind), command) }
+        case .procedure(let call) where call.transaction?.publishes == true && !maySend(publishing: call):
+            awaitPublishing { [unowned self] in carryOut(call) }
+        case .procedure(let call): carryOut(call)
+        case .script(let info, let slot): carryOut(script: command, info, in: slot)
+        case .relocation(let relocation): schedule(RelocationJob(relocation))
+        case .watch(let keys): schedule(WatchJob(keys, in: session.database))
+        case .wait(let replicas, let patience): schedule(WaitJob(replicas, patience))
+        // Clients probe with CLUSTER once, and the reply depends on the ring's layout.
+        case .node(.cluster) where !clients.access.isKnown: awaitRing { [unowned self] in _ = take(.cluster, command) }
+        // The key counts include the writes before it in a pipeline.
+        case .node(.info) where writesEnd > answers.oldest:
+            schedule(ClosureJob { conversation in conversation.end { _ = conversation.take(.info, command) } })
+        case .node(let kind): return take(kind, command)
+        }
+        return .taken
+    }
+
+    private func take(_ kind: NodeCommand, _ command: RESPCommand) -> ConversationStep {
+        var ends = false
+        showsData = true
+        var writer = RESPWriter(session.version)
+        do throws(RedisFault) {
+            switch try redis.take(kind, command, of: self, &writer) {
+            case .answered:
+                // A client that publishes to itself gets the reply first.
+                if case .publish = kind {} else { catchUp() }
+                say(writer.output)
+            case .closing:
+                say(writer.output)
+                ends = true
+            case .job(let job): schedule(job)
+            case .ring(let query):
+                ask(query)
+                ends = query.isClosing
+            }
+        } catch {
+            refuse(error)
+        }
+        return ends ? .ends : .taken
+    }
+
+    /// A command of the node in a transaction; those that take questions to slots are not queued.
+    func serve(_ command: RESPCommand, _ writer: inout RESPWriter) {
+        guard case .node(let kind)? = CommandTable.find(command)?.kind else { return }
+        do throws(RedisFault) {
+            if kind == .waitForSync { return try redis.writeSyncState(command, of: self, &writer) }
+            switch try redis.take(kind, command, of: self, &writer) {
+            case .answered, .closing: break
+            case .job(let job):
+                guard let run = (job as? ClosureJob)?.inTransaction else {
+                    throw RedisFault("ERR Command not allowed inside a transaction")
+                }
+                run(&writer)
+            case .ring(let query): serve(query, &writer)
+            }
+        } catch {
+            writer.refuse(error)
+        }
+    }
+
+    /// The latest command, for what its words say.
+    func refuse(_ fault: RedisFault) {
+        guard !fault.isRetryable else { return refuse(retryable: fault, command: session.lastCommand) }
+        redis.counters.fail(Array("-".utf8) + fault.bytes, place: session.lastCommand)
+        say { $0.refuse(fault) }
+    }
+
+    /// Answers the latest command with a reply that may be an error.
+    private func say(reply: Output, command: Int?) {
+        if let fault = RedisFault(retryableReply: reply.bytes) { return refuse(retryable: fault, command: command) }
+        noteError(reply, place: command)
+        say(reply)
+    }
+
+    func noteError(_ output: Output, place: Int?) {
+        var isFirst: Bool = true
+        output.forEachPiece { piece in
+            guard isFirst, !piece.isEmpty else { return }
+            isFirst = false
+            if piece[0] == UInt8(ascii: "-") { redis.counters.fail(piece, place: place) }
+        }
+    }
+
+    func submit(
+        _ operation: Operation, _ key: [UInt8], _ slot: Slot, _ level: Consistency, _ sequence: UInt64
+    ) {
+        if operation.isWrite { writesEnd = answers.tail }
+        clients.submit(
+            operation, key: key, slot: slot, consistency: level,
+            token: ClientToken(place: place, sequence: sequence).rawValue)
+    }
+}

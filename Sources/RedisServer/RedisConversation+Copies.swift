@@ -1,0 +1,70 @@
+import TorcConnections
+import TorcModel
+import TorcRedis
+
+/// READONLY and CLIENT CONSISTENCY one: reads from copies, which never go back behind what was seen on the connection.
+///
+/// A copy of this node never goes back by itself, so what it shows need not be noted. What other nodes show is, and from then on
+/// a copy here has to have come as far.
+extension RedisConversation {
+    /// As many slots are noted; beyond them who leads the slot is asked.
+    private static let slotsMax = 4_096
+
+    /// It begins to read from copies, or ends it.
+    func followSession() {
+        guard session.readsCopies else { return seen = nil }
+        var seen = SeenVersions(countMax: Self.slotsMax)
+        if hasRead || lastWrite != nil || !answers.isEmpty { seen.seeUnknown() }
+        self.seen = seen
+        hasReadHere = false
+    }
+
+    /// Whether this node has copies that show all of it, whatever the client has seen.
+    func hasAtHand(_ items: ArraySlice<LookAhead.Item>) -> Bool {
+        guard items.allSatisfy({ $0.isWrite || isAtHand($0.slot) }) else { return false }
+        hasReadHere = true
+        return true
+    }
+
+    private func isAtHand(_ slot: Slot) -> Bool {
+        seen?.floor(of: slot) == .zero && clients.ring?.isComplete(slot) == true
+    }
+
+    /// The version that a copy must have reached to answer the next read of `slot`.
+    /// - Returns: nil if this node's copy will do.
+    func floor(of slot: Slot) -> Version? {
+        guard !isAtHand(slot) else {
+            hasReadHere = true
+            return nil
+        }
+        if hasReadHere, seen?.floor(of: slot) == .zero { seen?.seeUnknown(in: slot) }
+        return seen?.floor(of: slot)
+    }
+
+    /// Whether a copy may answer `procedure`. Reads at `one` keep no order, so a pipeline's read that follows a write goes to the
+    /// leader.
+    func mayReadCopy(_ procedure: Procedure) -> Bool {
+        seen != nil && !procedure.isWrite && procedure.scripts.isEmpty && writesEnd <= answers.oldest
+    }
+
+    /// Notes what the answer to a GET shows.
+    /// - Returns: the outcome of the GET itself.
+    func noteSeen(_ outcome: Outcome, _ slot: Slot) -> Outcome {
+        guard case .answer(.entriesAt(let entries, _)) = outcome else { return outcome }
+        return seen?.take(outcome, in: slot) ?? entries.first?.map { .found($0) } ?? .notFound
+    }
+
+    /// Notes what the replies of a procedure that only reads show.
+    func noteRead(_ outcome: Outcome, in slot: Slot, servedBy server: NodeID) {
+        hasRead = true
+        let summary: ReadSummary? = outcome.procedureReply?.summary
+        if let summary { redis.counters.lookUp(Int(summary.lookups), missing: Int(summary.misses)) }
+        guard let floor = seen?.floor(of: slot), !outcome.isTransientFailure else { return }
+        guard let summary else { return seen?.seeUnknown(in: slot) ?? () }
+        if server == clients.node, floor == .zero {
+            hasReadHere = true
+        } else {
+            seen?.see(summary.version, in: slot, askedAt: floor)
+        }
+    }
+}

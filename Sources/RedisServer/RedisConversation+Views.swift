@@ -1,0 +1,140 @@
+import TorcConnections
+import TorcBase
+import TorcModel
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+
+/// Hands commands to the coordinator straight from the read buffer, up to 16 at a time. This is the route of most commands on keys and of
+/// scripts that have run before. The others go through the session: those that wait, name several slots or are refused.
+extension RedisConversation {
+    /// What the conversation has to know of a command that it hands over.
+    private struct Found {
+        let place: Int
+        let isOnStrings: Bool
+    }
+
+    private static let scriptBytesMax: Int = 256 << 10
+
+    /// - Returns: whether any command was taken up.
+    func takeCommands(openMax: Int) -> Bool {
+        guard session.takesPlain, redis.takesPlain, seen == nil else { return false }
+        return withUnsafeTemporaryAllocation(of: RequestView.self, capacity: LookAhead.countMax) { requests in
+            withUnsafeTemporaryAllocation(of: Found.self, capacity: LookAhead.countMax) { found in
+                var (count, size): (Int, Int) = (0, 0)
+                func add(_ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer) -> Bool {
+                    guard let info = CommandTable.find(arguments[0]), let request = request(info, arguments, resp) else {
+                        return false
+                    }
+                    if info.handsOver, session.database == .zero, !isInOrder(request, behind: requests[..<count]) { return false }
+                    requests.initializeElement(at: count, to: request)
+                    found.initializeElement(at: count, to: Found(place: info.place, isOnStrings: info.isOnStrings))
+                    (count, size) = (count + 1, size + resp.count)
+                    return count < requests.count
+                }
+                if answers.isEmpty { scriptBytesUnderWay = 0 }
+                while reader.showWords(behind: size, add) {}
+                let taken: UnsafeBufferPointer<RequestView> = UnsafeBufferPointer(rebasing: requests[..<count])
+                guard count > 0, !areBetterAsSeries(taken, size: size, isOnStrings: found[0].isOnStrings),
+                    redis.obstacle() == nil
+                else { return false }
+                return hand(taken, UnsafeBufferPointer(found), openMax: openMax)
+            }
+        }
+    }
+
+    private func request(
+        _ info: CommandInfo, _ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer
+    ) -> RequestView? {
+        guard info.isForSeries, !info.mayWait(with: arguments), info.accepts(count: arguments.count),
+            !info.isBareGetOrSet(argumentCount: arguments.count), let slot = info.evidentSlot(of: arguments, in: session.database)
+        else { return nil }
+        var flags: CommandView.Flags = session.version == .three ? .resp3 : []
+        var script: Script?
+        if case .script(let kind) = info.kind {
+            // A script's commands are checked where it runs, by rules that travel only with a procedure.
+            guard session.rights == nil, let proven = provenScript(named: arguments[1], kind),
+                proven.text.count <= Self.scriptBytesMax, scriptBytesUnderWay <= Self.scriptBytesUnderWayMax
+            else { return nil }
+            scriptBytesUnderWay += proven.text.count
+            script = proven
+            if !kind.isReadOnly, !proven.isReadOnly { flags.insert(.writes) }
+        } else if let rights = session.rights {
+            guard
+                rights.denial(of: RESPCommand(count: arguments.count) { arguments[$0] }, at: info.place, in: session.database)
+                    == nil
+            else {
+                return nil
+            }
+        }
+        if info.isWrite { flags.insert(info.addsData ? [.writes, .addsData] : .writes) }
+        // The key serves only to prefetch, which needs the name of the entry.
+        let key: UnsafeRawBufferPointer =
+            session.database == .zero && script == nil && arguments[1].count <= Limits.formerKeyBytesMax
+            ? arguments[1] : UnsafeRawBufferPointer(start: nil, count: 0)
+        return RequestView(
+            .command(CommandView(resp, script: script, in: session.database, flags)), slot: slot, key: key,
+            consistency: info.isOnStrings ? session.consistency : levelOfLeader)
+    }
+
+    private func hand(_ requests: UnsafeBufferPointer<RequestView>, _ found: UnsafeBufferPointer<Found>, openMax: Int) -> Bool {
+        if requests.count > 1, session.database == .zero { clients.prefetch(requests) }
+        let (redis, since): (RedisNode, UInt64) = (redis, clients.loop.now)
+        var (index, size, watch): (Int, Int, SlowCommandWatch) = (0, 0, SlowCommandWatch(since: since))
+        var firstOpen: Int?
+        _ = clients.take(requests, token: ClientToken(place: place, sequence: answers.tail).rawValue) { request, reception in
+            guard case .command(let command) = request.kind else { return false }
+            let commandPlace: Int = found[index].place
+            redis.counters.take(commandPlace, isRejected: false)
+            if case .answered(.reply(let reply)) = reception {
+                watch.note(command, of: request.slot, at: reply.version, by: self)
+                note(reply, in: request.slot, commandPlace: commandPlace)
+                answers.appendTaken { $0.append(reply.resp) }
+            } else {
+                firstOpen = firstOpen ?? size
+                _ = answers.append(.command(request.slot, place: UInt16(commandPlace), publishes: command.script != nil))
+                if command.isWrite { writesEnd = answers.tail }
+            }
+            (index, size) = (index + 1, size + command.resp.count)
+            return answers.count < openMax && answers.bytes < clients.limits.outputBytesToPause
+        }
+        guard index > 0, case .command(let first) = requests[0].kind else { return false }
+        watch.end(by: self)
+        if let firstOpen {
+            time(
+                UnsafeRawBufferPointer(start: first.resp.baseAddress?.advanced(by: firstOpen), count: size - firstOpen),
+                since: since)
+        }
+        reader.skip(bytes: size)
+        session.note(found[index - 1].place)
+        (showsData, hasRead) = (true, true)
+        return true
+    }
+
+    func note(_ reply: ReplyView, in slot: Slot, commandPlace: Int) {
+        if let lookups = reply.lookups {
+            redis.counters.lookUp(Int(lookups.all), missing: Int(lookups.misses))
+            seen?.seeUnknown(in: slot)
+        } else {
+            lastWrite = (slot, reply.version)
+            seen?.see(reply.version, in: slot)
+        }
+        if reply.resp.first == UInt8(ascii: "-") { redis.counters.fail(reply.resp, place: commandPlace) }
+    }
+
+    /// Writes the reply of a command that went on as a procedure, or that has more to say than a short reply.
+    func complete(_ sequence: UInt64, commandAt commandPlace: Int, in slot: Slot, with outcome: Outcome, servedBy server: NodeID)
+    {
+        if case .answer = outcome { noteRead(outcome, in: slot, servedBy: server) } else { note(outcome, slot) }
+        var writer: RESPWriter = RESPWriter(.two, output: takePieces(of: sequence))
+        var reply: ProcedureReply? = outcome.procedureReply
+        if let bytes = reply?.next(publish: redis.publishUnheard) {
+            writer.output.append(slice: bytes)
+        } else {
+            writer = RESPWriter(.two)
+            writer.refuse(RedisFault(ofProcedure: outcome))
+        }
+        noteError(writer.output, place: commandPlace)
+        answers.answer(sequence) { _, output in output += writer.output }
+    }
+}

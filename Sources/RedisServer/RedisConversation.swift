@@ -1,0 +1,413 @@
+import TorcCluster
+import TorcConnections
+import TorcBase
+import TorcModel
+import TorcProcedures
+import TorcProtocol
+import TorcRedis
+
+/// A client that speaks the Redis protocol.
+///
+/// Commands on keys are taken up one behind the other without waiting for answers; the coordinator keeps the order of
+/// those of one slot, and `RedisConversation+CrossSlot` that of the others where it matters.
+/// What looks at many slots, or at what was answered before, is a job: it begins when all before it
+/// is answered, and nothing behind it is taken up until it is done.
+final class RedisConversation: Conversation {
+    enum Open {
+        // What most are is small, so that a queue of them is.
+        /// A bare GET or SET that was taken from the read buffer.
+        case plainGet(RESPVersion)
+        case plainSet(Slot, RESPVersion)
+        /// Another command from there, with its place in the command table.
+        case command(Slot, place: UInt16, publishes: Bool)
+        /// A bare GET that came through the session, and may be answered by any copy.
+        case get(Slot, RESPVersion)
+        /// A bare GET or SET whose reply is not written: CLIENT REPLY.
+        case muted(Slot)
+        case part(OpenSplit, Int32)
+        indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
+        case series(CommandSeries)
+        /// A question of the job.
+        indirect case question(any RedisJob, Int)
+    }
+
+    /// Kept by the connection, which keeps this: what is asked of it with every command is not to be counted.
+    unowned(unsafe) let clients: Clients
+    let redis: RedisNode
+    let place: Int
+    var session: RedisSession
+    let reader = RESPReader()
+    var ahead = LookAhead()
+    var answers: AnswerQueue<Open>
+    /// What has come of long replies, by their sequences, and its size.
+    private var pieces: [UInt64: Output] = [:]
+    private var pieceBytes = 0
+    /// Bytes of script texts sent since the connection last had nothing under way.
+    var scriptBytesUnderWay: Int = 0
+    /// How often input has arrived, and the libraries that were read when it had arrived that often.
+    private(set) var inputCount: UInt64 = 0
+    var snapshotRequest: SnapshotRequest = SnapshotRequest()
+    var readFunctions: (set: FunctionSet, inputCount: UInt64)?
+    var transactionRows: TransactionRows = TransactionRows()
+    var job: (any RedisJob)?
+    /// It waits until all before it is answered.
+    var nextJob: (any RedisJob)?
+    /// The latest write that took effect.
+    var lastWrite: (slot: Slot, version: Version)? {
+        didSet {
+            if earlyWrites.databases.areAny { noteEarlyWrite() }
+            tracker?.noteOwnWrite(lastWrite)
+        }
+    }
+    let earlyWrites: EarlyWrites
+    var ownEarlyWrites: EarlyWrites.Record?
+    /// The sequence after that of the latest write that was sent.
+    var writesEnd: UInt64 = 0
+    /// No open write before this sequence is for another slot than this.
+    var checkedWrites: (end: UInt64, slot: Slot)?
+    /// What a client that reads from copies has seen; nil: it asks who leads the key.
+    var seen: SeenVersions?
+    /// Whether it was shown a copy of this node, of which no version was noted: such a copy never goes back.
+    var hasReadHere = false
+    /// Whether it was shown anything under a key.
+    var hasRead = false
+    let begin: Timestamp
+    /// Nil: it has not listened to anything.
+    var subscriber: Subscriber?
+    /// Nil unless CLIENT TRACKING is on.
+    var tracker: Tracker?
+    let timed = TimedCommands()
+    /// Of the client, for the slow log and MONITOR. Looking it up takes a system call.
+    lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
+    var heldRefusal: HeldRefusal?
+    var heldOutcomes: [UInt64: HeldOutcome] = [:]
+    /// Changes of its subscriptions that other nodes have not confirmed yet.
+    var unconfirmedSubscriptions: Int = 0
+    /// The connection's `lastRead` when its input was last shed.
+    var shedRead: UInt64 = 0
+    /// Input that is read before this time of the loop is shed too.
+    var shedUntil: UInt64 = 0
+    /// True once a command that `isWork` has been taken up. Plain commands set `hasRead` instead.
+    var hasSentWork: Bool = false
+    /// The loop time before which `IdleClients` does not count it as idle; 0 until the first check.
+    var busyUntil: UInt64 = 0
+
+    init(_ redis: RedisNode, place: Int, firstSequence: UInt64) {
+        self.redis = redis
+        clients = redis.clients
+        self.place = place
+        earlyWrites = redis.earlyWrites
+        answers = AnswerQueue(first: firstSequence)
+        session = RedisSession(id: redis.nextClientID())
+        session.obstacle = { [unowned redis] in redis.obstacle() }
+        begin = clients.ring?.time ?? Timestamp(milliseconds: clients.loop.walltime)
+        followLayout()
+    }
+
+    func followLayout() {
+        session.layout = clients.layout
+        ahead.removeAll()
+        ahead.database = session.database
+    }
+
+    var speaks: ProtocolKind { .resp }
+    var openRequests: Int { answers.count }
+    var answerBytes: Int { answers.bytes &+ pieceBytes }
+    var hasOutput: Bool { answers.hasOutput }
+    var output: Output { answers.output }
+    /// Not what a session answers by itself, as PING.
+    var showsData = false
+    var isBlocked: Bool { job.map { !$0.isOver } ?? (nextJob != nil && !answers.isEmpty) }
+    var isChangingUsers: Bool { job is UsersJob }
+    var nextSequence: UInt64 { answers.tail }
+    var pendingBytes: Int { reader.pendingBytes }
+    /// The ring's time of day, by which keys expire, in the turn in which the node was asked for something last.
+    var now: Timestamp { clients.time ?? Timestamp(milliseconds: clients.loop.walltime) }
+    var freeInputBytes: Int { reader.freeBytes }
+
+    func append(_ bytes: UnsafeRawBufferPointer) {
+        inputCount &+= 1
+        reader.append(bytes)
+        ahead.removeAll()
+    }
+
+    func clearOutput() {
+        answers.clearOutput()
+        showsData = false
+    }
+
+    /// What it holds of a command is of no use.
+    func endInput() {}
+
+    func dropInput(_ reason: String) {
+        reader.removeAll()
+        ahead.removeAll()
+        say { $0.error("ERR \(reason)") }
+    }
+
+    func hurry() { job?.hurry() }
+
+    func close() {
+        leaveOrphans()
+        publishHeldOutcomes()
+        endListening()
+        endTracking()
+        timed.items = Deque()
+        heldRefusal.take()?.timer.close()
+        job?.cancel()
+        job = nil
+        nextJob = nil
+    }
+
+    // MARK: Commands
+
+    func takeNext(openMax: Int) -> ConversationStep {
+        guard job == nil else { return takeHeld() }
+        if let next = nextJob {
+            guard answers.isEmpty else { return .blocked }
+            nextJob = nil
+            begin(next)
+            return .taken
+        }
+        if unconfirmedSubscriptions > 0, !isSubscriptionNext {
+            schedule(ClosureJob { $0.end {} })
+            return .blocked
+        }
+        if takePlain(openMax: openMax) || takePublications(from: reader) || takeCommands(openMax: openMax) || queueCommands() {
+            return reader.pendingBytes == 0 ? .takenAll : .taken
+        }
+        do throws(RESPFault) {
+            guard let command = try reader.next() else { return .needsBytes }
+            let step = take(command)
+            return step == .taken && reader.pendingBytes == 0 && nextJob == nil && (job == nil || job?.series != nil)
+                ? .takenAll : step
+        } catch {
+            if error.consequence == .closesAtOnce { return .isHTTP }
+            if error.consequence == .none { session.refuseCommand() }
+            say { $0.error(Array("ERR ".utf8) + error.message) }
+            return error.consequence == .closes ? .ends : .taken
+        }
+    }
+
+    func lookAhead(_ see: (RequestView) -> Void) {
+        guard job == nil, nextJob == nil, session.takesPlain, redis.takesPlain else { return }
+        ahead.showOnly(inRESP: reader, gets: session.levelOfPlain(isWrite: false), see)
+    }
+
+    /// What `take` would come to, with fewer steps: hands the plain commands that have come to the coordinator.
+    /// - Returns: whether any was taken up.
+    private func takePlain(openMax: Int) -> Bool {
+        guard session.takesPlain, redis.takesPlain, ahead.look(intoRESP: reader), seen == nil || hasAtHand(ahead.waiting)
+        else { return false }
+        if session.database != .zero, startsBurstOfWrites { return false }
+        var counts = PlainCounts()
+        // Of those whose answers are to be confirmed, the latest.
+        var found: UInt64?
+        // Answered before any that waits.
+        var (direct, isFree) = (0, answers.isEmpty)
+        let outputMax = clients.limits.outputBytesToPause
+        var writer = RESPWriter(session.version, output: answers.lendOutput())
+        counts.all = ahead.hand(
+            to: clients, fromRESP: reader, gets: session.levelOfPlain(isWrite: false),
+            writes: session.levelOfPlain(isWrite: true),
+            token: ClientToken(place: place, sequence: answers.tail).rawValue
+        ) { request, reception in
+            if isFree {
+                if case .answered(let answer) = reception {
+                    write(answer, to: request, &writer, &counts)
+                    direct += 1
+                    return writer.output.count < outputMax
+                }
+                answers.pass(direct)
+                isFree = false
+            }
+            switch reception {
+            case .answered(let answer):
+                answers.appendAnswer { Self.append(to: &$0, session.version) { write(answer, to: request, &$0, &counts) } }
+            case .unconfirmed(let answer):
+                found = answers.append(open(request), behind: found) {
+                    Self.append(to: &$0, session.version) { write(answer, to: request, &$0, &counts) }
+                }
+            case .underWay:
+                counts.note(request.kind)
+                _ = answers.append(open(request))
+                return answers.count < openMax
+            }
+            return true
+        }
+        if isFree { answers.pass(direct) }
+        answers.takeBack(writer.output)
+        pass(counts)
+        return counts.all > 0
+    }
+
+    private func open(_ request: RequestView) -> Open {
+        request.isWrite ? .plainSet(request.slot, session.version) : .plainGet(session.version)
+    }
+
+    @inline(__always)
+    private func write(_ answer: AnswerView, to request: RequestView, _ writer: inout RESPWriter, _ counts: inout PlainCounts) {
+        switch answer {
+        case .value(let entry?): writer.value(of: entry)
+        case .value(nil):
+            writer.null()
+            counts.misses += 1
+        case .written(let version, _):
+            writer.ok()
+            counts.sets += 1
+            lastWrite = (request.slot, version)
+            seen?.see(version, in: request.slot)
+        case .reply(let reply): writer.output.append(reply.resp)
+        }
+    }
+
+    /// Plain commands, which were taken ahead, are taken up.
+    private func pass(_ counts: PlainCounts) {
+        guard counts.all > 0, let last = ahead.lastTaken else { return }
+        showsData = true
+        hasRead = true
+        if counts.sets > 0 { writesEnd = answers.tail }
+        reader.skip(last.command)
+        session.notePlain(last.command)
+        redis.counters.add(counts)
+    }
+
+    /// A reply that is known at once, behind all before it.
+    func say(_ write: (inout RESPWriter) -> Void) {
+        guard session.muting == .none else {
+            // What it does besides is done.
+            var unheard = RESPWriter(session.version)
+            return write(&unheard)
+        }
+        let version = session.version
+        answers.appendAnswer { Self.append(to: &$0, version, write) }
+    }
+
+    /// Writes behind what `output` has, without a copy of it.
+    private static func append(to output: inout Output, _ version: RESPVersion, _ write: (inout RESPWriter) -> Void) {
+        var writer = RESPWriter(version, output: output)
+        output = Output()
+        write(&writer)
+        output = writer.output
+    }
+
+    func say(_ output: Output) {
+        guard session.muting == .none else { return }
+        answers.appendAnswer { $0 += output }
+    }
+
+    // MARK: Answers
+
+    func complete(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
+        finish(sequence, with: outcome, servedBy: server)
+        releaseHeldOutcomes()
+    }
+
+    func finish(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
+        guard let open = answers.waiting(sequence) else { return }
+        showsData = true
+        if outcome.isTransientFailure, fail(open, sequence, with: outcome) { return }
+        switch open {
+        case .get(let slot, let version):
+            let outcome: Outcome = noteSeen(outcome, slot)
+            noteLookUp(outcome)
+            answer(sequence, version) { $0.replyToGet(outcome) }
+        case .plainGet(let version):
+            notePlain(outcome)
+            answer(sequence, version) { $0.replyToGet(outcome) }
+        case .plainSet(let slot, let version):
+            note(outcome, slot)
+            notePlain(outcome)
+            answer(sequence, version) { $0.replyToSet(outcome) }
+        case .command(let slot, let place, _):
+            complete(sequence, commandAt: Int(place), in: slot, with: outcome, servedBy: server)
+        case .muted(let slot):
+            note(outcome, slot)
+            answers.answer(sequence) { _, _ in }
+        case .part(let split, let part): complete(sequence, part: Int(part), of: split, with: outcome, servedBy: server)
+        case .procedure(let prepared, let slot, let isMuted):
+            if hold(outcome, of: prepared.call, sequence, servedBy: server) { return }
+            note(outcome, of: prepared.procedure, slot, servedBy: server)
+            let reply = reply(to: prepared, outcome)
+            answers.answer(sequence) { _, output in if !isMuted { output += reply } }
+        case .series(let series):
+            note(outcome, of: series.procedure, series.slot, servedBy: server)
+            complete(sequence, of: series, with: outcome)
+        case .question(let job, let tag):
+            answers.answer(sequence) { _, _ in }
+            job.take(outcome, of: tag)
+        }
+    }
+
+    func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
+        defer { releaseHeldOutcomes() }
+        if case .reply(let reply) = answer, case .command(let slot, let place, _)? = answers.waiting(sequence) {
+            showsData = true
+            note(reply, in: slot, commandPlace: Int(place))
+            return answers.answer(sequence) { _, output in output.append(reply.resp) }
+        }
+        let isAnswered = answers.answerIfPlain(sequence) { open, output in
+            switch (open, answer) {
+            case (.plainGet(let version), .value(let entry)):
+                if entry == nil { redis.counters.misses &+= 1 }
+                Self.append(to: &output, version) { if let entry { $0.value(of: entry) } else { $0.null() } }
+            case (.plainSet(let slot, let version), .written(let written, _)):
+                lastWrite = (slot, written)
+                seen?.see(written, in: slot)
+                Self.append(to: &output, version) { $0.ok() }
+            default: return false
+            }
+            return true
+        }
+        if isAnswered { showsData = true } else { complete(sequence, with: Outcome(answer), servedBy: server) }
+    }
+
+    func take(_ piece: ArraySlice<UInt8>, ofReplyTo sequence: UInt64) -> PieceReception {
+        guard answers.waiting(sequence) != nil else { return .unwanted }
+        pieces[sequence, default: Output()].append(shared: Array(piece))
+        pieceBytes += piece.count
+        return .taken
+    }
+
+    func noteTransaction(writes: [KeyChange.Write], reported: KeyChange.Write) {
+        tracker?.noteTransaction(writes: writes, reported: reported)
+    }
+
+    func takePieces(of sequence: UInt64) -> Output {
+        guard !pieces.isEmpty, let output = pieces.removeValue(forKey: sequence) else { return Output() }
+        pieceBytes -= output.count
+        return output
+    }
+
+    func confirm(_ sequence: UInt64) -> Int {
+        showsData = true
+        defer { releaseHeldOutcomes() }
+        return answers.confirm(sequence)
+    }
+
+    /// Nothing of the Redis protocol asks for it.
+    func completeStatus(_ sequence: UInt64, _ text: [UInt8]) {}
+
+    func refuse(_ sequence: UInt64, _ reason: String) {
+        complete(sequence, with: .unavailable(reason), servedBy: clients.node)
+    }
+
+    private func answer(_ sequence: UInt64, _ version: RESPVersion, _ write: (inout RESPWriter) -> Void) {
+        answers.answer(sequence) { _, output in Self.append(to: &output, version, write) }
+    }
+
+    private func note(_ outcome: Outcome, of procedure: Procedure, _ slot: Slot, servedBy server: NodeID) {
+        hasRead = true
+        if procedure.isWrite { note(outcome, slot) } else { noteRead(outcome, in: slot, servedBy: server) }
+    }
+
+    func note(_ outcome: Outcome, _ slot: Slot) {
+        switch outcome {
+        case .written(let version, _, _):
+            lastWrite = (slot, version)
+            seen?.see(version, in: slot)
+        case .aborted: _ = seen?.take(outcome, in: slot)
+        default: break
+        }
+    }
+}

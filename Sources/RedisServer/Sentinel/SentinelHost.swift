@@ -1,0 +1,21 @@
+import TorcBase
+import TorcConnections
+import TorcCluster
+import TorcModel
+import TorcUV
+
+/// What Sentinel needs from its node, beyond the view of the ring.
+package protocol SentinelHost: RingView {
+    var loop: Loop { get }
+    var log: Logger { get }
+    var now: Instant { get }
+    var book: AddressBook { get }
+    var clientAddresses: ClientAddresses { get }
+    var isCutOff: Bool { get }
+    /// Why the node cannot name any master, or nil if it can.
+    var sentinelOutage: String? { get }
+    func isReachable(_ member: Member) -> Bool
+    /// The member that should lead the slot according to placement.
+    func targetLeader(of slot: Slot) -> Member?
+    func pinnedNodes(of slot: Slot) -> [NodeID]
+}

@@ -1,0 +1,82 @@
+import TorcConnections
+import TorcBase
+import TorcModel
+import TorcProtocol
+import TorcRedis
+
+/// CLIENT TRACKING, and the messages that it brings.
+extension RedisConversation {
+    private var tracking: Tracking { redis.tracking }
+    var connection: ClientConnection? { clients.connection(at: place).flatMap { $0.conversation === self ? $0 : nil } }
+
+    func takeTracking(_ command: RESPCommand) throws(RedisFault) {
+        var target: RedisConversation?
+        let mode: TrackingMode? = try TrackingMode.parse(command, after: session.tracking) { id in
+            target = redis.conversations.first { $0.session.id == id }
+            return target != nil
+        }
+        guard let mode else { return endTracking() }
+        if let reason = redis.obstacleToLevel(.five) { throw .needsNewerRelease("CLIENT TRACKING", reason) }
+        session.tracking = mode
+        let tracker: Tracker = tracker ?? tracking.addTracker(for: self)
+        self.tracker = tracker
+        (tracker.target, tracker.isRedirectBroken) = (target, false)
+        tracking.setPrefixes(mode.prefixes, of: tracker)
+        if !tracker.isConfirmed { awaitOtherNodes { tracker.isConfirmed = true } }
+    }
+
+    func endTracking() {
+        session.tracking = nil
+        guard let tracker = tracker.take() else { return }
+        tracking.remove(tracker)
+    }
+
+    /// Tracks the keys of a command that is about to be sent.
+    @inline(never)
+    func track(_ step: RedisSession.Step, of command: RESPCommand, for tracker: Tracker) {
+        guard session.tracking != nil else { return endTracking() }
+        tracker.noticeEndOfJob()
+        let keys: [[UInt8]] = session.keysToTrack(for: step, of: command)
+        // Room is made first, since an invalidation from here leaves before the reply to this command.
+        tracking.makeRoom(for: keys.count)
+        for key in keys { tracking.track(key, for: tracker) }
+        if tracking.isOverLimit { clients.hasRedisWork = true }
+    }
+
+    // MARK: Messages
+
+    /// RESP2 has no form for them but a message to a subscriber.
+    func push(_ invalidations: [Invalidation]) {
+        let isPush: Bool = session.version == .three
+        guard isPush || session.listening.contains(.subscriber) else { return }
+        var writer: RESPWriter = RESPWriter(session.version)
+        for invalidation in invalidations {
+            writer.push(isPush ? 2 : 3)
+            if !isPush { writer.bulk("message") }
+            writer.bulk(isPush ? "invalidate" : "__redis__:invalidate")
+            if case .keys(let changes) = invalidation { writer.bulks(changes.lazy.map(\.key)) } else { writer.null() }
+        }
+        pushAhead(writer.output)
+    }
+
+    func pushBrokenRedirect(to id: Int64) {
+        guard session.version == .three else { return }
+        var writer: RESPWriter = RESPWriter(.three)
+        writer.push(2)
+        writer.bulk("tracking-redir-broken")
+        writer.integer(id)
+        pushAhead(writer.output)
+    }
+
+    /// Before the replies that are not there yet, but behind the confirmation of a subscription or of tracking.
+    private func pushAhead(_ output: Output) {
+        guard let connection, connection.isListening else { return }
+        showsData = true
+        if unconfirmedSubscriptions > 0 { push(output) } else { answers.insertAhead(output) }
+        if connection.waitingBytes > clients.limits.subscriberBytesMax + output.count {
+            clients.dropSubscriber(connection)
+        } else {
+            connection.onAnswer()
+        }
+    }
+}
