@@ -24,7 +24,7 @@ package struct RingPast: Equatable, Sendable {
 
     /// Computes the table of targets, which takes some milliseconds.
     /// - Parameter rules: that held then.
-    init(_ change: RingHistory.Item, _ records: [RingRecord], _ rules: PlacementRules) {
+    package init(_ change: RingHistory.Item, _ records: [RingRecord], _ rules: PlacementRules) {
         self.change = change
         (replicas, pins) = (rules.replicas, rules.pins)
         let targets = Targets(ring: Ring(records), rules)
