@@ -16,10 +16,11 @@ extension RedisConversation {
             awaitRing { [unowned self] in _ = take(command) }
             return .taken
         }
-        if session.isShedding { endSheddingOnNewInput() }
+        if session.isShedding { retries.endSheddingOnNewInput() }
         defer { if session.readsCopies != (seen != nil) { followSession() } }
-        let since = willTake(command)
-        defer { didTake(command, since: since) }
+        let since: UInt64? = timer.start()
+        if subscriber != nil { prepareSubscriber(for: command) }
+        defer { observe(command, since: since) }
         session.isOfCluster = redis.redirects
         if let database = session.queueDatabase { session.memoryRefusal = clients.ring?.memoryRefusal(in: database) }
         var writer = RESPWriter(session.version)
@@ -111,14 +112,14 @@ extension RedisConversation {
 
     /// The latest command, for what its words say.
     func refuse(_ fault: RedisFault) {
-        guard !fault.isRetryable else { return refuse(retryable: fault, command: session.lastCommand) }
+        guard !fault.isRetryable else { return retries.refuse(retryable: fault, command: session.lastCommand) }
         redis.counters.fail(Array("-".utf8) + fault.bytes, place: session.lastCommand)
         say { $0.refuse(fault) }
     }
 
     /// Answers the latest command with a reply that may be an error.
     private func say(reply: Output, command: Int?) {
-        if let fault = RedisFault(retryableReply: reply.bytes) { return refuse(retryable: fault, command: command) }
+        if let fault = RedisFault(retryableReply: reply.bytes) { return retries.refuse(retryable: fault, command: command) }
         noteError(reply, place: command)
         say(reply)
     }
@@ -139,5 +140,18 @@ extension RedisConversation {
         clients.submit(
             operation, key: key, slot: slot, consistency: level,
             token: ClientToken(place: place, sequence: sequence).rawValue)
+    }
+
+    private func prepareSubscriber(for command: RESPCommand) {
+        catchUp()
+        guard command.count == 1, command.slice(0).means("reset") else { return }
+        endListening()
+        awaitOtherNodes()
+    }
+
+    private func observe(_ command: RESPCommand, since: UInt64?) {
+        guard !session.hasRejected else { return }
+        if redis.diagnosis.isMonitored { redis.showToMonitors(command, of: self) }
+        if let since { timer.didDispatch(command, since: since) }
     }
 }

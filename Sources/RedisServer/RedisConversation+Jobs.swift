@@ -67,7 +67,7 @@ extension RedisConversation: SlotAsker {
             var writer = RESPWriter(session.version)
             write(&writer)
             guard let fault = RedisFault(retryableReply: writer.output.bytes) else { return say(writer.output) }
-            refuse(retryable: fault, command: nil)
+            retries.refuse(retryable: fault, command: nil)
         }
     }
 

@@ -133,7 +133,7 @@ extension RedisConversation {
         }
         if sequence != open.lastSequence { answers.answer(sequence) { _, _ in } }
         guard open.reply.isComplete else { return }
-        if let fault = open.retryableFault { return refuse(open.lastSequence, retryable: fault) }
+        if let fault = open.retryableFault { return retries.refuse(open.lastSequence, retryable: fault) }
         let reply: Output = reply(to: open)
         answers.answer(open.lastSequence) { _, output in if !open.isMuted { output += reply } }
     }

@@ -101,7 +101,7 @@ extension RedisConversation {
         guard index > 0, case .command(let first) = requests[0].kind else { return false }
         watch.end(by: self)
         if let firstOpen {
-            time(
+            timer.time(
                 UnsafeRawBufferPointer(start: first.resp.baseAddress?.advanced(by: firstOpen), count: size - firstOpen),
                 since: since)
         }

@@ -76,17 +76,13 @@ final class RedisConversation: Conversation {
     var subscriber: Subscriber?
     /// Nil unless CLIENT TRACKING is on.
     var tracker: Tracker?
-    let timed = TimedCommands()
+    private(set) lazy var timer: CommandTimer = CommandTimer(of: self)
+    private(set) lazy var retries: RetryGuard = RetryGuard(of: self)
     /// Of the client, for the slow log and MONITOR. Looking it up takes a system call.
     lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
-    var heldRefusal: HeldRefusal?
     var heldOutcomes: [UInt64: HeldOutcome] = [:]
     /// Changes of its subscriptions that other nodes have not confirmed yet.
     var unconfirmedSubscriptions: Int = 0
-    /// The connection's `lastRead` when its input was last shed.
-    var shedRead: UInt64 = 0
-    /// Input that is read before this time of the loop is shed too.
-    var shedUntil: UInt64 = 0
     /// True once a command that `isWork` has been taken up. Plain commands set `hasRead` instead.
     var hasSentWork: Bool = false
     /// The loop time before which `IdleClients` does not count it as idle; 0 until the first check.
@@ -123,6 +119,8 @@ final class RedisConversation: Conversation {
     var pendingBytes: Int { reader.pendingBytes }
     /// The ring's time of day, by which keys expire, in the turn in which the node was asked for something last.
     var now: Timestamp { clients.time ?? Timestamp(milliseconds: clients.loop.walltime) }
+    /// Whether the client may have sent commands that are not taken up yet.
+    var hasUntakenInput: Bool { reader.pendingBytes > 0 || clients.connection(at: place)?.isPaused == true }
     var freeInputBytes: Int { reader.freeBytes }
 
     func append(_ bytes: UnsafeRawBufferPointer) {
@@ -152,8 +150,8 @@ final class RedisConversation: Conversation {
         publishHeldOutcomes()
         endListening()
         endTracking()
-        timed.items = Deque()
-        heldRefusal.take()?.timer.close()
+        timer.close()
+        retries.close()
         job?.cancel()
         job = nil
         nextJob = nil
@@ -306,7 +304,7 @@ final class RedisConversation: Conversation {
     func finish(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
         guard let open = answers.waiting(sequence) else { return }
         showsData = true
-        if outcome.isTransientFailure, fail(open, sequence, with: outcome) { return }
+        if outcome.isTransientFailure, retries.fail(open, sequence, with: outcome) { return }
         switch open {
         case .get(let slot, let version):
             let outcome: Outcome = noteSeen(outcome, slot)

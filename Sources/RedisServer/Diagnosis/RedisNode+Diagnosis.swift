@@ -12,12 +12,16 @@ extension RedisNode {
     func settleTimes() -> Bool {
         guard !diagnosis.timed.isEmpty else { return false }
         let now: UInt64 = clients.loop.now
-        diagnosis.timed.removeAll { conversation in
-            conversation.settleTimes(at: now)
-            conversation.timed.isListed = !conversation.timed.items.isEmpty
-            return !conversation.timed.isListed
-        }
+        diagnosis.timed.removeAll { !$0.timer.endTurn(at: now) }
         return !diagnosis.timed.isEmpty
+    }
+
+    func showToMonitors(_ command: RESPCommand, of conversation: RedisConversation) {
+        guard !CommandTable.pages[conversation.session.lastCommand].flags.contains("admin") else { return }
+        let time = clients.loop.walltime
+        let fraction = String(1_000 + time % 1_000).dropFirst()
+        publish(
+            monitorLine: "\(time / 1_000).\(fraction)000 [\(conversation.session.database.number) \(conversation.address)]\(command.quoted)")
     }
 
     /// A second MONITOR has no reply, as in Redis.

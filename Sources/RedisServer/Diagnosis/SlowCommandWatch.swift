@@ -24,6 +24,6 @@ struct SlowCommandWatch {
     }
 
     func end(by conversation: RedisConversation) {
-        if let latest { conversation.note(commands: latest.command.resp, nanoseconds: duration) }
+        if let latest { conversation.timer.note(commands: latest.command.resp, nanoseconds: duration) }
     }
 }

@@ -47,7 +47,7 @@ final class SplitJob: RedisJob {
         cancel()
         conversation.end {
             guard let fault = open.retryableFault else { return conversation.say(conversation.reply(to: open)) }
-            conversation.refuse(retryable: fault, command: nil)
+            conversation.retries.refuse(retryable: fault, command: nil)
         }
     }
 

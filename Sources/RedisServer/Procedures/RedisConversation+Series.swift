@@ -167,7 +167,7 @@ extension RedisConversation {
             let fault = RedisFault(ofProcedure: outcome)
             if fault.isRetryable, series.commandsLeft.count == 1, !series.isMuted {
                 if job === series { job = nil }
-                return refuse(sequence, retryable: fault)
+                return retries.refuse(sequence, retryable: fault)
             }
             // These end the one command that ran long. The others have not begun.
             if outcome == .refused(.killed) || outcome == .refused(.procedureTooSlow) { count = 1 }

@@ -1,3 +1,4 @@
+import TorcConnections
 import TorcBase
 import TorcModel
 import TorcProtocol
@@ -10,9 +11,9 @@ import TorcUV
 /// timeouts, and some resend a whole pipeline. So:
 /// - Only the last command that a client has sent gets `TRYAGAIN`. Any other gets `UNAVAILABLE`.
 /// - Once a pipeline has waited out one deadline, its remaining commands fail at once instead of each waiting for another.
-extension RedisConversation {
+final class RetryGuard {
     /// A `TRYAGAIN` that waits to see whether more of its pipeline arrives.
-    struct HeldRefusal {
+    private struct HeldRefusal {
         let fault: RedisFault
         let sequence: UInt64
         /// The command table entry that counts the failure.
@@ -27,16 +28,31 @@ extension RedisConversation {
     /// A connection that is not being read has more of its pipeline in the kernel. This is the time for reading it, in milliseconds.
     private static let backlogTime: UInt64 = 250
 
+    /// The owner.
+    private unowned(unsafe) let conversation: RedisConversation
+    private var heldRefusal: HeldRefusal?
+    /// The connection's `lastRead` when its input was last shed.
+    private var shedRead: UInt64 = 0
+    /// Input that is read before this time of the loop is shed too.
+    private var shedUntil: UInt64 = 0
+
+    init(of conversation: RedisConversation) { self.conversation = conversation }
+
+    private var loop: Loop { conversation.clients.loop }
+    private var connection: ClientConnection? { conversation.clients.connection(at: conversation.place) }
+
+    func close() { heldRefusal.take()?.timer.close() }
+
     /// Handles a request that the ring could not serve.
     /// - Returns: whether the request is answered.
     @inline(never)
-    func fail(_ open: Open, _ sequence: UInt64, with outcome: Outcome) -> Bool {
+    func fail(_ open: RedisConversation.Open, _ sequence: UInt64, with outcome: Outcome) -> Bool {
         shedOverdueInput()
         let fault = RedisFault(ofProcedure: outcome)
         guard fault.isRetryable else { return false }
         switch open {
         case .get, .plainGet, .plainSet: break
-        case .command: _ = takePieces(of: sequence)
+        case .command: _ = conversation.takePieces(of: sequence)
         case .procedure(let prepared, _, isMuted: false): prepared.note(outcome)
         case .procedure, .series, .part, .muted, .question: return false
         }
@@ -47,24 +63,24 @@ extension RedisConversation {
     /// Answers an open request with `TRYAGAIN` if that is safe, and else with `UNAVAILABLE`.
     func refuse(_ sequence: UInt64, retryable fault: RedisFault) {
         guard isLastSent(sequence) else { return write(fault.withoutRetry, to: sequence, command: nil) }
-        answers.answer(sequence) { _, _ in }
+        conversation.answers.answer(sequence) { _, _ in }
         hold(fault, command: nil)
     }
 
     /// The same for the latest command, which has no open request.
     func refuse(retryable fault: RedisFault, command: Int?) {
-        if session.muting == .none { hold(fault, command: command) }
+        if conversation.session.muting == .none { hold(fault, command: command) }
     }
 
     private func hold(_ fault: RedisFault, command: Int?) {
-        let sequence = answers.append(.question(ClosureJob { _ in }, 0))
+        let sequence = conversation.answers.append(.question(ClosureJob { _ in }, 0))
         releaseRefusal()
         guard isLastSent(sequence) else { return write(fault.withoutRetry, to: sequence, command: command) }
-        let timer = Timer(clients.loop) { [weak self] in
-            guard let self else { return }
+        let timer = Timer(loop) { [weak self, weak conversation] in
+            guard let self, let conversation else { return }
             releaseRefusal()
-            releaseHeldOutcomes()
-            clients.connection(at: place)?.onAnswer()
+            conversation.releaseHeldOutcomes()
+            connection?.onAnswer()
         }
         timer.start(after: Self.holdTime)
         heldRefusal = HeldRefusal(fault: fault, sequence: sequence, command: command, timer: timer)
@@ -77,34 +93,31 @@ extension RedisConversation {
     }
 
     private func isLastSent(_ sequence: UInt64) -> Bool {
-        sequence + 1 == answers.tail && job == nil && (nextJob == nil || nextJob is Barrier) && !hasUntakenInput
+        sequence + 1 == conversation.answers.tail && conversation.job == nil && (conversation.nextJob == nil || conversation.nextJob is Barrier) && !conversation.hasUntakenInput
     }
 
-    /// Whether the client may have sent commands that are not taken up yet.
-    var hasUntakenInput: Bool { reader.pendingBytes > 0 || clients.connection(at: place)?.isPaused == true }
-
     private func write(_ fault: RedisFault, to sequence: UInt64, command: Int?) {
-        var writer = RESPWriter(session.version)
+        var writer = RESPWriter(conversation.session.version)
         writer.refuse(fault)
-        noteError(writer.output, place: command)
-        answers.answer(sequence) { _, output in output += writer.output }
+        conversation.noteError(writer.output, place: command)
+        conversation.answers.answer(sequence) { _, output in output += writer.output }
     }
 
     // MARK: Shedding
 
     private func shedOverdueInput() {
-        guard hasUntakenInput, let connection = clients.connection(at: place),
-            clients.loop.turnTime >= connection.lastRead + Self.inputAgeMax
+        guard conversation.hasUntakenInput, let connection,
+            loop.turnTime >= connection.lastRead + Self.inputAgeMax
         else { return }
         shedRead = connection.lastRead
-        shedUntil = connection.isPaused ? clients.loop.turnTime + Self.backlogTime : 0
-        session.isShedding = true
+        shedUntil = connection.isPaused ? loop.turnTime + Self.backlogTime : 0
+        conversation.session.isShedding = true
     }
 
     /// Only input that had arrived before the failure is shed.
     func endSheddingOnNewInput() {
-        guard let lastRead = clients.connection(at: place)?.lastRead, lastRead != shedRead else { return }
-        if lastRead >= shedUntil { session.isShedding = false }
+        guard let lastRead = connection?.lastRead, lastRead != shedRead else { return }
+        if lastRead >= shedUntil { conversation.session.isShedding = false }
     }
 }
 
