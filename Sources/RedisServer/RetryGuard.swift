@@ -93,7 +93,8 @@ final class RetryGuard {
     }
 
     private func isLastSent(_ sequence: UInt64) -> Bool {
-        sequence + 1 == conversation.answers.tail && conversation.job == nil && (conversation.nextJob == nil || conversation.nextJob is Barrier) && !conversation.hasUntakenInput
+        sequence + 1 == conversation.answers.tail && conversation.job == nil
+            && (conversation.nextJob == nil || conversation.nextJob is Barrier) && !conversation.hasUntakenInput
     }
 
     private func write(_ fault: RedisFault, to sequence: UInt64, command: Int?) {

@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcModel
 import XCTest
 

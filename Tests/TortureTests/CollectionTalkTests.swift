@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcHistory
 import XCTest
 
@@ -22,11 +23,11 @@ final class CollectionTalkTests: XCTestCase {
         let whole = Array("*1\r\n*2\r\n$3\r\n1-0\r\n*2\r\n$1\r\ne\r\n$2\r\na;\r\n".utf8)
         for count in 0..<whole.count {
             var part = Array(whole.prefix(count))
-            XCTAssertNil(RedisReply(from: &part))
+            XCTAssertNil(RedisReply(takenFrom: &part))
             XCTAssertEqual(part.count, count)
         }
         var bytes = whole
-        XCTAssertEqual(try result("db1-stream-k", .get, try XCTUnwrap(RedisReply(from: &bytes))), .value(Array("a;".utf8)))
+        XCTAssertEqual(try result("db1-stream-k", .get, try XCTUnwrap(RedisReply(takenFrom: &bytes))), .value(Array("a;".utf8)))
     }
 
     func test_keyInNeitherDatabase_isLookedForInBoth_andNotRead() {
@@ -37,7 +38,7 @@ final class CollectionTalkTests: XCTestCase {
             let command = String(decoding: bytes, as: UTF8.self)
             let selects = command.contains("SELECT")
             if selects { selected.insert(command) }
-            step = talk.onReply(.line(selects ? "+OK" : "-ELSEWHERE the key is in the other database"))
+            step = talk.onReply(selects ? .status("OK") : .error("ELSEWHERE the key is in the other database"))
         }
         XCTAssertEqual(selected.count, 2)
         XCTAssertEqual(step, .end(.refused("the key is in neither database")))

@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcHistory
 import XCTest
 
@@ -8,9 +9,9 @@ final class ScriptTalkTests: XCTestCase {
         var talk = ScriptTalk(client: 2)
         _ = talk.begin(.add(1), key: key)
         var bytes = Array(reply.utf8)
-        XCTAssertNil(RedisReply(from: &bytes))
+        XCTAssertNil(RedisReply(takenFrom: &bytes))
         bytes += "\r\n".utf8
-        return talk.onReply(try XCTUnwrap(RedisReply(from: &bytes)))
+        return talk.onReply(try XCTUnwrap(RedisReply(takenFrom: &bytes)))
     }
 
     func test_reply_countsOnlyWithItsOwnSeal() throws {

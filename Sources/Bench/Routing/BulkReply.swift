@@ -1,3 +1,5 @@
+import TorcProtocol
+
 /// The one reply to one question of Redis's protocol, a bulk string, from the pieces in which it comes.
 struct BulkReply {
     enum Outcome: Equatable {
@@ -18,9 +20,8 @@ struct BulkReply {
         guard let end = bytes.firstIndex(of: 0x0A) else {
             return bytes.count > BulkReply.lineMax ? .refused(line(to: BulkReply.lineMax)) : .incomplete
         }
-        let head = line(to: end)
-        guard head.hasPrefix("$"), let length = Int(head.dropFirst()), (0...BulkReply.lengthMax).contains(length) else {
-            return .refused(head)
+        guard case .bulk(let length) = RESPHeader(bytes[..<end].dropLast()), length <= BulkReply.lengthMax else {
+            return .refused(line(to: end))
         }
         guard bytes.count >= end + 1 + length + 2 else { return .incomplete }
         return .text(String(decoding: bytes[(end + 1)..<(end + 1 + length)], as: UTF8.self))

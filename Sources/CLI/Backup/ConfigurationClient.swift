@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcClient
 
 /// Reads and writes a ring's users and settings through any node that answers.

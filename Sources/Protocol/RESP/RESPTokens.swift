@@ -19,19 +19,19 @@ package struct RESPTokens {
 
     /// Nil: no whole token is there.
     package mutating func next() -> Token? {
-        guard let kind = rest.first, let newline = rest.firstIndex(of: 0x0A), newline >= rest.startIndex + 2 else { return nil }
-        let line = rest[(rest.startIndex + 1)..<(newline - 1)]
+        guard let newline = rest.firstIndex(of: 0x0A) else { return nil }
+        let header: RESPHeader? = RESPHeader(rest[..<newline].dropLast())
         rest = rest[(newline + 1)...]
-        switch Unicode.Scalar(kind) {
-        case "_": return .null
-        case ":", ",": return .number(line)
-        case "+": return .string(line)
-        case "-": return .error(line)
-        case "*", "~", ">": return count(line).map(Token.array)
-        case "%": return count(line).map(Token.map)
-        case "$": return bulk(line).map(Token.string)
-        case "=": return bulk(line).map { .string($0.dropFirst("txt:".utf8.count)) }
-        default: return nil
+        switch header {
+        case .null, .nullArray: return .null
+        case .number(let digits): return .number(digits)
+        case .status(let text): return .string(text)
+        case .error(let text): return .error(text)
+        case .array(let count): return count <= rest.count ? .array(count) : nil
+        case .map(let count): return count <= rest.count ? .map(count) : nil
+        case .bulk(let count): return bulk(count).map(Token.string)
+        case .verbatim(let count): return bulk(count).map { .string($0.dropFirst("txt:".utf8.count)) }
+        case nil: return nil
         }
     }
 
@@ -50,15 +50,8 @@ package struct RESPTokens {
         return all[..<rest.startIndex]
     }
 
-    /// No more than there are bytes left.
-    private func count(_ digits: ArraySlice<UInt8>) -> Int? {
-        guard (1...10).contains(digits.count), digits.allSatisfy({ $0 &- 0x30 < 10 }) else { return nil }
-        let count = digits.reduce(0) { $0 * 10 + Int($1 - 0x30) }
-        return count <= rest.count ? count : nil
-    }
-
-    private mutating func bulk(_ length: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
-        guard let count = count(length), count + 2 <= rest.count else { return nil }
+    private mutating func bulk(_ count: Int) -> ArraySlice<UInt8>? {
+        guard count + 2 <= rest.count else { return nil }
         defer { rest = rest.dropFirst(count + 2) }
         return rest.prefix(count)
     }

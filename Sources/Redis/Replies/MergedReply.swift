@@ -46,21 +46,20 @@ package struct MergedReply {
     }
 
     private mutating func add(_ reply: ArraySlice<UInt8>, for keys: [Int]) {
-        var rest: ArraySlice<UInt8> = reply
-        let line: ArraySlice<UInt8> = rest.popLine()
-        switch (line.first, split.merge) {
-        case (UInt8(ascii: "*"), .values): for key in keys { keep(rest.popBulk(), for: key) }
-        case (UInt8(ascii: ":"), .sum):
-            sum &+= line.dropFirst().integer ?? 0
+        var tokens: RESPTokens = RESPTokens(reply)
+        switch (tokens.next(), split.merge) {
+        case (.array, .values): for key in keys { if case .string(let value) = tokens.next() { keep(value, for: key) } }
+        case (.number(let digits), .sum):
+            sum &+= digits.integer ?? 0
             mayHaveWritten = mayHaveWritten || split.info.isWrite && sum > 0
-        case (UInt8(ascii: "+"), .ok): mayHaveWritten = true
-        case (UInt8(ascii: "-"), _): fault = fault ?? RedisFault(bytes: Array(line.dropFirst()))
+        case (.string, .ok): mayHaveWritten = true
+        case (.error(let text), _): fault = fault ?? RedisFault(bytes: Array(text))
         default: fault = fault ?? .unexpected
         }
     }
 
-    private mutating func keep(_ value: ArraySlice<UInt8>?, for key: Int) {
-        bytesLeft -= value?.count ?? 0
+    private mutating func keep(_ value: ArraySlice<UInt8>, for key: Int) {
+        bytesLeft -= value.count
         if bytesLeft >= 0 { values[key - 1] = value } else { fault = fault ?? RedisFault(.procedureTooLarge) }
     }
 
@@ -73,20 +72,5 @@ package struct MergedReply {
             writer.array(values.count)
             for value in values { if let value { writer.bulk(slice: value) } else { writer.null() } }
         }
-    }
-}
-
-extension ArraySlice<UInt8> {
-    fileprivate mutating func popLine() -> ArraySlice<UInt8> {
-        let line: ArraySlice<UInt8> = prefix { $0 != UInt8(ascii: "\r") }
-        self = dropFirst(line.count + 2)
-        return line
-    }
-
-    /// - Returns: nil for a null.
-    fileprivate mutating func popBulk() -> ArraySlice<UInt8>? {
-        guard let length = popLine().dropFirst().integer.map(Int.init), (0...count).contains(length) else { return nil }
-        defer { self = dropFirst(length + 2) }
-        return prefix(length)
     }
 }

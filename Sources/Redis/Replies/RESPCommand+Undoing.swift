@@ -1,4 +1,5 @@
 import TorcModel
+import TorcProtocol
 
 extension RESPCommand {
     /// The command that puts back what this blocking pop has answered; nil: it took nothing, or has put it elsewhere.
@@ -17,18 +18,14 @@ extension RESPCommand {
         return RESPCommand([Array((isLeft ? "lpush" : "rpush").utf8), key] + found[1...].reversed())
     }
 
-    /// Its bulk strings and doubles, however they are nested.
+    /// Its strings and numbers, however they are nested.
     private static func strings(in reply: ArraySlice<UInt8>) -> [[UInt8]] {
-        var (rest, found) = (reply, [[UInt8]]())
-        while let kind = rest.popFirst() {
-            let line = rest.prefix { $0 != 0x0D }
-            rest = rest.dropFirst(line.count + 2)
-            if kind == UInt8(ascii: ",") { found.append(Array(line)) }
-            guard kind == UInt8(ascii: "$"), let count = line.integer.map(Int.init), (0...rest.count).contains(count) else {
-                continue
+        var (tokens, found): (RESPTokens, [[UInt8]]) = (RESPTokens(reply), [])
+        while let token = tokens.next() {
+            switch token {
+            case .string(let bytes), .number(let bytes): found.append(Array(bytes))
+            case .null, .error, .array, .map: break
             }
-            found.append(Array(rest.prefix(count)))
-            rest = rest.dropFirst(count + 2)
         }
         return found
     }

@@ -61,7 +61,8 @@ final class CommandTimer {
 
     func didDispatch(_ command: RESPCommand, since: UInt64) {
         // What is only queued is not done yet, and what waits is meant to take long.
-        guard conversation.session.queuedCommands <= 0, !(hasJob && command.waitsForCopies), conversation.job?.series?.mayWait != true
+        guard conversation.session.queuedCommands <= 0, !(hasJob && command.waitsForCopies),
+            conversation.job?.series?.mayWait != true
         else { return }
         // So is a login, and anybody could fill the log with those.
         guard !hasJob || clients.access.tries[conversation.place] == nil else { return }

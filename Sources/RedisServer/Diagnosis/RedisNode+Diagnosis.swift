@@ -21,7 +21,9 @@ extension RedisNode {
         let time = clients.loop.walltime
         let fraction = String(1_000 + time % 1_000).dropFirst()
         publish(
-            monitorLine: "\(time / 1_000).\(fraction)000 [\(conversation.session.database.number) \(conversation.address)]\(command.quoted)")
+            monitorLine:
+                "\(time / 1_000).\(fraction)000 [\(conversation.session.database.number) \(conversation.address)]\(command.quoted)"
+        )
     }
 
     /// A second MONITOR has no reply, as in Redis.

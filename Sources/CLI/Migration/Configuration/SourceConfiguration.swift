@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcRedis
 
 /// The users and settings of the Redis that is imported, as it spells them.

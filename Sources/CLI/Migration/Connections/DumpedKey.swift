@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcRDB
 import TorcUV
 

@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcRDB
 
 /// The source of an import, or the ring.

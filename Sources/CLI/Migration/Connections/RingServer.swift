@@ -1,3 +1,4 @@
+import TorcProtocol
 import Glibc
 import TorcModel
 import TorcUV

@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcBase
 import TorcRDB
 import TorcRedis

@@ -1,3 +1,5 @@
+import TorcProtocol
+
 /// A command for the ring. Its keys are copied from the source if its reply fails the check.
 struct Replay: Equatable {
     /// Which replies show that the ring's key was what the source's key was. An error or nil never does.
@@ -13,7 +15,7 @@ struct Replay: Equatable {
     }
 
     func hasSucceeded(_ reply: RedisReply) -> Bool {
-        guard reply.errorText == nil, reply != .null else { return false }
+        guard reply.errorText == nil, reply != .null, reply != .nullArray else { return false }
         switch check {
         case .none: return true
         case .notZero: return reply != .integer(0)

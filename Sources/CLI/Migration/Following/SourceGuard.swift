@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcUV
 
 /// Keeps the source from relying on the import as it would on a replica (docs/design/import.md). It polls INFO on a connection of its

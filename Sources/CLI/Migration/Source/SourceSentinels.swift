@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcClient
 import TorcModel
 import TorcUV

@@ -1,3 +1,4 @@
+import TorcProtocol
 import Glibc
 import TorcClient
 import TorcModel

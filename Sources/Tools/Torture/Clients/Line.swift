@@ -49,7 +49,7 @@ final class Line {
     private func read(_ bytes: UnsafeRawBufferPointer) {
         if speaksRedis {
             replies += bytes
-            if let reply = RedisReply(from: &replies) { onEvent?(.reply(reply)) }
+            if let reply = RedisReply(takenFrom: &replies) { onEvent?(.reply(reply)) }
             return
         }
         reader.append(bytes)

@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcHistory
 
 /// Carries out the operations of one Redis client, one command at a time.

@@ -34,7 +34,7 @@ struct ScriptTalk: RedisTalk {
 
     mutating func onReply(_ reply: RedisReply) -> TalkStep {
         switch (stage, reply) {
-        case (.select, .line("+OK")): selected = database
+        case (.select, .status("OK")): selected = database
         case (.load, .bulk(let sha)): loaded[script.text] = sha
         case (_, .bulk(let bytes)):
             guard let result = script.result(of: bytes) else { return .wrong(reply.excerpt) }

@@ -1,3 +1,5 @@
+import TorcProtocol
+
 /// What a Redis client does after a reply.
 enum TalkStep: Equatable {
     case send([UInt8])

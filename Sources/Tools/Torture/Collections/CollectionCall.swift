@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcHistory
 
 /// An operation of the history as one command on a collection.
@@ -29,14 +30,14 @@ struct CollectionCall {
     /// Nil if the command cannot have this reply, as when it shows a hash that was written in part.
     func result(of reply: RedisReply) -> KeyResult? {
         switch (key.form, call) {
-        case (_, .set): reply.integer == 0 || reply.integer == Self.fields.count ? .done : nil
-        case (_, .delete): reply.integer == 0 || reply.integer == 1 ? .done : nil
+        case (_, .set): reply.integerValue == 0 || reply.integerValue == Self.fields.count ? .done : nil
+        case (_, .delete): reply.integerValue == 0 || reply.integerValue == 1 ? .done : nil
         case (.zset, .add): reply.bytes.flatMap { Counter.number(in: $0) }.map { .number($0) }
-        case (_, .add): reply.integer.map { .number(Int64($0)) }
+        case (_, .add): reply.integerValue.map { .number(Int64($0)) }
         case (.stream, .append): reply.bytes == nil ? nil : .done
         // All elements of a list are equally long.
-        case (_, .append(let element)): reply.integer.map { .length($0 * element.count) }
-        case (.zset, _), (.field, _): reply == .line("$-1") ? .value(nil) : reply.bytes.map { .value($0) }
+        case (_, .append(let element)): reply.integerValue.map { .length($0 * element.count) }
+        case (.zset, _), (.field, _): reply == .null ? .value(nil) : reply.bytes.map { .value($0) }
         case (.hash, _), (.list, _), (.stream, _): value(in: reply)
         }
     }

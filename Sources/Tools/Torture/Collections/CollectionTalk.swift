@@ -9,11 +9,11 @@ import TorcProtocol
 struct CollectionTalk: RedisTalk {
     /// The key that marks which of the swapped databases holds the collections.
     static let marker: String = "here"
-    private static let absent: String = "-ELSEWHERE the key is in the other database"
+    private static let absent: String = "ELSEWHERE the key is in the other database"
     private static let attemptsMax: Int = 8
 
     private static let run: String = """
-        if redis.call('EXISTS', KEYS[2]) == 0 then return redis.error_reply('\(absent.dropFirst())') end
+        if redis.call('EXISTS', KEYS[2]) == 0 then return redis.error_reply('\(absent)') end
         return redis.call(unpack(ARGV))
         """
     /// Only a key that exists can move, so its first operation in database 0 creates it. `KEYS[3]` stays there to record that.
@@ -44,9 +44,9 @@ struct CollectionTalk: RedisTalk {
         guard let operation else { return .wrong(reply.excerpt) }
         let database: Int = database(of: operation.key)
         if selected != database {
-            guard reply == .line("+OK") else { return TalkStep(unexpected: reply, mayHaveWritten: false) }
+            guard reply == .status("OK") else { return TalkStep(unexpected: reply, mayHaveWritten: false) }
             selected = database
-        } else if reply == .line(Self.absent) {
+        } else if reply == .error(Self.absent) {
             guard attempts < Self.attemptsMax else { return .end(.refused("the key is in neither database")) }
             attempts += 1
             misses += 1

@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcBase
 import TorcUV
 
@@ -31,10 +32,10 @@ final class Relocator {
 
     private func onReply(_ reply: RedisReply, to name: String) -> Bool {
         switch (name, reply) {
-        case ("SELECT", .line("+OK")), ("MOVE", .line(":0")): break
-        case ("SET", .line("+OK")): isPrepared = true
-        case ("SWAPDB", .line("+OK")): workload.noteSwap()
-        case ("MOVE", .line(":1")): workload.noteMove()
+        case ("SELECT", .status("OK")), ("MOVE", .integer(0)): break
+        case ("SET", .status("OK")): isPrepared = true
+        case ("SWAPDB", .status("OK")): workload.noteSwap()
+        case ("MOVE", .integer(1)): workload.noteMove()
         default:
             if case .wrong(let text) = TalkStep(unexpected: reply, mayHaveWritten: true) {
                 workload.fail("\(client?.node ?? "a node") answered \(name) with: \(text)")

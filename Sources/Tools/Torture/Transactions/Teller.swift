@@ -1,3 +1,4 @@
+import TorcProtocol
 import TorcBase
 import TorcUV
 
@@ -56,9 +57,9 @@ final class Teller {
     }
 
     private func onReply(_ reply: RedisReply, to name: String, isLast: Bool) -> Bool {
-        if case .line(let text) = reply, text.hasPrefix("-") {
+        if case .error(let text) = reply {
             if !text.contains("CROSSSLOT"), case .wrong = TalkStep(unexpected: reply, mayHaveWritten: true) {
-                workload.fail("\(node) answered \(name) with: \(text)")
+                workload.fail("\(node) answered \(name) with: -\(text)")
             }
             return false
         }
@@ -71,7 +72,7 @@ final class Teller {
     private func audit(_ reply: RedisReply) {
         guard case .array(let replies) = reply else { return workload.fail("an audit was answered with: \(reply.excerpt)") }
         let balances: [Int] = replies.compactMap {
-            $0 == .line("$-1") ? 0 : $0.bytes.flatMap { Int(String(decoding: $0, as: UTF8.self)) }
+            $0 == .null ? 0 : $0.bytes.flatMap { Int(String(decoding: $0, as: UTF8.self)) }
         }
         guard balances.count == Self.accounts.count, balances.reduce(0, +) == 0 else {
             return workload.fail("the accounts at \(node) do not add up to 0: \(reply.excerpt)")

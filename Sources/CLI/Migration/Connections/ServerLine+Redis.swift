@@ -1,0 +1,18 @@
+import TorcProtocol
+import TorcModel
+
+extension ServerLine {
+    func readReply() throws(BackupError) -> RedisReply {
+        guard let reply = try RedisReply.read(line: readLine, bytes: read) else {
+            throw .refused("\(address) does not speak the protocol of Redis; check the port, and whether it needs TLS")
+        }
+        return reply
+    }
+
+    func post(_ requests: [RedisRequest]) { post(requests.reduce(into: []) { $0 += $1.bytes }) }
+
+    func ask(_ request: RedisRequest) throws(BackupError) -> RedisReply {
+        try send(request.bytes)
+        return try readReply()
+    }
+}
