@@ -1,5 +1,5 @@
-import TorcConnections
 import TorcBase
+import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis

@@ -1,6 +1,6 @@
+import TorcBase
 import TorcCluster
 import TorcConnections
-import TorcBase
 import TorcModel
 import TorcProcedures
 import TorcProtocol

@@ -1,5 +1,5 @@
-import TorcConnections
 import Glibc
+import TorcConnections
 
 /// What `torc-node` does once its command line is read.
 package enum NodeProgram {

@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcModel
+import TorcProtocol
 import XCTest
 
 @testable import torc

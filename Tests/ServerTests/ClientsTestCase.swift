@@ -3,9 +3,9 @@ import TorcProtocol
 import TorcUV
 import XCTest
 
+@testable import TorcConnections
 @testable import TorcHTTPServer
 @testable import TorcRedisServer
-@testable import TorcConnections
 @testable import TorcServer
 
 /// A loop with `Clients` on a loopback port and a sink that the test steers.

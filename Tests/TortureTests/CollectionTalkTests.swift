@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcHistory
+import TorcProtocol
 import XCTest
 
 @testable import torc_torture

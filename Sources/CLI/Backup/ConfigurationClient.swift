@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcClient
+import TorcProtocol
 
 /// Reads and writes a ring's users and settings through any node that answers.
 struct ConfigurationClient {

@@ -79,7 +79,7 @@ package final class ClientConnection {
     }
 
     /// The sequence of the next request in this place.
-    package var nextSequence: UInt64 { conversation.nextSequence }
+    var nextSequence: UInt64 { conversation.nextSequence }
     package var remoteAddress: SocketAddress? { stream.remoteAddress }
     package var isEncrypted: Bool { stream.isEncrypted }
     package var user: [UInt8] { login?.user ?? User.defaultName }

@@ -255,7 +255,7 @@ package final class Clients {
     /// Has the sampler hear of the next request that comes by itself.
     func awaitArrival() { arrivalsMax = 1 }
 
-    package func touch(_ connection: ClientConnection) {
+    func touch(_ connection: ClientConnection) {
         guard !connection.isTouched else { return }
         connection.isTouched = true
         touched.append(connection)

@@ -1,5 +1,5 @@
-import TorcConnections
 import TorcBase
+import TorcConnections
 
 /// Brings messages to the subscribers of this node. Within a turn they are only gathered, once for a whole audience; at its end
 /// the same bytes are written to each member. So a message costs the same for one subscriber and for a thousand, and publishing

@@ -1,5 +1,5 @@
-import TorcConnections
 import TorcCluster
+import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis

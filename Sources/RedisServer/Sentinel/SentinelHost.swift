@@ -1,6 +1,6 @@
 import TorcBase
-import TorcConnections
 import TorcCluster
+import TorcConnections
 import TorcModel
 import TorcUV
 

@@ -1,5 +1,5 @@
-import TorcConnections
 import TorcCluster
+import TorcConnections
 import TorcCrypto
 import TorcModel
 import TorcProtocol

@@ -1,6 +1,6 @@
-import TorcConnections
 import TorcBase
 import TorcCluster
+import TorcConnections
 import TorcModel
 import TorcRedis
 

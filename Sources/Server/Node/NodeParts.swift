@@ -1,7 +1,7 @@
 import TorcCluster
 import TorcConnections
-import TorcRedisServer
 import TorcModel
+import TorcRedisServer
 import TorcStorage
 import TorcStore
 import TorcUV

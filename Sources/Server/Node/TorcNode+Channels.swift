@@ -1,7 +1,7 @@
-import TorcRedisServer
 import TorcCluster
 import TorcModel
 import TorcProcedures
+import TorcRedisServer
 
 extension TorcNode {
     func wireChannels() {

@@ -1,7 +1,7 @@
-import TorcConnections
 import Glibc
 import TorcBase
 import TorcCluster
+import TorcConnections
 import TorcMembership
 import TorcModel
 import TorcStorage

@@ -1,6 +1,6 @@
-import TorcRedisServer
 import TorcCluster
 import TorcModel
+import TorcRedisServer
 import TorcUV
 
 extension TorcNode: SentinelHost {

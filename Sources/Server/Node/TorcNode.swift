@@ -1,12 +1,12 @@
-import TorcHTTPServer
-import TorcRedisServer
-import TorcConnections
 import Glibc
 import TorcBase
 import TorcCluster
+import TorcConnections
 import TorcCrypto
+import TorcHTTPServer
 import TorcModel
 import TorcProtocol
+import TorcRedisServer
 import TorcStorage
 import TorcStore
 import TorcUV

@@ -1,7 +1,7 @@
-import TorcRedisServer
-import TorcConnections
 import TorcBase
+import TorcConnections
 import TorcModel
+import TorcRedisServer
 import TorcStorage
 
 /// What the command line of `torc-node` decides.

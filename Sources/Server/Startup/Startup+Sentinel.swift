@@ -1,6 +1,6 @@
-import TorcRedisServer
 import TorcCrypto
 import TorcModel
+import TorcRedisServer
 import TorcUV
 
 /// Checks the flags of the Sentinel port and the read-only port, and opens them.

@@ -1,6 +1,6 @@
-import TorcConnections
 import Glibc
 import TorcCluster
+import TorcConnections
 import TorcModel
 import TorcStorage
 import TorcStore

@@ -1,5 +1,5 @@
-import TorcConnections
 import Glibc
+import TorcConnections
 import TorcCrypto
 import TorcUV
 

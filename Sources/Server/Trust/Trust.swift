@@ -1,5 +1,5 @@
-import TorcConnections
 import TorcBase
+import TorcConnections
 import TorcCrypto
 
 /// What a node demands of those who connect to it, and its account of those who fell short.

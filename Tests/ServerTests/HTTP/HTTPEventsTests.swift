@@ -1,7 +1,7 @@
 import XCTest
 
-@testable import TorcHTTPServer
 @testable import TorcConnections
+@testable import TorcHTTPServer
 @testable import TorcServer
 
 /// `GET /cluster/events`.

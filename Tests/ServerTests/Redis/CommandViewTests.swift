@@ -5,8 +5,8 @@ import TorcRedis
 import TorcWire
 import XCTest
 
-@testable import TorcRedisServer
 @testable import TorcConnections
+@testable import TorcRedisServer
 @testable import TorcServer
 
 /// Commands that are handed over from the read buffer, and pipelines that publish.

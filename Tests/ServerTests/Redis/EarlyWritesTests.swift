@@ -1,8 +1,8 @@
 import TorcModel
 import XCTest
 
-@testable import TorcRedisServer
 @testable import TorcCluster
+@testable import TorcRedisServer
 @testable import TorcServer
 
 final class EarlyWritesTests: RedisTestCase {

@@ -2,9 +2,9 @@ import TorcCluster
 import TorcModel
 import XCTest
 
-@testable import TorcRedisServer
 @testable import TorcConnections
 @testable import TorcRedis
+@testable import TorcRedisServer
 @testable import TorcServer
 
 /// Commands that take several questions.

@@ -1,8 +1,8 @@
 import TorcModel
 import XCTest
 
-@testable import TorcRedisServer
 @testable import TorcRedis
+@testable import TorcRedisServer
 @testable import TorcServer
 
 /// CLIENT PAUSE and CLIENT REPLY.

@@ -1,8 +1,8 @@
 import TorcModel
 import XCTest
 
-@testable import TorcRedisServer
 @testable import TorcConnections
+@testable import TorcRedisServer
 @testable import TorcServer
 
 /// No reply makes a client repeat a write that took effect, or go on in the wrong state.

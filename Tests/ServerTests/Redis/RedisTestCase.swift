@@ -3,8 +3,8 @@ import TorcModel
 import TorcTestSupport
 import XCTest
 
-@testable import TorcRedisServer
 @testable import TorcConnections
+@testable import TorcRedisServer
 @testable import TorcServer
 
 /// Redis clients of a node whose ring is a dictionary.

@@ -1,6 +1,6 @@
-import TorcProtocol
 import Glibc
 import TorcModel
+import TorcProtocol
 import TorcUV
 
 /// The ring, spoken to in the protocol of Redis through any node that answers.

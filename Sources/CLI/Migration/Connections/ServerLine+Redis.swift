@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcModel
+import TorcProtocol
 
 extension ServerLine {
     func readReply() throws(BackupError) -> RedisReply {

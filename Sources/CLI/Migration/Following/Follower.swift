@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcBase
+import TorcProtocol
 import TorcRDB
 import TorcRedis
 

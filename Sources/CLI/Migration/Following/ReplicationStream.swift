@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcBase
+import TorcProtocol
 import TorcUV
 
 /// Takes part in Redis's replication as a replica does: a snapshot first, then the commands that came after it.

@@ -1,6 +1,6 @@
-import TorcProtocol
 import TorcClient
 import TorcModel
+import TorcProtocol
 import TorcUV
 
 /// The Sentinels of a source.

@@ -1,7 +1,7 @@
-import TorcProtocol
 import Glibc
 import TorcClient
 import TorcModel
+import TorcProtocol
 import TorcRDB
 import TorcUV
 

@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcHistory
+import TorcProtocol
 
 /// Carries out the operations of one Redis client, one command at a time.
 protocol RedisTalk {

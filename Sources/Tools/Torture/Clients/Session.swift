@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcHistory
+import TorcProtocol
 import TorcUV
 
 /// One client: one operation after the other, at one node as long as it answers.

@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcHistory
+import TorcProtocol
 
 /// An operation of the history as one command on a collection.
 struct CollectionCall {

@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcBase
+import TorcProtocol
 import TorcUV
 
 /// A client that swaps two databases and moves keys between two others while the other clients work on them.

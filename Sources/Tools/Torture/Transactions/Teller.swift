@@ -1,5 +1,5 @@
-import TorcProtocol
 import TorcBase
+import TorcProtocol
 import TorcUV
 
 /// A client that moves money between accounts in many slots, by MULTI and by script, and audits them.
