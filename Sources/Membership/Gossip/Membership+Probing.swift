@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The failure detector. In each interval every neighbour and one other peer are probed, evenly spread over

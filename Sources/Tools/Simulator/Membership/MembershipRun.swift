@@ -1,3 +1,4 @@
+import TorcBase
 import TorcCluster
 
 /// `torc-sim membership`: gossip alone, at scale, by a plan that the output states, measured against the
