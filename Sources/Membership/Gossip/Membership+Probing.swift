@@ -108,7 +108,7 @@ extension Membership {
     func onAck(sequence: UInt32, of node: NodeID) {
         guard let number = peers.number(of: node) else { return }
         if let probe = probes.first(where: { $0.sequence == sequence && $0.target == number }) {
-            counters.probeTimes.note(clock.since(probe.since))
+            counters.probeTimes.note(nanoseconds: clock.since(probe.since).wholeMicroseconds * 1_000)
             noteAnswer(of: number)
         } else if let index = relays.firstIndex(where: { $0.sequence == sequence && $0.target == number }) {
             let relay = relays.remove(at: index)
