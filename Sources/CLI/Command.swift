@@ -9,18 +9,8 @@ enum Command: Equatable {
     /// Of Redis: those on collections, above all.
     case redis(RESPCommand)
     case status(StatusQuestion)
-    /// What a change would move; `none`: what moves now.
-    case plan(RingChange)
+    case admin(AdminOperation)
     case databases
-    case replicas
-    case pins
-    case ring
-    /// Has all nodes go by something else.
-    case settings(SettingsChange)
-    case history
-    /// How the ring was after that change.
-    case query(Int)
-    case leave(NodeID, isCancelled: Bool)
     case watch
     case doctor(DoctorCommand)
     case support(SupportCommand)
@@ -31,18 +21,17 @@ enum Command: Equatable {
     case `import`(ImportOptions)
     case export(ExportOptions)
     case setUp(InitOptions)
-    case forget(id: String, evenIfAlive: Bool)
-    /// - Parameter how: as it was typed, behind `REPAIR`.
-    case repair(how: [String])
     /// - Parameter about: one command; nil: all.
     case help(about: String?)
     case exit
 
-    private static let ownNames = [
-        "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST", "STATUS",
-        "PLAN", "RING", "REPLICAS", "MOVE", "UNPIN", "PINS", "HISTORY", "QUERY", "LEAVE", "WATCH", "FORGET", "REPAIR", "BACKUP",
-        "RESTORE", "IMPORT", "EXPORT", "INIT", "DATABASES", "SECRET", "DOCTOR", "SUPPORT", "RESTART", "HELP", "EXIT", "QUIT",
-    ]
+    private static let ownNames: [String] =
+        [
+            "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST",
+            "STATUS",
+            "WATCH", "BACKUP",
+            "RESTORE", "IMPORT", "EXPORT", "INIT", "DATABASES", "SECRET", "DOCTOR", "SUPPORT", "RESTART", "HELP", "EXIT", "QUIT",
+        ] + AdminOperation.names.sorted()
 
     /// Names that can be typed, for completion.
     static var names: [String] { ownNames + RedisManual.names.filter { !isOwn($0) } }
@@ -90,30 +79,10 @@ enum Command: Equatable {
         SUPPORT file                 writes the state and recent logs of all nodes, without keys, values or secrets
         DATABASES                    each database's keys, bytes, limit, hit rate and leader; each node's memory, disk and errors
         WATCH                        follows joins, departures and repairs until they finish
-        HISTORY                      lists the changes of nodes and settings
-        QUERY n                      shows the ring after change n; -1: after the latest
+        \(AdminOperation.historyHelp)
 
         Changes of the ring; -dry-run says what would move, and changes nothing:
-        RING                         the settings that all nodes share
-        RING key=value …             changes some, such as notify-keyspace-events, read-leases, script-time-limit or timeout
-        RING maxmemory=1gb           bounds all databases together; maxmemory-policy=allkeys-lru evicts at that bound
-        RING db1.maxmemory=100mb     bounds one; also db1.maxmemory-policy and db1.durability; =default resets a setting
-        REPLICAS                     how many copies each key has
-        REPLICAS n                   keeps each key on n nodes
-        REPLICAS n -when-possible    … as soon as the ring has that many
-        REPLICAS n -dry-run          what that would move
-        MOVE slot|key id             pins the slot, or that of a key or {tag}, to this leader
-        MOVE slot|key -copies a,b,c  … and its copies to these nodes
-        MOVE slot|key id -dry-run    what that would move
-        UNPIN slot|key               removes the pin
-        UNPIN slot|key -dry-run      what that would move
-        PINS                         lists the pinned slots
-        LEAVE id                     moves a node's slots to the others, removes it from the ring and stops it
-        LEAVE id -dry-run            what that would move
-        LEAVE id -cancel             cancels that, if it has not finished
-        PLAN -join id                what would move if a node joined, and how long it would take; also -weight n -zone name
-        PLAN -leave id               … if one left
-        PLAN                         what is moving now
+        \(AdminOperation.changesHelp)
 
         Restarts and upgrades:
         RESTART -rolling -exec command  runs it for each node in turn, with NODE_ID, NODE_HOST and NODE_PORT, and waits for the ring
@@ -121,12 +90,7 @@ enum Command: Equatable {
         RESTART … -accept-downtime   … also if keys have fewer than three copies
 
         Disaster recovery:
-        FORGET id                    removes a dead node for good; its data folder cannot be used again
-        FORGET id -even-if-alive     … also a running one, without moving its data
-        REPAIR                       lists the slots that need an operator, and what is left of them; changes nothing
-        REPAIR -accept-loss          resumes slots that lost their majority, from the remaining copies
-        REPAIR -accept-incomplete    … also from incomplete copies
-        REPAIR -take id              where copies differ, overwrites the others with this node's
+        \(AdminOperation.recoveryHelp)
 
         Users, by the rules of Redis; type passwords here or pipe them in, since others can see a command line:
         ACL SETUSER name rule …      makes or changes a user: ACL SETUSER shop on >password ~shop:* +@read +@write
@@ -210,18 +174,8 @@ extension Command {
         switch name.uppercased() {
         case "GET": self = try Command.get(rest)
         case "STATUS": self = try StatusQuestion.read(rest).map(Command.status) ?? .help(about: "STATUS")
-        case "PLAN": self = try PlanQuestion.read(rest).map(Command.plan) ?? .help(about: "PLAN")
-        case "RING": self = try Command.ringSetting(rest)
-        case "REPLICAS": self = try Command.replicas(rest)
-        case "MOVE": self = try Command.move(rest)
-        case "UNPIN": self = try Command.unpin(rest)
+        case "PLAN": self = try PlanQuestion.read(rest).map { .admin(.plan($0)) } ?? .help(about: "PLAN")
         case "DATABASES": self = try Command.bare(.databases, rest, name)
-        case "PINS": self = try Command.bare(.pins, rest, name)
-        case "HISTORY": self = try Command.bare(.history, rest, name)
-        case "QUERY":
-            guard rest.count == 1, let number = Int(Command.text(rest[0])) else { throw UsageError("usage: QUERY n") }
-            self = .query(number)
-        case "LEAVE": self = try Command.leave(rest)
         case "WATCH": self = try Command.bare(.watch, rest, name)
         case "DOCTOR": self = try DoctorCommand.read(rest).map(Command.doctor) ?? .help(about: "DOCTOR")
         case "SUPPORT": self = try SupportCommand.read(rest).map(Command.support) ?? .help(about: "SUPPORT")
@@ -232,8 +186,7 @@ extension Command {
         case "EXPORT": self = try ExportOptions.read(rest).map(Command.export) ?? .help(about: "EXPORT")
         case "INIT": self = try InitOptions.read(rest).map(Command.setUp) ?? .help(about: "INIT")
         case "SECRET": self = try SecretQuestion.read(rest).map(Command.secret) ?? .help(about: "SECRET")
-        case "FORGET": self = try Command.forget(rest)
-        case "REPAIR": self = try Command.repair(rest)
+        case let name where AdminOperation.names.contains(name): self = .admin(try AdminArguments.read(name, rest))
         case "HELP", "?": self = try Command.help(rest)
         case "EXIT", "QUIT": self = try Command.bare(.exit, rest, name)
         case "ACL": self = rest.isEmpty ? .help(about: "ACL") : .redis(RESPCommand(words))
@@ -269,23 +222,6 @@ extension Command {
             throw UsageError("usage: GET key [VERSION]")
         }
         return .get(key: words[0], showsVersion: true)
-    }
-
-    private static func forget(_ words: [[UInt8]]) throws(UsageError) -> Command {
-        let names = words.map(text).filter { $0 != "-even-if-alive" }
-        guard names.count == 1, words.count <= 2, !names[0].contains(" ") else {
-            throw UsageError("usage: FORGET id [-even-if-alive]")
-        }
-        return .forget(id: names[0], evenIfAlive: words.count == 2)
-    }
-
-    private static func repair(_ words: [[UInt8]]) throws(UsageError) -> Command {
-        let how = words.map(text)
-        let isKnown = [[], ["-accept-loss"], ["-accept-incomplete"]].contains(how)
-        guard isKnown || how.count == 2 && how[0] == "-take" && !how[1].contains(" ") else {
-            throw UsageError("usage: REPAIR [-accept-loss|-accept-incomplete|-take id]")
-        }
-        return .repair(how: how)
     }
 
     static func text(_ word: [UInt8]) -> String { String(decoding: word, as: UTF8.self) }

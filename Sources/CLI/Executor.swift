@@ -36,16 +36,8 @@ struct Executor {
         case .support(let command): return inspect(command.run)
         case .restart(let command): return inspect(command.run)
         case .get(let key, let showsVersion): return ask(.get, key, showsVersion: showsVersion)
-        case .plan(let change): return tell(change.command) { PlanTable.lines(of: $0) }
-        case .databases: return tell(.status) { UsageTable.lines(of: $0) }
-        case .replicas: return tell("REPLICAS") { RingLines.replicas(of: $0) }
-        case .ring: return tell("PINS") { RingLines.all(of: $0) }
-        case .pins: return tell("PINS") { RingLines.pins(of: $0) }
-        case .settings(let change): return tell(change.command) { RingLines.lines(of: change, $0) }
-        case .history: return tell("HISTORY") { RingLines.history(of: $0) }
-        case .query(let number): return tell("QUERY \(number)") { RingLines.past(of: $0) }
-        case .leave(let node, true): return administer("LEAVE \(node) -cancel")
-        case .leave(let node, false): return LeaveCommand(client: client, printsJSON: printsJSON, printer: printer).run(node)
+        case .admin(let operation): return run(operation)
+        case .databases: return tell(JSONRequest(kind: .status)) { UsageTable.lines(of: $0) }
         case .watch: return WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
         case .secret(let question):
             return SecretCommand(client: client, servers: servers, printsJSON: printsJSON, printer: printer).run(question)
@@ -56,11 +48,26 @@ struct Executor {
         case .import(let options): return run(options)
         case .export(let options):
             return transfer { place throws(BackupError) in try ExportCommand.run(options, place, only: database) }
-        case .forget(let id, let evenIfAlive): return administer("FORGET \(id)\(evenIfAlive ? " -even-if-alive" : "")")
-        case .repair(let how): return administer((["REPAIR"] + how).joined(separator: " "))
         case .redis(let words): return run(words)
         case .setAll(let items): return ask(.batch(items), items[0].key)
         case .write(let key, let write): return ask(.write(write), key, showsOld: write.answersOld)
+        }
+    }
+
+    /// An operation that has no format of its own prints the node's answer.
+    private func run(_ operation: AdminOperation) -> ExitCode {
+        let request: JSONRequest = JSONRequest(operation)
+        return switch operation {
+        case .plan: tell(request, PlanTable.lines)
+        case .settings(.all): tell(request, RingLines.all)
+        case .settings(.replicas): tell(request, RingLines.replicas)
+        case .settings(.pins): tell(request, RingLines.pins)
+        case .change(let change): tell(request) { RingLines.lines(of: change, $0) }
+        case .history: tell(request, RingLines.history)
+        case .query: tell(request, RingLines.past)
+        case .leave(let node, isCancelled: false):
+            LeaveCommand(client: client, printsJSON: printsJSON, printer: printer).run(node)
+        default: administer(request)
         }
     }
 
@@ -138,13 +145,9 @@ struct Executor {
     }
 
     /// Asks a node, and prints what it says: as it came, or in lines for people.
-    private func tell<Told: RingAnswer>(_ command: String, _ lines: (Told) -> [String]) -> ExitCode {
-        tell(.administration(command), lines)
-    }
-
-    private func tell<Told: RingAnswer>(_ kind: JSONRequest.Kind, _ lines: (Told) -> [String]) -> ExitCode {
+    private func tell<Told: RingAnswer>(_ request: JSONRequest, _ lines: (Told) -> [String]) -> ExitCode {
         do throws(TorcError) {
-            let told = try client.awaitAnswer(to: JSONRequest(kind: kind)).told(Told.self)
+            let told = try client.awaitAnswer(to: request).told(Told.self)
             for line in printsJSON ? [told.json] : lines(told) { printer.line(line) }
             return .ok
         } catch {
@@ -152,9 +155,9 @@ struct Executor {
         }
     }
 
-    private func administer(_ text: String) -> ExitCode {
+    private func administer(_ request: JSONRequest) -> ExitCode {
         do throws(TorcError) {
-            let answer = try client.awaitAnswer(to: JSONRequest(kind: .administration(text)))
+            let answer = try client.awaitAnswer(to: request)
             if printsJSON { printer.line(answer.text) }
             if let error = answer.error {
                 if !printsJSON { printer.error(error.advised) }

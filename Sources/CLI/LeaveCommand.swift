@@ -16,7 +16,7 @@ struct LeaveCommand {
 
     func run(_ node: NodeID) -> ExitCode {
         do throws(TorcError) {
-            let answer = try client.awaitAnswer(to: JSONRequest(kind: .administration("LEAVE \(node)")))
+            let answer = try client.awaitAnswer(to: JSONRequest(.leave(node, isCancelled: false)))
             if let error = answer.error { throw error }
             if !printsJSON { printer.line(answer.response.value ?? []) }
             return try follow(node)
@@ -52,7 +52,7 @@ struct LeaveCommand {
     }
 
     private func departure(of node: NodeID) throws(TorcError) -> TorcDeparture {
-        try client.awaitAnswer(to: JSONRequest(kind: .administration(DepartureQuestion.command(of: node)))).departure()
+        try client.awaitAnswer(to: JSONRequest(.departure(node))).departure()
     }
 
     private func show(_ departure: TorcDeparture) -> ExitCode {

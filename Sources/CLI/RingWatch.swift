@@ -30,7 +30,7 @@ struct RingWatch {
     /// Nil where others ask for one just now.
     private static func plan(_ client: TorcClient) throws(TorcError) -> TorcPlan? {
         do throws(TorcError) {
-            return try client.awaitAnswer(to: JSONRequest(kind: .administration(RingChange.none.command))).plan()
+            return try client.awaitAnswer(to: JSONRequest(.plan(.none))).plan()
         } catch {
             guard error.code == .busy else { throw error }
             return nil

@@ -22,7 +22,7 @@ extension TorcClient {
     }
 
     func plan(_ change: RingChange) async throws(TorcError) -> TorcPlan {
-        try await answer(to: JSONRequest(kind: .administration(change.command))).plan()
+        try await answer(to: JSONRequest(.plan(change))).plan()
     }
 }
 

@@ -51,7 +51,7 @@ extension TorcClient {
     /// How far a node has come that leaves, and at the end who has its slots.
     public func departure(of node: String) async throws(TorcError) -> TorcDeparture {
         guard let id = NodeID(node) else { throw TorcError(.invalidRequest, "\(node) is no name of a node") }
-        return try await answer(to: JSONRequest(kind: .administration(DepartureQuestion.command(of: id)))).departure()
+        return try await answer(to: JSONRequest(.departure(id))).departure()
     }
 }
 

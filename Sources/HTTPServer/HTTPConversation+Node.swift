@@ -19,12 +19,8 @@ extension HTTPConversation {
             case .write(let parts): begin(HTTPPagesJob(request, parts, exchange))
             }
         case .status: askDesk(exchange, .status) { $0.requestStatus(token: $1) }
-        case .administration(let text): askDesk(exchange, .result) { $0.administer(text, token: $1) }
-        case .inquiry(let text): askDesk(exchange, .status) { $0.administer(text, token: $1) }
-        case .settings(let change): askDesk(exchange, .status) { $0.administer(change.command, token: $1) }
-        case .plan(let change): askDesk(exchange, .status) { $0.requestPlan(of: change, token: $1) }
-        case .departure(let node): askDesk(exchange, .status) { $0.requestDeparture(of: node, token: $1) }
-        case .purge: askDesk(exchange, .status) { $0.purge(token: $1) }
+        case .admin(let operation):
+            askDesk(exchange, operation.answersWithJSON ? .status : .result) { $0.perform(operation, token: $1) }
         }
     }
 }

@@ -137,11 +137,7 @@ final class TestSink: RequestTaker, NodeDesk {
 
     func administer(_ text: String, token: UInt64) { orders.append((text, token)) }
 
-    func requestPlan(of change: RingChange, token: UInt64) { orders.append((change.command, token)) }
-
-    func requestDeparture(of node: NodeID, token: UInt64) { orders.append(("DEPARTURE \(node)", token)) }
-
-    func purge(token: UInt64) { orders.append(("PURGE", token)) }
+    func perform(_ operation: AdminOperation, token: UInt64) { orders.append((operation.command, token)) }
 
     func requestLeaders(of slot: Slot?, token: UInt64) {
         clients.completeStatus(token, text: Array("of \(slot.map { "\($0)" } ?? "all")".utf8))

@@ -5,33 +5,21 @@ import TorcWire
 extension RingNode {
     /// One command in words, such as `FORGET server3`; `onAdministered` hears what it came to, once.
     package func administer(_ text: String, token: UInt64) {
-        let words = text.split(separator: " ").map(String.init)
-        if words.first?.uppercased() == "REPAIR", let word = RepairWord(Array(words.dropFirst())) {
-            return inquire(token: token, word)
-        }
-        do throws(BadCommand) {
-            if let change = try SettingsChange.read(words) {
-                return self.change(change) { [unowned self] in onAdministered(token, $0) }
-            }
-        } catch {
-            return onAdministered(token, .refused(error.reason))
-        }
-        switch (words.first?.uppercased(), words.dropFirst().map { $0.lowercased() }) {
-        case ("FORGET", let rest) where rest.count == 1 || rest.dropFirst() == ["-even-if-alive"]:
-            onAdministered(token, forget(named: words[1], evenIfAlive: rest.count == 2))
-        case ("REPLICAS", []), ("PINS", []), ("RING", []):
-            // Until then this node has only its flags to go by.
-            onAdministered(token, knowsUsers ? tellSettings() : .refused("this node is in no ring yet"))
-        case ("HISTORY", []): tellHistory { [unowned self] in onAdministered(token, $0) }
-        case ("QUERY", let rest) where rest.count == 1 && Int(rest[0]) != nil:
-            tellPast(after: Int(rest[0]) ?? -1) { [unowned self] in onAdministered(token, $0) }
-        case ("LEAVE", let rest) where rest.count == 1 || rest.dropFirst() == ["-cancel"]:
-            order(rest.count == 1 ? .leave : .stay, of: words[1]) { [unowned self] in onAdministered(token, $0) }
-        default:
-            let known =
-                "REPLICAS [n [-when-possible]], PIN slot id …, UNPIN slot, PINS, HISTORY, QUERY n, FORGET id, LEAVE id [-cancel], "
-                + "RING [key=value …] or REPAIR [-accept-loss|-accept-incomplete|-take id]"
-            onAdministered(token, .refused("unknown command; it is \(known)"))
+        do { perform(try AdminOperation.read(text), token: token) } catch { onAdministered(token, .refused(error.reason)) }
+    }
+
+    package func perform(_ operation: AdminOperation, token: UInt64) {
+        let answer: (AdministrationAnswer) -> Void = { [unowned self] in onAdministered(token, $0) }
+        switch operation {
+        // Until it knows the users, this node has only its flags to go by.
+        case .settings: answer(knowsUsers ? tellSettings() : .refused("this node is in no ring yet"))
+        case .change(let wish): change(wish, answer)
+        case .history: tellHistory(answer)
+        case .query(let number): tellPast(after: number, answer)
+        case .leave(let node, let isCancelled): order(isCancelled ? .stay : .leave, of: node.text, answer)
+        case .forget(let id, let evenIfAlive): answer(forget(named: id, evenIfAlive: evenIfAlive))
+        case .repair(let word): inquire(token: token, word)
+        default: answer(.refused("this node has no handler for \(operation.command)"))
         }
     }
 

@@ -11,12 +11,7 @@ package protocol NodeDesk: AnyObject {
     func requestStatus(token: UInt64)
     /// Asks which nodes lead which slots, or one slot (`LeaderReport`).
     func requestLeaders(of slot: Slot?, token: UInt64)
-    /// Asks what a change of the ring would move (`MovePlan`).
-    func requestPlan(of change: RingChange, token: UInt64)
-    /// Asks how far a node has come that leaves, and for the proof once it has left (`DepartureReport`).
-    func requestDeparture(of node: NodeID, token: UInt64)
-    /// Has this node give up copies that it need not have any more (`PurgeReport`).
-    func purge(token: UInt64)
+    func perform(_ operation: AdminOperation, token: UInt64)
     /// An operator's command in words.
     func administer(_ text: String, token: UInt64)
 }

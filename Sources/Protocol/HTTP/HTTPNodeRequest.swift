@@ -15,10 +15,6 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     case events
     /// Where a key is, and why it is not elsewhere.
     case explain([UInt8], database: Database = .zero)
-    /// What a change would move, or what moves now.
-    case plan(RingChange)
-    /// How far a node has come that leaves, and the proof.
-    case departure(NodeID)
     /// What is in some slots, for a copy of them outside of the ring.
     case slots(HTTPSlotsRequest)
     /// Opens the cut at which a backup reads the slots, or closes the one with that number.
@@ -28,19 +24,15 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     case entries(EntryRun, slot: Slot? = nil)
     /// The same for collections that have pages.
     case pages(HTTPPagesRequest)
-    /// Drops copies that the node need not have any more.
-    case purge
-    /// Changes what all nodes go by.
-    case settings(SettingsChange)
-    /// An operator's command in words, and a question that is answered with JSON.
-    case administration(String), inquiry(String)
+    case admin(AdminOperation)
 
     package static let entriesPath = "/cluster/entries"
 
     package var isChange: Bool {
         switch self {
-        case .purge, .settings, .administration, .entries, .pages: true
-        case .life, .health, .status, .metrics, .ring, .events, .explain, .plan, .inquiry, .departure, .slots, .cut: false
+        case .admin(.repair), .entries, .pages: true
+        case .admin(let operation): operation.effect == .write
+        case .life, .health, .status, .metrics, .ring, .events, .explain, .slots, .cut: false
         }
     }
 }
@@ -62,44 +54,6 @@ extension HTTPNodeRequest {
                 throw HTTPFault(.badRequest, "/cluster/explain needs a key: /cluster/explain?key=NAME")
             }
             self = .explain(key, database: try query.database())
-        case "/cluster/plan":
-            try message.mustRead()
-            let known = ["join", "weight", "zone", "leave", "replicas", "when-possible", "slot", "copies"]
-            self = .plan(try Self.change(try HTTPQuery(target, known: known)))
-        case "/purge":
-            guard ["GET", "POST"].contains(message.method) else {
-                throw HTTPFault(.methodNotAllowed, "/purge takes GET and POST", allowed: "GET, POST")
-            }
-            _ = try HTTPQuery(target, known: [])
-            self = .purge
-        case "/cluster/settings" where message.method == "POST": self = .settings(try Self.parameters(target))
-        case "/cluster/settings": self = try Self.reading(.inquiry("PINS"), message, target)
-        case "/cluster/move":
-            try message.mustPost()
-            self = .settings(try Self.pin(try HTTPQuery(target, known: ["slot", "copies"])))
-        case "/cluster/replicas":
-            try message.mustPost()
-            self = .settings(try Self.replicas("copies", try HTTPQuery(target, known: ["copies", "when-possible"])))
-        case "/cluster/history":
-            try message.mustRead()
-            let query = try HTTPQuery(target, known: ["after"])
-            self = .inquiry(query["after"] == nil ? "HISTORY" : "QUERY \(try query.integer("after", or: -1))")
-        case "/cluster/leave" where message.method == "GET" || message.isHead:
-            self = .departure(try HTTPQuery(target, known: ["id"]).node("id"))
-        case "/cluster/leave":
-            guard message.method == "POST" else {
-                throw HTTPFault(
-                    .methodNotAllowed, "POST has a node leave, GET says how far it has come", allowed: "GET, HEAD, POST, OPTIONS")
-            }
-            let query = try HTTPQuery(target, known: ["id", "cancel"])
-            self = .administration("LEAVE \(try query.node("id"))" + (try query.flag("cancel") ? " -cancel" : ""))
-        case "/cluster/forget":
-            try message.mustPost()
-            let query = try HTTPQuery(target, known: ["id", "even-if-alive"])
-            self = .administration("FORGET \(try query.node("id"))" + (try query.flag("even-if-alive") ? " -even-if-alive" : ""))
-        case "/cluster/repair":
-            try message.mustPost()
-            self = .administration(try Self.repair(try HTTPQuery(target, known: ["accept", "take"])))
         case HTTPSlotsRequest.cutsPath:
             try message.mustPost()
             let number: UInt64 = try HTTPQuery(target, known: ["close"]).integer("close", or: 0)
@@ -110,10 +64,12 @@ extension HTTPNodeRequest {
         case Self.entriesPath:
             try message.mustPost()
             self = try Self.entries(message.body, try HTTPQuery(target, known: ["slot"]))
-        default:
-            guard path.hasPrefix(HTTPSlotsRequest.path) else { return nil }
+        case _ where path.hasPrefix(HTTPSlotsRequest.path):
             try message.mustRead()
             self = .slots(try HTTPSlotsRequest(String(path.dropFirst(HTTPSlotsRequest.path.count)), target))
+        default:
+            guard let operation = try AdminOperation(message, path: path, target) else { return nil }
+            self = .admin(operation)
         }
     }
 
@@ -153,77 +109,11 @@ extension HTTPNodeRequest {
         _ = try HTTPQuery(target, known: [])
         return request
     }
-
-    private static func change(_ query: HTTPQuery) throws(HTTPFault) -> RingChange {
-        let names = ["join", "leave", "replicas", "slot"].filter { query[$0] != nil }
-        let details = ["join": ["weight", "zone"], "replicas": ["when-possible"], "slot": ["copies"]]
-        let fitting = names.first.flatMap { details[$0] } ?? []
-        guard names.count <= 1, details.values.joined().allSatisfy({ query[$0] == nil || fitting.contains($0) }) else {
-            throw HTTPFault(
-                .badRequest,
-                "one of join=ID (weight, zone), leave=ID, replicas=N (when-possible) and slot=N (copies=ID,ID); or none")
-        }
-        switch names.first {
-        case "join":
-            return .join(try query.node("join"), weight: try query.integer("weight", or: 1), zone: query.text("zone") ?? "")
-        case "leave": return .leave(try query.node("leave"))
-        case "replicas": return .settings(try replicas("replicas", query))
-        case "slot": return .settings(try pin(query))
-        default: return .none
-        }
-    }
-
-    private static func replicas(_ name: String, _ query: HTTPQuery) throws(HTTPFault) -> SettingsChange {
-        let flag = try query.flag("when-possible") ? ["-when-possible"] : []
-        return try read(["REPLICAS", "\(try query.integer(name, or: 0))"] + flag)
-    }
-
-    /// Those of the ring, or with `database` those of that one.
-    private static func parameters(_ target: HTTPTarget) throws(HTTPFault) -> SettingsChange {
-        let isOfDatabase: Bool = target.parameters.contains { $0.name == "database" }
-        let names: [String] = (isOfDatabase ? Parameter.Name.ofDatabase : Parameter.Name.ofRing).map(\.text)
-        let query: HTTPQuery = try HTTPQuery(target, known: ["database"] + names)
-        let prefix: String = isOfDatabase ? "db\(try query.database().number)." : ""
-        let words: [String] = names.compactMap { name in query.text(name).map { "\(prefix)\(name)=\($0)" } }
-        guard !words.isEmpty else { throw HTTPFault(.badRequest, "give at least one of \(names.joined(separator: ", "))") }
-        return try read(["RING"] + words)
-    }
-
-    private static func pin(_ query: HTTPQuery) throws(HTTPFault) -> SettingsChange {
-        let nodes = (query.text("copies") ?? "").split(separator: ",").map(String.init)
-        return try read([nodes.isEmpty ? "UNPIN" : "PIN", "\(try query.integer("slot", or: -1))"] + nodes)
-    }
-
-    private static func read(_ words: [String]) throws(HTTPFault) -> SettingsChange {
-        do throws(BadCommand) {
-            if let change = try SettingsChange.read(words) { return change }
-        } catch { throw HTTPFault(.badRequest, error.reason) }
-        throw HTTPFault(.badRequest, "this is no change of the ring's settings")
-    }
-
-    private static func repair(_ query: HTTPQuery) throws(HTTPFault) -> String {
-        switch (query.text("accept"), query["take"]) {
-        case (nil, nil): return "REPAIR"
-        case ("loss", nil): return "REPAIR -accept-loss"
-        case ("incomplete", nil): return "REPAIR -accept-incomplete"
-        case (nil, _?): return "REPAIR -take \(try query.node("take"))"
-        default: throw HTTPFault(.badRequest, "accept is loss or incomplete; take, which stands alone, is a node's id")
-        }
-    }
 }
 
 extension DatabaseLayout {
     var refusalOfOtherLayout: String {
         "an entry is a key of database 0 in another layout than this ring's -db0 \(rawValue): restore it with a current torc"
-    }
-}
-
-extension HTTPQuery {
-    fileprivate func node(_ name: String) throws(HTTPFault) -> NodeID {
-        guard let node = text(name).flatMap({ NodeID($0) }) else {
-            throw HTTPFault(.badRequest, "\(name) must be the id of a node, as /cluster has it")
-        }
-        return node
     }
 }
 

@@ -62,8 +62,9 @@ package struct JSONRequest: Equatable, Sendable {
     /// Whether it is an operator's command that may change the ring, and no question.
     package var isOrder: Bool {
         guard case .administration(let text) = kind else { return false }
-        let words = text.split(separator: " ").map { $0.lowercased() }
-        return words.count > 1 && !["plan", "query"].contains(words[0])
-            && !["-dry-run", "-proof"].contains(words[words.count - 1])
+        // SECRET and INSPECT are internal to `torc`. With arguments they count as orders.
+        return (try? AdminOperation.read(text)).map { $0.effect == .write } ?? text.contains(" ")
     }
+
+    package init(_ operation: AdminOperation) { self.init(kind: .administration(operation.command)) }
 }

@@ -54,11 +54,12 @@ package enum Demand: Equatable, Sendable {
         switch request {
         case .life, .health: []
         case .metrics: [Demand("info")]
-        case .status, .ring, .events, .inquiry: [.status]
+        case .status, .ring, .events: [.status]
         case .explain(let key, let database): all(in: database) + [.status, Demand("get", key)]
         case .slots, .cut: [.backup] + ofAllDatabases
         case .entries, .pages: [.restoration] + ofAllDatabases
-        case .plan, .departure, .purge, .settings, .administration: [.administration]
+        case .admin(.plan): [.administration]
+        case .admin(let operation): [operation.effect == .status ? .status : .administration]
         }
     }
 
@@ -97,9 +98,8 @@ package enum Demand: Equatable, Sendable {
         return showsValue ? own + [Demand("get", key)] : own
     }
 
+    /// The client has no permission yet, so a long text is not parsed.
     private static func isQuestion(_ text: String) -> Bool {
-        let words = text.uppercased().split(separator: " ")
-        if words.count == 2 { return words[0] == "QUERY" && Int(words[1]) != nil }
-        return words.count == 1 && ["REPLICAS", "PINS", "RING", "HISTORY", "PLAN"].contains(words[0])
+        text.utf8.count <= 256 && (try? AdminOperation.read(text))?.effect == .status
     }
 }

@@ -86,7 +86,7 @@ extension TorcNode: NodeDesk {
         return false
     }
 
-    func requestPlan(of change: RingChange, token: UInt64) {
+    private func requestPlan(of change: RingChange, token: UInt64) {
         guard isInRing(for: token) else { return }
         // It takes a processor for a while, and asks every node: one at a time, however many want to know.
         guard !isPlanning else {
@@ -102,7 +102,7 @@ extension TorcNode: NodeDesk {
         }
     }
 
-    func requestDeparture(of node: NodeID, token: UInt64) {
+    private func requestDeparture(of node: NodeID, token: UInt64) {
         guard isInRing(for: token) else { return }
         guard let report = ringNode.departure(of: node) else {
             return clients.complete(token, with: .refused("there is no node \(node) in this ring"))
@@ -110,7 +110,7 @@ extension TorcNode: NodeDesk {
         clients.completeStatus(token, text: report.jsonText)
     }
 
-    func purge(token: UInt64) {
+    private func purge(token: UInt64) {
         guard isInRing(for: token) else { return }
         ringNode.purge { [unowned self] in clients.completeStatus(token, text: $0.jsonText) }
     }
@@ -118,13 +118,20 @@ extension TorcNode: NodeDesk {
     func administer(_ text: String, token: UInt64) {
         _ = now
         if secretDesk.administer(text, token: token) || answerInspection(text, token: token) { return }
-        do throws(BadCommand) {
-            if let change = try RingChange.read(text) { return requestPlan(of: change, token: token) }
-            if let node = DepartureQuestion.read(text) { return requestDeparture(of: node, token: token) }
-        } catch {
-            return clients.complete(token, with: .refused(error.reason))
+        do { perform(try AdminOperation.read(text), token: token) } catch {
+            clients.complete(token, with: .refused(error.reason))
         }
-        log.unrecorded.info("an operator asks: \(text)")
-        ringNode.administer(text, token: token)
+    }
+
+    func perform(_ operation: AdminOperation, token: UInt64) {
+        _ = now
+        switch operation {
+        case .plan(let change): requestPlan(of: change, token: token)
+        case .departure(let node): requestDeparture(of: node, token: token)
+        case .purge: purge(token: token)
+        default:
+            log.unrecorded.info("an operator asks: \(operation.command)")
+            ringNode.perform(operation, token: token)
+        }
     }
 }

@@ -49,7 +49,7 @@ final class HTTPNodeTests: ClientsTestCase {
     func test_whatConcernsTheRing_isAskedOfTheDesk() throws {
         for (line, order) in [
             ("POST /cluster/leave?id=there", "LEAVE there"), ("POST /cluster/leave?id=there&cancel=1", "LEAVE there -cancel"),
-            ("GET /cluster/leave?id=there", "DEPARTURE there"), ("GET /cluster/plan", "PLAN"),
+            ("GET /cluster/leave?id=there", "LEAVE there -proof"), ("GET /cluster/plan", "PLAN"),
             ("GET /cluster/plan?leave=n7", "PLAN -leave n7"),
             ("GET /cluster/plan?join=n7&weight=2&zone=a%20b", "PLAN -join n7 -weight 2 -zone a b"), ("GET /purge", "PURGE"),
             ("POST /purge", "PURGE"),

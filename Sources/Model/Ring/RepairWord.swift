@@ -1,7 +1,5 @@
-import TorcModel
-
 /// What an operator says with `repair`.
-enum RepairWord: Equatable {
+package enum RepairWord: Equatable, Sendable {
     /// Only asks.
     case ask
     /// Accepts what is lost where a complete copy is left.
