@@ -107,9 +107,11 @@ let package = Package(
         layer("TorcProtocol", on: ["TorcModel", "TorcBase", "CTorcSimdJSON", "CTorcProcessor"]),
         layer("TorcStore", on: ["TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcMembership", on: ["TorcWire", "TorcModel", "TorcBase"]),
+        layer("TorcControl", on: ["TorcMembership", "TorcWire", "TorcModel", "TorcBase"]),
         layer(
             "TorcCluster",
             on: [
+                "TorcControl",
                 "TorcMembership", "TorcStore", "TorcWire", "TorcEngine", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor",
             ]),
         layer(

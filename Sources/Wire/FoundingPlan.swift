@@ -7,7 +7,7 @@ package struct FoundingPlan: Equatable, Sendable {
     package let founder: Member
     /// All founding nodes but readers, the founder included. Their incarnation is 0 until they join.
     package let records: [RingRecord]
-    /// The founding nodes that lack `PeerFeatures.foundingPlans`.
+    /// The founding nodes that run 0.1.0. Only a founder of 0.2.0 names any, and this release does not adopt such a plan.
     package let olderNodes: [NodeID]
     package let replicas: UInt8
     /// The digest of the founder's placement table. A node that computes another table must not use the plan.

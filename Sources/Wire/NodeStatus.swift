@@ -49,15 +49,6 @@ package struct NodeStatus: Equatable, Sendable {
             targets: targets, holds: holds, leads: leads, keys: keys, keysLed: keysLed, bytes: bytes, waiting: waiting,
             notes: notes)
     }
-
-    /// Without what a node of these features does not know.
-    package func understood(by features: PeerFeatures) -> NodeStatus {
-        guard features.contains(.statusNotes) else { return with(StatusNotes()) }
-        guard !features.contains(.versions) else { return self }
-        var notes = notes
-        notes.version = nil
-        return with(notes)
-    }
 }
 
 extension NodeStatus.Waiting: WireFormat {

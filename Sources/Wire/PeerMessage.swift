@@ -99,7 +99,6 @@ package enum PeerMessage: Equatable, Sendable {
 
     // What STATUS shows
     case statusRequest(number: UInt64)
-    /// With notes only to who has `PeerFeatures.statusNotes`, with a version to who has `PeerFeatures.versions`.
     indirect case statusReport(number: UInt64, NodeStatus)
 
     // What somebody wants to know of that node (`PeerFeatures.questions`)

@@ -3,9 +3,7 @@ import base64
 import hashlib
 import http.client
 import json
-import os
 import pathlib
-import signal
 import socket
 import time
 import unittest
@@ -331,14 +329,3 @@ class Lives(Case):
         self.assertIn(b'in no ring yet', until(status, 30, 'it listens').body)
         self.assertIn(b'in no ring yet', do(self.link(node), 'GET a'))
         self.assertEqual(do(self.link(node), 'PING'), b'+PONG\r\n')
-
-    @unittest.skipUnless(os.environ.get('TORC_EARLIER'), 'TORC_EARLIER names no torc-node of a release without users')
-    def test_an_earlier_release_prevents_users_and_cannot_join_once_there_are_some(self):
-        ring = self.ring('-replicas', '1')
-        ring.program = os.environ['TORC_EARLIER']
-        old = ring.add().await_ready()
-        admin = self.link(ring.nodes[0])
-        self.assertIn(b'earlier release', do(admin, 'ACL SETUSER a'))
-        ring.remove(old, signal.SIGINT)
-        until(lambda: do(admin, 'ACL SETUSER a') == OK, 30, 'users are taken')
-        with self.assertRaisesRegex(RuntimeError, 'this ring has users'): ring.add().await_ready()

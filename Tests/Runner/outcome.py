@@ -21,7 +21,6 @@ EXPECTED = re.compile('|'.join([
     r'test_secret\..*: takes long',
     r'test_sentinel_clients\..*: the slowest fault: .*',
     # Needs a build of the first release.
-    r'test_users\..*: TORC_EARLIER .*',
 ]))
 
 

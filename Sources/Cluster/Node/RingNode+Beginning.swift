@@ -31,7 +31,7 @@ extension RingNode {
     }
 
     /// Takes up what data folder and store remember of the ring that the folder names, and asks the others whether that is all
-    /// (`RingNode+Trial`).
+    /// (`DiskGuard`).
     /// - Parameter hasSeeds: whether an operator has said where others are.
     /// - Throws: where the store cannot be read, or the node may not go on in this ring as it is.
     package func resume(hasSeeds: Bool = false) throws(StoreError) {
@@ -39,9 +39,8 @@ extension RingNode {
         let memory = try RingMemory.load(from: store)
         if let memory { try checkMayResume(memory) }
         try restoreSettings(from: memory)
-        knownUsers.latest = memory?.users
+        replicatedUsers.reset(to: memory?.users)
         onUsers(true)
-        rememberedReplicas = memory?.replicas
         if replicas != settings.replicas {
             host.note(.info("each key is to have \(replicas) copies in this ring, not \(settings.replicas)"))
         }
@@ -53,6 +52,27 @@ extension RingNode {
         try replicator.restore()
         if !replicator.has(.forgetLeases) { replicator.leases.noteRestart(at: now) }
         beginTrial(memory?.records ?? [], hasSeeds: hasSeeds)
+    }
+
+    private func beginTrial(_ records: [RingRecord], hasSeeds: Bool) {
+        phase = .returning
+        diskGuard.beginTrial(records, hasSeeds: hasSeeds)
+        replicator.isOnTrial = true
+        for record in records where record.node != me && record.status != .gone {
+            host.keepLink(to: record.node, at: record.address)
+        }
+        diskGuard.advanceTrial()
+    }
+
+    func onTrialPassed(_ trial: Trial) {
+        guard let ringID else { return }
+        replicator.isOnTrial = false
+        ownDisk.beginLife()
+        enter(ringID, records: trial.records)
+        guard phase != .over else { return }
+        hasExchanged = isAlone(among: trial.records)
+        for node in linkedNodes { releaseLink(to: node) }
+        if trial.mustLeave { leave() }
     }
 
     /// Whether the store is of a ring though the folder's file names none, for it is older. The node is to come back anew then.
@@ -125,7 +145,7 @@ extension RingNode {
         membership.merge(exchange.rumors.filter { $0.node != me }, from: node, now: now)
         carryOutEffects()
         hasExchanged = true
-        tellAll()
+        announceOwnRecord()
     }
 
     /// From now on this node is of `ringID`, whose `records` it has heard.
@@ -135,7 +155,7 @@ extension RingNode {
         let own = record(status: .active)
         let membership = Membership(
             record: own, ring: ringID, settings: settings.membership, seed: membershipSeed, now: now)
-        self.membership = membership
+        (self.membership, isInRing) = (membership, true)
         ring.merge(own)
         membership.merge(records.filter { $0.node != me }, now: now)
         isRingDirty = true
@@ -143,7 +163,7 @@ extension RingNode {
         phase = .catchingUp
         carryOutEffects()
         beginClock()
-        expectGateways()
+        hub.expectGateways(in: channels)
         noteIgnoredLayoutFlag()
         onUsers(true)
         host.note(.info("node \(me) is in ring \(ringID) with \(ring.nodeCount - 1) other nodes"))
@@ -172,5 +192,34 @@ extension RingNode {
         RingRecord(
             member: settings.member, address: settings.address, zone: settings.zone, weight: settings.weight,
             incarnation: incarnation, status: status)
+    }
+
+    // MARK: Settings
+
+    /// Called by the founder, before the data folder names the ring.
+    private func chooseFirstSettings() {
+        var clusterCommands: ClusterCommands = settings.clusterCommands
+        if clusterCommands != .auto, let older = founding?.cofounders(now: now)?.first(where: { $0.level < .six }) {
+            host.note(
+                .warning(
+                    "-cluster-commands does not apply, since \(older.record.node) is of an earlier release: upgrade it, then run "
+                        + "torc RING cluster-commands=\(clusterCommands.rawValue)"))
+            clusterCommands = .auto
+        }
+        replicatedSettings.reset(to: .founding(replicas: settings.replicas, settings.layout, clusterCommands))
+    }
+
+    /// Called on a restart. A crash may have come after the data folder named the ring and before the store had its settings. The
+    /// founding ones stand in until a peer sends later ones.
+    private func restoreSettings(from memory: RingMemory?) throws(StoreError) {
+        let founding: RingSettings = .foundingSingle(replicas: memory?.replicas ?? settings.replicas)
+        replicatedSettings.reset(
+            to: memory?.settings ?? (settings.storedLayout == .single ? founding : nil), replicas: memory?.replicas)
+        if let obstacle = replicatedSettings.obstacle(to: layout) { throw StoreError(obstacle) }
+    }
+
+    private func noteIgnoredLayoutFlag() {
+        guard layout != settings.layout else { return }
+        host.note(.info("this ring was founded with -db0 \(layout.rawValue), so -db0 \(settings.layout.rawValue) does not apply"))
     }
 }

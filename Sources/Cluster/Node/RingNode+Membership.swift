@@ -44,7 +44,7 @@ extension RingNode {
         let known = ring.record(of: record.node)
         guard ring.merge(record) else { return }
         isRingDirty = true
-        if !settings.isGateway { tellGateways(.records([record])) }
+        if !settings.isGateway { hub.broadcast(.records([record])) }
         // Nobody is left to hear anything from.
         if record.status == .gone, isAlone { hasExchanged = true }
         guard record.node != me else { return }
@@ -94,7 +94,7 @@ extension RingNode {
     // MARK: Decisions about other nodes
 
     func evictTheLongDead() {
-        guard let membership, !settings.isReader, phase == .ready || phase == .catchingUp else { return }
+        guard let membership, !settings.isReader, phase.isActive else { return }
         for node in membership.evictionCandidates(now: now, after: settings.evictAfter) {
             host.note(
                 .warning(
@@ -108,12 +108,6 @@ extension RingNode {
     package func forget(_ node: NodeID) {
         membership?.forget(node, now: now)
         carryOutEffects()
-    }
-
-    /// Whether the disk of `member` is out of the ring for ever, or another one in its place.
-    func isLost(_ member: Member) -> Bool {
-        guard let record = ring.record(of: member.node) else { return false }
-        return record.status == .gone || record.member != member
     }
 
     /// Whether the targets were computed with the knowledge that `member` takes part, or no longer does.

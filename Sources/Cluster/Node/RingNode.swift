@@ -1,3 +1,4 @@
+import TorcControl
 import TorcBase
 import TorcMembership
 import TorcModel
@@ -6,11 +7,11 @@ import TorcWire
 
 /// A node of a ring, whole but for sockets, files and clocks: its host (`torc-node`, the simulator) gives it
 /// what happens and does what it says. It owns no policy of its own: it wires membership, targets,
-/// replication and coordination.
+/// replication, coordination and the parts below, each of which sees the node through a small protocol.
 ///
 /// One turn: `onTime`, any number of other inputs, `endTurn`. That closes the turn's batch and lets out what
 /// is durable; then the host writes what was said in the turn, once for each connection.
-package final class RingNode {
+package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, LinkEndpoint {
     ///     returning ── its disk is not old ──┐
     ///     joining ── the ring's records ──▶ catchingUp ── holds all its slots ──▶ ready
     ///        │ leave, stop                     └───────────┬────────────────────────┘
@@ -22,7 +23,12 @@ package final class RingNode {
     ///
     /// What makes it impossible to go on leads from each of them to *over*; a departure that is stuck, from
     /// *leaving* to *stopping*.
-    package enum Phase { case joining, returning, catchingUp, ready, leaving, left, stopping, over }
+    package enum Phase {
+        case joining, returning, catchingUp, ready, leaving, left, stopping, over
+
+        /// In the ring, and not about to go.
+        var isActive: Bool { self == .catchingUp || self == .ready }
+    }
 
     package let settings: NodeSettings
     package let replicator: Replicator
@@ -41,64 +47,36 @@ package final class RingNode {
     package internal(set) var membership: Membership?
     /// What the node knows of its ring.
     package internal(set) var ring = Ring()
-    /// What the ring was last heard to go by; nil: nobody has changed anything, and each node goes by its flags.
-    package internal(set) var sharedSettings: RingSettings? {
-        didSet {
-            replicator.leases.isOn =
-                sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
-            replicator.parameters = sharedSettings?.parameters ?? Parameters()
-            if settings.replication.alwaysAsync == nil {
-                replicator.asyncDatabases = AsyncDatabases(replicator.parameters, in: sharedSettings?.layout ?? .sharded)
-            }
-            onSettings()
-        }
-    }
-    /// Hears that they may be others now.
+    package internal(set) var isInRing: Bool = false
+    /// Where the ring keeps database 0. Copied from its settings, since requests read it.
+    package private(set) var layout: DatabaseLayout = .sharded
+    /// Called when the ring's settings may have changed.
     package var onSettings: () -> Void = {}
-    /// What the data folder says of a ring that has no settings of its own yet.
-    var rememberedReplicas: Int?
-    var nextHistoryCheck = Instant.zero
-    /// The version of the ring's history that this node has read as its primary, and what it comes to.
-    var seenHistory: (version: Version, state: RingHistory.State)?
-    /// The highest level that a request has used here, and when this node next tries to record it.
-    var usedLevel: (level: FeatureLevel, recordAt: Instant) = (.one, .zero)
-    var isWritingHistory = false
-    /// When `settings.parameters` are next offered to the ring; nil once it has a value for each.
-    var nextParameterOffer: Instant? = .zero
-    var knownUsers = KnownUsers()
     /// Hears that `users` or `knowsUsers` have changed. `isLate`: the ring may have gone by these users for a while.
     package var onUsers: (_ isLate: Bool) -> Void = { _ in }
     var links = OpenLinks()
     let router: LinkRouter
-    var offers: RelayOffers
     /// Nil unless this node is a gateway.
-    var gateway: GatewayState?
-    /// The ring's gateways, as this node has heard of them before it enters the ring.
-    var announcedGateways: [NodeID] = []
-    var reach: ReachWatch = ReachWatch()
+    private(set) var gateway: Gateway?
+    private let reach: ReachWatch = ReachWatch()
     var ownDisk: OwnDisk
     var ownClock: OwnClock
-    /// While the node asks others whether its disk is old.
-    var trial: Trial?
-    var disks = PeerDisks()
-    var rivals = RivalStarts()
     var heldLinks = HeldLinks()
-    /// Who has not found this node at the address that it announces, and what was there.
-    var addressProblems = NodeTable<String>()
+    var addressProblems: AddressProblems
     /// Nil: nobody was named to join.
     var founding: Founding?
     var foundingWatch = FoundingWatch()
     /// How the ring was founded, if this process took part in that.
-    var foundingPlan: FoundingPlan?
+    var foundingPlan: FoundingPlan? { didSet { levels.onFoundingPlan(foundingPlan) } }
     /// The batch that discards what an aborted founding left in the store.
     var discardTicket: Ticket?
     /// Hears what an operator's commands came to.
     package var onAdministered: (UInt64, AdministrationAnswer) -> Void = { _, _ in }
-    /// Repairs that wait for other nodes.
-    var inquiries: [RepairInquiry] = []
     /// The time of the present turn.
     package private(set) var now: Instant
     let membershipSeed: UInt64
+    /// Copied from the ring's settings, since every turn reads them.
+    private(set) var placementRules: PlacementRules
     var isRingDirty = false
     private var isComputingTargets = false
     /// Whether what others know of the ring has been heard in this life.
@@ -107,12 +85,46 @@ package final class RingNode {
     var lastRefusal: String?
     /// The ring whose records are awaited, while there is a link. (A new link may take the place of the only one.)
     var joiningRing: RingID?
-    var departure: DepartureWatch?
-    /// While others are asked whether this node may leave.
-    var departureWish: DepartureWish?
-    var departures = Departures()
     var nextReadinessCheck = Instant.zero
-    var surveys = Surveys()
+    var statusRounds: StatusRounds = StatusRounds()
+    /// Produces this node's rows for a command that another node passes on.
+    package var answerCommand: (CommandQuestion) -> [ReplyRow] = { _ in [] }
+    /// False while status rounds, surveys and users are all idle.
+    private var wantsEndOfTurn: Bool = false
+
+    // MARK: Parts
+
+    private(set) lazy var replicatedSettings: ReplicatedSettings = ReplicatedSettings(
+        self, replicas: settings.replicas, redirectsClients: settings.redirectsClients
+    ) { [unowned self] in onSettingsChanged(isAdopted: $0) }
+    private(set) lazy var replicatedUsers: ReplicatedUsers = ReplicatedUsers(
+        self, records: adapter, levels: levels, silenceMax: settings.replication.failoverAfter
+    ) { [unowned self] isLate in
+        if isInRing { isRingDirty = true }
+        onUsers(isLate)
+    }
+    private(set) lazy var levels: LevelGate = LevelGate(self, settings: replicatedSettings)
+    private lazy var history: HistoryKeeper = HistoryKeeper(self, records: adapter, settings: replicatedSettings, levels: levels)
+    package private(set) lazy var settingsEditor: SettingsEditor = SettingsEditor(
+        self, settings: replicatedSettings, levels: levels, history: history, whenDelivered: channels.whenHeard)
+    private(set) lazy var parameterOffer: ParameterOffer = ParameterOffer(
+        settings.parameters, of: self, settings: replicatedSettings, levels: levels, history: history, editor: settingsEditor)
+    package private(set) lazy var surveys: Surveys = Surveys(self)
+    package private(set) lazy var dryRun: DryRun = DryRun(
+        self, directory: adapter, surveys: surveys, settings: replicatedSettings, editor: settingsEditor)
+    private(set) lazy var repair: RepairOperation = RepairOperation(self, member: settings.member, directory: adapter)
+    private(set) lazy var administration: Administration = Administration(
+        self, settings: replicatedSettings, editor: settingsEditor, history: history, surveys: surveys, repair: repair)
+    private(set) lazy var diskGuard: DiskGuard = DiskGuard(self, settings: settings)
+    private(set) lazy var departure: Departure = Departure(
+        self, settings: settings, replicator: replicator, surveys: surveys, isPersistent: store.isPersistent)
+    private(set) lazy var leaveConsent: LeaveConsent = LeaveConsent(
+        self, departure: departure, surveys: surveys, isReader: settings.isReader)
+    private(set) lazy var relays: Relays = Relays(self, host: host, router: router, reach: reach, life: ownDisk.life)
+    private(set) lazy var connectivity: Connectivity = Connectivity(
+        self, reach: reach, relays: relays, replicator: replicator, coordinator: coordinator)
+    private(set) lazy var hub: GatewayHub = GatewayHub(self, router: router)
+    private var adapter: ControlAdapter { ControlAdapter(replicator: replicator, coordinator: coordinator, store: store) }
 
     /// - Parameters:
     ///   - host: not kept alive by the node, and to outlive it.
@@ -130,25 +142,26 @@ package final class RingNode {
         self.host = host
         ringID = ring
         self.now = now
-        gateway = settings.isGateway ? GatewayState() : nil
+        placementRules = PlacementRules(replicas: settings.replicas)
+        addressProblems = AddressProblems(of: settings.address)
         ownDisk = OwnDisk(settings.member, life: origin, incarnation: incarnation)
         ownClock = OwnClock(startedAt: now)
         var seeds = Random(seed: seed)
         membershipSeed = seeds.next()
         let outbox = LinkRouter(host)
         router = outbox
-        offers = RelayOffers(life: origin)
         replicator = Replicator(
             member: settings.member, store: store, outbox: outbox, settings: settings.replication,
             seed: seeds.next(), now: now)
         coordinator = Coordinator(replicator: replicator, outbox: outbox, replies: replies, origin: origin)
         channels = ChannelRouter(outbox: outbox)
+        if settings.isGateway { gateway = Gateway(self, router: router, reach: reach) }
         channels.mayLead = !settings.isGateway
         channels.changes.onWanted = { [unowned self] in replicator.changes = $0 ? channels.changes : nil }
         replicator.isGateway = settings.isGateway
-        replicator.procedures.olderNode = { [unowned self] in nodeBelowLevelTwo }
-        replicator.obstacle = { [unowned self] in obstacle(toUsing: $0) }
-        replicator.hasLevel = { [unowned self] in obstacle(to: $0) == nil }
+        replicator.procedures.olderNode = { [levels] in levels.nodeBelowLevelTwo }
+        replicator.obstacle = { [levels] in levels.obstacle(toUsing: $0) }
+        replicator.hasLevel = { [levels] in levels.obstacle(to: $0) == nil }
         replicator.leases.clock = { [unowned host] in host.readClock() }
         replicator.features = { [unowned self] in features(of: $0) }
         replicator.notice = { [unowned host] in host.note($0) }
@@ -156,27 +169,31 @@ package final class RingNode {
         replicator.areTargetsCurrent = { [unowned self] in areTargetsCurrent(for: $0) }
     }
 
-    var me: NodeID { settings.member.node }
+    package var me: NodeID { settings.member.node }
 
     /// As its records carry it; durable.
     package var incarnation: UInt64 { ownDisk.incarnation }
 
     /// The nodes of the ring to which there is an open link, sorted.
     package var linkedNodes: [NodeID] { links.nodes }
-
-    /// All linked processes that may have clients: those nodes, then the gateways.
-    package var linkedPeers: [NodeID] { links.nodes + links.gateways }
-
-    /// Whether this node has entered a ring, as one of its nodes or as a gateway.
-    package var isInRing: Bool { membership != nil || gateway?.hasEntered == true }
+    package var linkedGateways: [NodeID] { links.gateways }
 
     /// Nil if the node is unknown.
     package func liveness(of node: NodeID) -> Liveness? {
-        settings.isGateway ? ring.record(of: node).map { livenessAsGateway(of: $0.node) } : membership?.liveness(of: node)
+        gateway?.liveness(of: node) ?? membership?.liveness(of: node)
     }
 
     /// For how long a linked peer has not been heard; nil if there is no link.
-    func silence(of node: NodeID) -> Duration? { router.tunnels[node]?.silence(now: now) ?? replicator.silence(of: node) }
+    package func silence(of node: NodeID) -> Duration? { gateway?.tunnels.silence(of: node) ?? replicator.silence(of: node) }
+
+    package func isLinked(_ node: NodeID) -> Bool { links.contains(node) }
+    package func has(_ defect: Defect) -> Bool { replicator.has(defect) }
+    package func note(_ notice: Notice) { host.note(notice) }
+    package func requestEndOfTurn() { wantsEndOfTurn = true }
+
+    package func compute<Result: Sendable>(_ work: @escaping @Sendable () -> Result, _ completion: @escaping (Result) -> Void) {
+        host.compute(work, completion)
+    }
 
     // MARK: Inputs
 
@@ -192,26 +209,26 @@ package final class RingNode {
     }
 
     /// What timestamps and expiries go by.
-    var ringTime: Timestamp { replicator.has(.goByTheOwnClock) ? ownClock.wall : ownClock.ringTime(now: now) }
+    package var ringTime: Timestamp { replicator.has(.goByTheOwnClock) ? ownClock.wall : ownClock.ringTime(now: now) }
 
     /// About every 50 ms.
     package func onTick() {
         replicator.onShortage(store.shortage)
         replicator.onTick(now: now, wallTime: replicator.wallTime)
         watchClocks()
-        watchReach()
-        if settings.isGateway { tendGateway() }
+        if settings.watchesReach, isInRing { connectivity.onTick(hasLeft: phase == .left) }
+        if let gateway { tend(gateway) }
         coordinator.onTick()
         channels.onTick()
         membership?.onTick(now: now)
-        tellOfDisk()
+        if membership != nil, store.isPersistent, let progress = ownDisk.testimony(of: store) { diskGuard.report(progress) }
         evictTheLongDead()
-        watchHistory()
-        offerParameters()
-        recordUsedLevel()
-        watchUsers()
-        expireInquiries()
-        advanceSurveys()
+        history.onTick(isServing: phase.isActive || phase == .leaving, isReady: phase == .ready)
+        parameterOffer.onTick()
+        history.recordUsedLevel()
+        replicatedUsers.onTick()
+        repair.completeFinished()
+        surveys.onTick()
         advanceLifecycle()
     }
 
@@ -231,6 +248,21 @@ package final class RingNode {
         replicator.onTargets(targets)
     }
 
+    private func onSettingsChanged(isAdopted: Bool) {
+        (layout, placementRules) = (sharedSettings?.layout ?? .sharded, replicatedSettings.placementRules)
+        replicator.leases.isOn =
+            sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
+        replicator.parameters = sharedSettings?.parameters ?? Parameters()
+        if settings.replication.alwaysAsync == nil {
+            replicator.asyncDatabases = AsyncDatabases(replicator.parameters, in: layout)
+        }
+        onSettings()
+        guard isAdopted, !settings.isGateway else { return }
+        if isInRing { isRingDirty = true }
+        // A gateway may have no link to the node that wrote them.
+        for gateway in linkedGateways { replicatedSettings.send(to: gateway) }
+    }
+
     // MARK: The end of a turn
 
     /// After a turn: the batch that must be durable before what clients were answered in it may leave; nil: it may now.
@@ -239,8 +271,8 @@ package final class RingNode {
     /// When the node wants a turn though nothing happens before; nil: it wants none.
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
-        if areUsersJustSaved || router.isAnyTunnelDue { return now }
-        return surveys.rounds.areOver && !coordinator.sequels.isAnyDue ? replicator.nextTurnAt : now
+        if wantsEndOfTurn && replicatedUsers.areJustSaved || gateway?.tunnels.isAnyDue == true { return now }
+        return statusRounds.areOver && !coordinator.sequels.isAnyDue ? replicator.nextTurnAt : now
     }
 
     /// Closes the turn. What the host was given to send in it is complete now.
@@ -249,9 +281,7 @@ package final class RingNode {
         carryOutEffects()
         guard phase != .over else { return }
         updateTargets()
-        answerStatus()
-        finishSurveys()
-        if knownUsers.saving != nil || !knownUsers.waiting.isEmpty { settleUsers() }
+        if wantsEndOfTurn { endTurnOfParts() }
         coordinator.sendGathered()
         replicator.endTurn()
         repeat {
@@ -260,8 +290,15 @@ package final class RingNode {
         } while replicator.isAnyReconfigured
         replicator.changes?.send()
         keepRing()
-        if router.isAnyTunnelDue { flushTunnels() }
+        gateway?.tunnels.flush()
         if let failure = replicator.failure ?? store.failure { end(failing: failure.message) }
+    }
+
+    private func endTurnOfParts() {
+        answerStatus()
+        surveys.endTurn()
+        replicatedUsers.endTurn()
+        wantsEndOfTurn = !(statusRounds.areOver && surveys.isIdle && replicatedUsers.isIdle)
     }
 
     /// Has the table of targets follow the ring.
@@ -278,8 +315,8 @@ package final class RingNode {
         let memory = RingMemory(
             replicas: replicas, records: ring.records, history: ownDisk.history, settings: sharedSettings, users: users)
         store.setMeta(.ring, to: memory.bytes)
-        let ticket = store.commit(mustSync: ownDisk.isUnsaved || knownUsers.areUnsaved)
+        let ticket = store.commit(mustSync: ownDisk.isUnsaved || replicatedUsers.areUnsaved)
         ownDisk.save(with: ticket)
-        if knownUsers.areUnsaved { (knownUsers.areUnsaved, knownUsers.saving) = (false, ticket) }
+        replicatedUsers.onWritten(in: ticket)
     }
 }

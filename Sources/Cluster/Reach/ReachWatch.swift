@@ -2,7 +2,9 @@ import TorcBase
 import TorcModel
 
 /// When each peer was last heard, and for how long this node has been without a majority.
-struct ReachWatch {
+final class ReachWatch {
+    /// Every link carries a keep-alive four or five times a second.
+    static let quietMax: Duration = .milliseconds(500)
     /// A longer gap between two ticks is a pause of this node, which says nothing about its peers.
     private static let tickMax: Duration = .milliseconds(200)
     /// Walking all slots is expensive, so its result is reused for this long while the same members are unheard.
@@ -16,7 +18,7 @@ struct ReachWatch {
 
     /// - Parameter linkSilence: of the open link to `node`; nil: there is none.
     /// - Returns: for how long `node` has not been heard on any link. For a new node, the time since it became known.
-    mutating func silence(of node: NodeID, linkSilence: Duration?, now: Instant) -> Duration {
+    func silence(of node: NodeID, linkSilence: Duration?, now: Instant) -> Duration {
         if let linkSilence {
             heardAt[node] = Instant(microseconds: now.microseconds - min(linkSilence.wholeMicroseconds, now.microseconds))
         } else if heardAt[node] == nil {
@@ -29,7 +31,7 @@ struct ReachWatch {
     func silence(of node: NodeID, now: Instant) -> Duration { now.since(heardAt[node] ?? now) }
 
     /// Calls `decide` unless it has answered for the same unheard members a moment ago.
-    mutating func isCutOff(_ isolation: Isolation, now: Instant, decide: () -> Bool) -> Bool {
+    func isCutOff(_ isolation: Isolation, now: Instant, decide: () -> Bool) -> Bool {
         if let verdict, verdict.isolation == isolation, now.since(verdict.at) < Self.verdictLifetime { return verdict.isCutOff }
         let isCutOff = decide()
         verdict = (isolation, isCutOff, now)
@@ -40,7 +42,7 @@ struct ReachWatch {
     func hasJustResumed(now: Instant) -> Bool { now.since(lastTick) > Self.tickMax || now.since(resumedAt) < Self.tickMax }
 
     /// - Returns: for how long this node has been running without a majority.
-    mutating func onTick(hasMajority: Bool, now: Instant) -> Duration {
+    func onTick(hasMajority: Bool, now: Instant) -> Duration {
         timeWithoutMajority = hasMajority ? .zero : timeWithoutMajority + min(now.since(lastTick), Self.tickMax)
         if now.since(lastTick) > Self.tickMax { resumedAt = now }
         lastTick = now

@@ -48,13 +48,3 @@ extension Replies {
         complete(token, with: Outcome(answer), servedBy: server)
     }
 }
-
-/// What an operator should know. Cluster has no logger: the driver writes it down.
-package enum Notice: Equatable, Sendable {
-    case info(String)
-    case warning(String)
-    case error(String)
-    /// What is here, or what a peer says, cannot be by the rules that all nodes keep: a defect, of a disk or of
-    /// the program.
-    case contradiction(String)
-}

@@ -1,3 +1,4 @@
+import TorcControl
 import TorcBase
 import TorcCluster
 import TorcModel

@@ -1,7 +1,7 @@
 /// What an operator can ask of a ring. Each operation is declared here, with its text form, its effect and its help.
 ///
 /// JSON's `ADMIN`, ACL checks, client retries and `torc` derive from this declaration. A new operation also needs a handler, in
-/// `RingNode.perform` or `TorcNode.perform`, and a route in `AdminOperation+HTTP.swift` if HTTP is to offer it.
+/// `Administration.perform` or `TorcNode.perform`, and a route in `AdminOperation+HTTP.swift` if HTTP is to offer it.
 package enum AdminOperation: Equatable, Sendable {
     /// The part of the settings that `torc` prints. A node always sends all of them.
     package enum SettingsPart: Sendable { case all, replicas, pins }

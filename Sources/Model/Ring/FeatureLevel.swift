@@ -1,5 +1,5 @@
 /// What a release lets a whole ring do. A ring has the highest level that all its members have, and whatever needs more is refused
-/// (`RingNode+Level`). `PeerFeatures`, by contrast, only decide which messages one link carries.
+/// (`LevelGate`). `PeerFeatures`, by contrast, only decide which messages one link carries.
 ///
 /// The numbers are stored in the ring's settings: do not change them.
 package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
@@ -16,6 +16,9 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
     package static let five: FeatureLevel = FeatureLevel(rawValue: 5)
     /// 0.3.0: `cluster-commands`, and stored settings for SLOWLOG, LATENCY, ACL LOG and tracking.
     package static let six: FeatureLevel = FeatureLevel(rawValue: 6)
+
+    /// 0.2.0. A node below it gets no link; stored settings may still record a lower level.
+    package static let oldestPeer: FeatureLevel = five
 
     package let rawValue: UInt8
 

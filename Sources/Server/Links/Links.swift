@@ -224,7 +224,7 @@ final class Links {
 
     /// Who joins by this node, or has moved, is tried where it says that it is.
     private func shouldCheck(_ hello: Hello) -> Bool {
-        guard hello.features.contains(.respondents), !hello.isGateway else { return false }
+        guard !hello.isGateway else { return false }
         if hello.ring == nil { return true }
         return dialers[hello.record.node].map { $0.address != hello.record.address } ?? false
     }

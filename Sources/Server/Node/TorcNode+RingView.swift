@@ -1,3 +1,4 @@
+import TorcControl
 import TorcConnections
 import TorcCluster
 import TorcModel
@@ -29,14 +30,14 @@ extension TorcNode: RingView {
 
     func requestCopies(of key: [UInt8], in database: Database, _ take: @escaping ([NodeID: KeyCopy]) -> Void) {
         _ = now
-        ringNode.requestCopies(of: key, in: database, take)
+        ringNode.keys.copies(of: key, in: database, take)
     }
 
-    var commandPeers: [NodeID] { ringNode.commandPeers }
+    var commandPeers: [NodeID] { ringNode.linkedPeers }
 
     func askPeers(_ question: CommandQuestion, _ take: @escaping ([NodeID: [ReplyRow]]) -> Void) {
         _ = now
-        ringNode.askPeers(question, take)
+        ringNode.surveys.askPeers(question, take)
     }
 
     func ask(_ operation: Operation, of name: [UInt8], in slot: Slot, _ take: @escaping (Outcome) -> Void) {
@@ -76,7 +77,7 @@ extension TorcNode: RingView {
 
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void) {
         _ = now
-        ringNode.change(wish, take)
+        ringNode.settingsEditor.change(wish, take)
     }
 
     var parameters: [(name: String, value: String)] {

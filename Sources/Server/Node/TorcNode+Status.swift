@@ -1,3 +1,4 @@
+import TorcControl
 import TorcBase
 import TorcConnections
 import TorcCluster
@@ -10,7 +11,7 @@ extension TorcNode: NodeDesk {
 
     func requestStatus(token: UInt64) {
         guard isInRing(for: token), let ringID = ringNode.ringID else { return }
-        ringNode.requestStatuses { [unowned self] in
+        ringNode.surveys.requestStatuses { [unowned self] in
             var report = StatusReport(ring: ringID, replicas: ringNode.replicas, nodes: rows($0), redundancy: ringNode.redundancy)
             report.databases = DatabaseReport.all(from: $0.values, ringParameters, ringNode.layout) {
                 configuration(of: $0)?.primary.node
@@ -46,13 +47,13 @@ extension TorcNode: NodeDesk {
 
     func requestKeyCount(token: UInt64) {
         guard isInRing(for: token) else { return }
-        ringNode.requestKeyCount { [unowned self] in complete(token, with: $0) }
+        ringNode.keys.count { [unowned self] in complete(token, with: $0) }
     }
 
     func requestSlotOfDrawnNode(token: UInt64) {
         guard isInRing(for: token) else { return }
         // Where clients are told to go elsewhere themselves, this node draws from its own.
-        ringNode.requestDrawnSlot(isOwn: redis.redirects) { [unowned self] in
+        ringNode.keys.drawSlot(isOwn: redis.redirects) { [unowned self] in
             complete(token, with: UInt64($0?.index ?? Slot.count))
         }
     }
@@ -93,7 +94,7 @@ extension TorcNode: NodeDesk {
             return clients.complete(token, with: .busy("this node computes another plan"), servedBy: identity.node)
         }
         isPlanning = true
-        ringNode.requestPlan(of: change) { [unowned self] in
+        ringNode.dryRun.plan(of: change) { [unowned self] in
             isPlanning = false
             switch $0 {
             case .success(let plan): clients.completeStatus(token, text: plan.jsonText)

@@ -1,3 +1,4 @@
+import TorcControl
 import TorcCluster
 import TorcModel
 import TorcProtocol

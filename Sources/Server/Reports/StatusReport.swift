@@ -1,3 +1,4 @@
+import TorcControl
 import TorcConnections
 import TorcCluster
 import TorcModel

@@ -68,7 +68,6 @@ final class SecretDesk {
 
     private func obstacle(to order: SecretOrder, for peer: NodeID) -> String? {
         guard node.links.isOpen(to: peer) else { return "it is not connected" }
-        guard node.ringNode.features(of: peer).contains(.secrets) else { return "it runs an older version" }
         guard order.carriesSecret, !node.links.isConfidential(to: peer) else { return nil }
         return "its link is not encrypted yet: restart each node with a -secret-file of two lines, none and the secret"
     }

@@ -56,16 +56,12 @@ final class SecretRotation {
         }
     }
 
-    private func canProve(_ link: PeerLink, to peer: NodeID) -> Bool {
-        link.stream.isEncrypted && node.ringNode.features(of: peer).contains(.secretProofs)
-    }
-
     /// If OpenSSL fails here, the link gets no proof and is dialled again like a plain one.
     private func exchangeProofs() {
         let keyring = node.trust.keyring
         for peer in node.links.nodes {
             guard let link = node.links.link(to: peer), link.provedKeyring != keyring || link.secret != keyring.current,
-                canProve(link, to: peer), let binding = link.stream.channelBinding
+                link.stream.isEncrypted, let binding = link.stream.channelBinding
             else { continue }
             if link.provedKeyring != keyring {
                 link.provedKeyring = keyring
@@ -88,7 +84,7 @@ final class SecretRotation {
         let outdated = links.nodes.filter { links.link(to: $0)?.secret != round.keyring.current && !round.closed.contains($0) }
         let awaitsProofs = now.since(round.begunAt) < Self.patience
         for peer in outdated {
-            guard let link = links.link(to: peer), !(awaitsProofs && canProve(link, to: peer)) else { continue }
+            guard let link = links.link(to: peer), !(awaitsProofs && link.stream.isEncrypted) else { continue }
             round.closed.insert(peer)
             round.latest = (peer, now)
             link.flush()

@@ -220,7 +220,7 @@ final class CutTests: XCTestCase {
 
     func test_cut_doesNotKeepTheEarlierReleaseOut() {
         XCTAssertGreaterThan(openCut().number, 0)
-        XCTAssertFalse(ring.nodes.hosts.contains { $0.node?.usedLevel.level == .five })
+        XCTAssertFalse(ring.nodes.hosts.contains { $0.node?.levels.usedLevel == .five })
     }
 
     func test_ring_withAMemberOfAnEarlierRelease_opensNoCut() {

@@ -166,37 +166,17 @@ final class FirstEpochTests: XCTestCase {
 
     private let records = (1...5).map { RingRecord.sample("node\($0)", disk: UInt64($0), port: UInt16($0)) }
 
-    func test_members_ofOlderNodesOnly_includeTheFounder() throws {
-        let older = records.dropLast().map(\.node)
-        let epoch = FirstEpoch(founder: records[4].member, records: records, olderNodes: older, replicas: 3)
-        let copy = try XCTUnwrap(FirstEpoch(epoch.plan))
-        for slot in Slot.all where slot.index % 64 == 0 {
-            XCTAssertEqual(Set(epoch.members(of: slot)).count, 3)
-            XCTAssertTrue(epoch.members(of: slot).contains(records[4].member))
-            XCTAssertEqual(copy.members(of: slot), epoch.members(of: slot))
-        }
+    func test_plan_thatNamesOlderNodes_isNotUsed() {
+        let plan = FirstEpoch(founder: records[4].member, records: records, replicas: 3).plan
+        XCTAssertNotNil(FirstEpoch(plan))
+        let mixed = FoundingPlan(
+            founder: plan.founder, records: records, olderNodes: [records[0].node], replicas: 3, targetsDigest: plan.targetsDigest
+        )
+        XCTAssertNil(FirstEpoch(mixed))
     }
 
     func test_plan_ofAnotherPlacement_isNotUsed() {
         XCTAssertNil(
             FirstEpoch(FoundingPlan(founder: records[0].member, records: records, olderNodes: [], replicas: 3, targetsDigest: 1)))
-    }
-
-    func test_olderNode_withTheLowestID_getsNoPromise_andThisNodeFounds() {
-        let (now, me) = (Instant(microseconds: 1_000_000), records[2].member)
-        var founding = Founding(me, list: records[..<3].map(\.address))
-        for (record, stand) in zip(records, [Respondent.Stand.wouldFound, .waits, .waits]) {
-            founding.onAnswer([Respondent(member: record.member, stand: stand)], from: record.address, askedAt: now)
-        }
-        func introduce(_ record: RingRecord) {
-            let features = PeerFeatures.own.subtracting(.foundingPlans)
-            _ = founding.candidates.onHello(
-                Hello(features: features, ring: nil, replicas: 3, record: record, dialled: nil), now: now)
-        }
-        introduce(records[0])
-        XCTAssertNotEqual(founding.answer(to: records[0].member, wantsPromise: true, now: now).stand, .promised)
-        XCTAssertEqual(founding.state(now: now), .asks, "node2 may not have this node on its list")
-        introduce(records[1])
-        XCTAssertEqual(founding.cofounders(now: now)?.map(\.record), Array(records[..<2]))
     }
 }

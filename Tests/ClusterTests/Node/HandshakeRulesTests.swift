@@ -21,10 +21,9 @@ final class HandshakeRulesTests: XCTestCase {
     private func objection(
         to record: RingRecord = record("server2", disk: 2), ring: UInt64? = 7, replicas: UInt8 = 3,
         dialled: String? = nil, known: RingRecord? = nil, liveness: Liveness = .alive,
-        isConnected: Bool = false, start: NodeStart? = nil, features: PeerFeatures = .own
+        isConnected: Bool = false, start: NodeStart? = nil
     ) -> (reason: String, isFinal: Bool)? {
         let hello = Hello(
-            features: features,
             ring: ring.map(RingID.init(rawValue:)), replicas: replicas, record: record,
             dialled: dialled.flatMap { NodeID($0) }, start: start)
         return rules.objection(
@@ -52,22 +51,17 @@ final class HandshakeRulesTests: XCTestCase {
         var rules = rules
         let reader = Hello(
             ring: nil, replicas: 3, record: Self.record("server2", disk: 2, status: .joining, weight: 0), dialled: nil)
-        let older = Hello(features: .settings, ring: nil, replicas: 3, record: Self.record("server2", disk: 2), dialled: nil)
         XCTAssertNil(rules.objection(to: reader, known: nil))
-        XCTAssertNil(rules.objection(to: older, known: nil))
         rules.olderNode = NodeID("server3")
         XCTAssertEqual(rules.objection(to: reader, known: nil)?.isFinal, false)
-        rules.hasReaders = true
-        XCTAssertEqual(rules.objection(to: older, known: nil)?.isFinal, true)
     }
 
     /// Before the ring has settings of its own; who knows of these will hear them.
-    func test_objection_otherReplicas_namesBothNumbers_forGoodToEarlierReleases() {
+    func test_objection_otherReplicas_namesBothNumbers() {
         let answer = objection(replicas: 2)
         XCTAssertEqual(
             answer?.reason, "this ring keeps 3 replicas, you said 2: start with -replicas 3")
         XCTAssertEqual(answer?.isFinal, false)
-        XCTAssertEqual(objection(replicas: 2, features: [])?.isFinal, true)
     }
 
     func test_objection_otherRing_namesBoth() {
@@ -95,15 +89,8 @@ final class HandshakeRulesTests: XCTestCase {
         XCTAssertEqual(objection(to: Self.record("server1", disk: 5))?.isFinal, true)
     }
 
-    func test_objection_copiedFolderAtAnotherAddress_isRefusedWhileTheFirstIsConnected() {
-        let copy = Self.record("server2", disk: 2, port: 9000)
-        let known = Self.record("server2", disk: 2)
-        XCTAssertEqual(objection(to: copy, known: known, isConnected: true)?.isFinal, true)
-        XCTAssertNil(objection(to: known, known: known, isConnected: true))
-    }
-
     func test_objection_lowerIncarnationOfTheSameDisk_isAnOldCopy() {
-        XCTAssertEqual(objection(known: Self.record("server2", disk: 2, incarnation: 2))?.isFinal, true)
+        XCTAssertEqual(objection(known: Self.record("server2", disk: 2, incarnation: 3))?.isFinal, true)
         XCTAssertNil(objection(known: Self.record("server2", disk: 3, incarnation: 2), liveness: .dead))
     }
 

@@ -6,7 +6,6 @@ import XCTest
 
 /// How nodes come to agree on where database 0 is.
 final class LayoutTests: XCTestCase {
-    private static let earlierRelease: PeerFeatures = PeerFeatures.own.subtracting(.layouts)
     private let nodes = TestNodes()
 
     private func settings(_ number: Int, _ layout: DatabaseLayout) -> NodeSettings {
@@ -66,24 +65,8 @@ final class LayoutTests: XCTestCase {
         XCTAssertNil(joiner.remembered)
     }
 
-    func test_earlierRelease_isRefusedFromTheFounding() throws {
+    func test_founding_recordsTheLevelOfTheLayout() throws {
         let node: RingNode = try XCTUnwrap(nodes.found(settings(1, .single)).node)
-        let record: RingRecord = RingRecord.sample("node2", disk: 2, port: 7002)
-        let hello = Hello(features: Self.earlierRelease, ring: nil, replicas: 3, record: record, dialled: nil)
-        guard case .refused(let reason, true, _) = node.judge(hello) else { return XCTFail("let in") }
-        XCTAssertTrue(reason.contains("feature level 4"), reason)
-    }
-
-    func test_earlierRelease_getsNoPromiseFromANodeThatWantsSingle() throws {
-        let hosts: [TestHost] = start([.sharded, .single])
-        nodes.run(for: .seconds(2))
-        let (asker, node) = (try XCTUnwrap(hosts[0].node), try XCTUnwrap(hosts[1].node))
-        let stands: [Respondent.Stand] = [.own, Self.earlierRelease].map { features in
-            let record: RingRecord = asker.record(status: .joining)
-            return node.respondent(
-                to: Hello(features: features, ring: nil, replicas: 3, record: record, dialled: nil, purpose: .found)
-            ).stand
-        }
-        XCTAssertEqual(stands, [.promised, .waits])
+        XCTAssertEqual(node.sharedSettings?.level, .four)
     }
 }

@@ -216,7 +216,7 @@ final class OldDiskTests: XCTestCase {
         let ring = nodes.makeRing(3)
         let node = try XCTUnwrap(ring[2].node)
         func tell() {
-            node.onRival(
+            node.diskGuard.onRival(
                 NodeStart(life: 0, takesPart: true), at: node.settings.address, seenBy: TestNodes.settings(1).member.node)
         }
         tell()

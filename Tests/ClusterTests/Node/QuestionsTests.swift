@@ -1,3 +1,4 @@
+@testable import TorcControl
 import TorcModel
 import TorcWire
 import XCTest
@@ -11,7 +12,7 @@ final class QuestionsTests: XCTestCase {
 
     private func plan(_ change: RingChange, at host: TestHost) -> Result<MovePlan, RefusedChange>? {
         var answer: Result<MovePlan, RefusedChange>?
-        nodes.turn(host) { $0.requestPlan(of: change) { answer = $0 } }
+        nodes.turn(host) { $0.dryRun.plan(of: change) { answer = $0 } }
         nodes.run(until: { answer != nil }, within: .seconds(4))
         return answer
     }
@@ -41,7 +42,7 @@ final class QuestionsTests: XCTestCase {
         XCTAssertNil(refusal(.join(known), at: ring[0]))
     }
 
-    /// Of the first release, or silent: others know what the slots hold, as long as there are any.
+    /// Without a link, or silent: others know what the slots hold, as long as there are any.
     func test_plan_besideNodesThatDoNotAnswer_namesThem() throws {
         let ring = nodes.makeRing(3, replicas: 1)
         XCTAssertTrue(nodes.writeAll(at: ring[0]))
@@ -49,7 +50,7 @@ final class QuestionsTests: XCTestCase {
         XCTAssertEqual(whole.unknownSlots, 0)
         XCTAssertEqual(whole.loads.values.reduce(0) { $0 + $1.then.keys }, UInt64(TestNodes.keys.count))
         let owner = try XCTUnwrap(ring.dropFirst().first { $0.node!.replicator.slotsLed > 0 })
-        ring[0].node?.links.open(to: owner.id, PeerFeatures.own.subtracting(.questions))
+        ring[0].node?.links.close(to: owner.id)
         let old = try XCTUnwrap(plan(.leave(ring[0].id), at: ring[0])).get()
         XCTAssertEqual(old.silent, [owner.id])
         XCTAssertEqual(old.unknownSlots, owner.node?.replicator.slotsLed)
@@ -69,7 +70,7 @@ final class QuestionsTests: XCTestCase {
         var copies: [NodeID: KeyCopy]?
         func ask(_ key: [UInt8]) {
             copies = nil
-            nodes.turn(ring[0]) { $0.requestCopies(of: key) { copies = $0 } }
+            nodes.turn(ring[0]) { $0.keys.copies(of: key) { copies = $0 } }
             nodes.run(until: { copies != nil }, within: .seconds(4))
         }
         nodes.run(for: .milliseconds(500))

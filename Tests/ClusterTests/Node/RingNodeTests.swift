@@ -128,7 +128,7 @@ final class RingNodeTests: XCTestCase {
             for isFirst in [true, false] {
                 XCTAssertNil(node.objection(to: TestNodes.ring, of: member.ownRecord, .own))
                 if !isFirst { node.onLinkClosed(with: member.ownRecord.node) }
-                node.onLinkOpened(with: member.ownRecord, features: [])
+                node.onLinkOpened(with: member.ownRecord, features: .own)
             }
             node.onMessage(.records(member.exchangeOfAll()), from: member.ownRecord.node)
         }

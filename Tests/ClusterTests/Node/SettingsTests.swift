@@ -1,3 +1,4 @@
+@testable import TorcControl
 import TorcModel
 import TorcWire
 import XCTest
@@ -130,7 +131,7 @@ final class SettingsTests: XCTestCase {
         let ring = nodes.makeRing(3, slots: Self.slots)
         XCTAssertTrue(nodes.run(until: { ring.allSatisfy { $0.node?.sharedSettings != nil } }))
         let later = RingSettings(number: 50, replicas: 2, pins: [.init(slot: TestNodes.slots[0], nodes: [ring[2].id])])
-        for host in ring { nodes.turn(host) { $0.adopt(later) } }
+        for host in ring { nodes.turn(host) { $0.replicatedSettings.adopt(later) } }
         XCTAssertTrue(nodes.run(until: { self.haveCopies(2, ring) && self.history(ring[0]).count == 1 }, within: .seconds(60)))
         XCTAssertEqual(history(ring[1]), ["the history was set back; its settings are those of change 50"])
         guard case .told = administer("REPLICAS 3", at: ring[1]) else { return XCTFail("refused") }
@@ -179,7 +180,7 @@ final class SettingsTests: XCTestCase {
 
     private func plan(_ change: SettingsChange, at host: TestHost) -> Result<MovePlan, RefusedChange>? {
         var answer: Result<MovePlan, RefusedChange>?
-        nodes.turn(host) { $0.requestPlan(of: .settings(change)) { answer = $0 } }
+        nodes.turn(host) { $0.dryRun.plan(of: .settings(change)) { answer = $0 } }
         nodes.run(until: { answer != nil }, within: .seconds(10))
         return answer
     }
@@ -257,15 +258,10 @@ final class SettingsTests: XCTestCase {
         XCTAssertEqual(ring[0].node?.status().bytes, 0)
     }
 
-    func test_earlierRelease_isToldToGoFirst() {
+    func test_ringWithSettings_acceptsANodeWithOtherReplicas() {
         var rules = HandshakeRules(own: .sample("server1", disk: 1, port: 1), ring: TestNodes.ring, replicas: 5)
         rules.settings = 2
-        func objection(_ features: PeerFeatures) -> String? {
-            let hello = Hello(
-                features: features, ring: TestNodes.ring, replicas: 3, record: .sample("server2", disk: 2, port: 2), dialled: nil)
-            return rules.objection(to: hello, known: nil)?.reason
-        }
-        XCTAssertNil(objection(.own))
-        XCTAssertEqual(objection([]), "this ring has settings that your release does not know: start a later one")
+        let hello = Hello(ring: TestNodes.ring, replicas: 3, record: .sample("server2", disk: 2, port: 2), dialled: nil)
+        XCTAssertNil(rules.objection(to: hello, known: nil))
     }
 }

@@ -51,26 +51,15 @@ final class SizeTests: XCTestCase {
         XCTAssertTrue(isWritten(nodes.ask(primary, .append([1]), key)))
     }
 
-    func test_copiesOfALongKey_areNotAskedOfAnEarlierRelease() throws {
-        let ring = nodes.makeRing(3)
-        nodes.run(for: .milliseconds(500))
-        ring[0].node?.links.open(to: ring[1].id, Self.lastRelease)
-        var copies: [NodeID: KeyCopy]?
-        nodes.turn(ring[0]) { $0.requestCopies(of: longKey) { copies = $0 } }
-        nodes.run(until: { copies != nil }, within: .seconds(4))
-        XCTAssertEqual(copies?.keys.sorted(), [ring[0].id, ring[2].id])
-    }
-
-    func test_firstLongKey_recordsTheLevel_soThatEarlierReleasesStayOut() throws {
+    func test_firstLongKey_recordsTheLevel() {
         let ring = nodes.makeRing(2, slots: Self.slots)
         nodes.run(for: .seconds(3))
-        let (node, record) = (try XCTUnwrap(ring[0].node), try XCTUnwrap(ring[1].node).record(status: .active))
         XCTAssertTrue(isWritten(nodes.ask(ring[1], set(bytes: 1), key)))
         nodes.run(for: .seconds(1))
-        XCTAssertNil(node.objection(to: TestNodes.ring, of: record, Self.lastRelease))
+        XCTAssertEqual(ring[0].node?.sharedSettings?.level, .two)
         XCTAssertTrue(isWritten(nodes.ask(ring[1], set(bytes: 1), longKey)))
         nodes.run(for: .seconds(1))
-        XCTAssertNotNil(node.objection(to: TestNodes.ring, of: record, Self.lastRelease))
+        XCTAssertEqual(ring[0].node?.sharedSettings?.level, .five)
     }
 
     func test_primaryWhoseFrameIsStillArriving_keepsItsSlots() throws {

@@ -9,7 +9,7 @@ final class SurveyTests: XCTestCase {
 
     private func statuses(of host: TestHost) -> [NodeID]? {
         var answer: [NodeID]?
-        nodes.turn(host) { $0.requestStatuses { answer = $0.keys.sorted() } }
+        nodes.turn(host) { $0.surveys.requestStatuses { answer = $0.keys.sorted() } }
         nodes.run(until: { answer != nil }, within: .seconds(4))
         return answer
     }
@@ -33,13 +33,13 @@ final class SurveyTests: XCTestCase {
         nodes.kill(ring[2])
         for _ in 0..<2 {
             var count: UInt64?
-            nodes.turn(ring[0]) { $0.requestKeyCount { count = $0 } }
+            nodes.turn(ring[0]) { $0.keys.count { count = $0 } }
             nodes.run(until: { count != nil }, within: .seconds(6))
             XCTAssertEqual(count, UInt64(TestNodes.keys.count))
         }
         var slots: Set<Slot> = []
         for _ in 0..<30 {
-            nodes.turn(ring[0]) { $0.requestDrawnSlot(isOwn: false) { slot in slot.map { _ = slots.insert($0) } } }
+            nodes.turn(ring[0]) { $0.keys.drawSlot(isOwn: false) { slot in slot.map { _ = slots.insert($0) } } }
         }
         nodes.run(for: .milliseconds(100))
         XCTAssertFalse(slots.isEmpty)

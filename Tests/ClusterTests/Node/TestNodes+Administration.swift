@@ -1,3 +1,4 @@
+@testable import TorcControl
 @testable import TorcCluster
 
 /// An operator of the ring.

@@ -1,3 +1,4 @@
+@testable import TorcControl
 import TorcBase
 import TorcModel
 import TorcWire
@@ -8,7 +9,7 @@ import XCTest
 final class UsersTests: XCTestCase {
     private static let slots = (TestNodes.slots + [RingUsers.slot]).sorted()
     private let nodes = TestNodes()
-    private var ends: [RingNode.UsersEnd] = []
+    private var ends: [ReplicatedUsers.ChangeResult] = []
 
     /// Each adds a byte to the book, all at once.
     private func change(at hosts: [TestHost]) {
@@ -75,16 +76,5 @@ final class UsersTests: XCTestCase {
         nodes.kill(ring[1])
         change(at: [ring[0]])
         XCTAssertEqual(ends, [.failed("\(ring[1].id) is away, or of an earlier release: upgrade or forget it first")])
-    }
-
-    func test_earlierRelease_getsNoLink() throws {
-        let ring = nodes.makeRing(2, slots: Self.slots)
-        change(at: [ring[0]])
-        let (node, record) = (try XCTUnwrap(ring[0].node), try XCTUnwrap(ring[1].node).record(status: .active))
-        let features = PeerFeatures.own.subtracting(.users)
-        XCTAssertNotNil(node.objection(to: TestNodes.ring, of: record, features))
-        let hello = Hello(features: features, ring: TestNodes.ring, replicas: 3, record: record, dialled: nil)
-        guard case .refused(let reason, true, _) = node.judge(hello) else { return XCTFail("let in") }
-        XCTAssertTrue(reason.contains("users"), reason)
     }
 }

@@ -1,3 +1,4 @@
+@testable import TorcControl
 import TorcBase
 import TorcCluster
 import TorcModel

@@ -1,3 +1,4 @@
+@testable import TorcControl
 import TorcCluster
 import TorcModel
 import TorcWire

@@ -1,3 +1,4 @@
+@testable import TorcControl
 import TorcModel
 import XCTest
 
@@ -23,7 +24,7 @@ final class MovePlanTests: XCTestCase {
 
     private func plan(_ change: RingChange, in ring: SettledRing) throws -> MovePlan {
         var answer: Result<MovePlan, RefusedChange>?
-        ring[1].receive { $0.requestPlan(of: change) { answer = $0 } }
+        ring[1].receive { $0.dryRun.plan(of: change) { answer = $0 } }
         XCTAssertTrue(ring.world.run(upTo: .seconds(4)) { answer != nil })
         return try XCTUnwrap(answer).get()
     }

@@ -1,0 +1,87 @@
+import TorcModel
+import TorcWire
+
+/// Hands each message of a peer to the part that it is for.
+extension RingNode {
+    /// A message on the direct link to `node`.
+    package func onMessage(_ message: PeerMessage, from node: NodeID) {
+        if router.hasDetours { relays.onDirectMessage(from: node) }
+        guard case .relay(let relayed) = message else { return receive(message, from: node) }
+        // A link that is busy with relayed traffic carries no keep-alives.
+        noteContact(node)
+        replicator.onSignOfLife(from: node, now: now)
+        if settings.watchesReach { relays.onMessage(relayed, from: node) }
+    }
+
+    /// Part of a message has arrived from `node`.
+    /// - Parameter bytes: the size of the whole, as far as it is known.
+    package func onPartOfMessage(of bytes: Int, from node: NodeID) {
+        if !links.isGateway(node) { noteContact(node) }
+        replicator.onSignOfLife(from: node, now: now)
+        replicator.onTransfer(of: bytes)
+    }
+
+    /// A message on the open link to `node`, direct or relayed.
+    func receive(_ message: PeerMessage, from node: NodeID) {
+        if links.isGateway(node) {
+            guard message.isAllowedFromGateway || settings.isGateway else { return }
+        } else {
+            noteContact(node)
+        }
+        if heldLinks.holds(node), message.isAboutSlotsOrRing { return heldLinks.hold(message, from: node) }
+        switch message {
+        case .response(let response):
+            replicator.onSignOfLife(from: node, now: now)
+            coordinator.onResponse(response, from: node)
+        case .responses(let run):
+            replicator.onSignOfLife(from: node, now: now)
+            coordinator.onResponses(run, from: node)
+        case .keepAlive, .disk, .statusReport, .statusRequest, .question, .answer, .addressReport, .repairQuery, .repairReport,
+            .clockQuestion, .clock, .farewell, .farewellHeard, .settings, .users, .foundingPlan, .records, .gateway, .channels:
+            replicator.onSignOfLife(from: node, now: now)
+            dispatch(message, from: node)
+        default: replicator.onMessage(message, from: node, now: now)
+        }
+    }
+
+    private func dispatch(_ message: PeerMessage, from node: NodeID) {
+        switch message {
+        case .keepAlive: break
+        case .disk(let message): diskGuard.onMessage(message, from: node)
+        case .statusRequest(let number): requestStatus { [unowned self] in send(.statusReport(number: number, $0), to: node) }
+        case .statusReport(let number, let status): surveys.onStatus(status, from: node, number: number)
+        case .question(let number, let question):
+            answer(question) { [unowned self] in send(.answer(number: number, $0), to: node) }
+        case .answer(let number, let answer): surveys.onAnswer(answer, from: node, number: number)
+        case .addressReport(let report): if let notice = addressProblems.onReport(report, from: node) { host.note(notice) }
+        case .repairQuery(let number): send(.repairReport(number: number, replicator.repairReport()), to: node)
+        case .repairReport(let number, let report): repair.onReport(report, from: node, number: number)
+        case .clockQuestion(let number): answerClockQuestion(number, of: node)
+        case .clock(let word): take(word, from: node)
+        case .farewell: if ring.record(of: node)?.status == .gone { send(.farewellHeard, to: node) }
+        case .farewellHeard: departure.onFarewellHeard()
+        case .settings(let heard): replicatedSettings.onMessage(heard, from: node)
+        case .users(let message): replicatedUsers.onMessage(message, from: node)
+        case .foundingPlan(let plan): onFoundingPlan(plan)
+        case .records(let exchange): take(exchange, from: node)
+        case .gateway(let message): onGatewayMessage(message, from: node)
+        case .channels(let message): channels.onMessage(message, from: node)
+        default: assertionFailure("no part handles this message")
+        }
+    }
+
+    /// Once a turn says it all.
+    private func noteContact(_ node: NodeID) {
+        if links.speaks(node) { membership?.onContact(node, now: now) }
+    }
+}
+
+extension PeerMessage {
+    /// Questions for clocks and for how a node is are answered, and users are heard of, whatever its disk is.
+    fileprivate var isAboutSlotsOrRing: Bool {
+        switch self {
+        case .clockQuestion, .clock, .statusRequest, .statusReport, .users, .gateway, .disk: false
+        default: true
+        }
+    }
+}

@@ -1,0 +1,57 @@
+import TorcBase
+import TorcModel
+import TorcWire
+import TorcControl
+
+/// Questions about the keys of the whole ring.
+package struct KeySurvey {
+    /// A count waits for slots without a leader, as after a start, until no more of them have opened for this long.
+    private static let countPatience: Duration = .seconds(2)
+    /// While nodes come and go, this many slots may be closed at any time.
+    private static let closingSlotsMax: Int = Slot.count / 64
+
+    unowned let local: any LocalNode
+    unowned let surveys: Surveys
+    let replicator: Replicator
+
+    package func count(_ completion: @escaping (UInt64) -> Void) { count(since: local.now, mostOpen: 0, completion) }
+
+    /// - Parameter mostOpen: the most slots that it has seen open, first at `since`.
+    private func count(since: Instant, mostOpen: Int, _ completion: @escaping (UInt64) -> Void) {
+        surveys.requestStatuses { statuses in
+            let open: Int = statuses.values.reduce(0) { $0 + Int($1.leads) }
+            let since: Instant = open > mostOpen ? local.now : since
+            let isAnyLeaderless: Bool = replicator.census.counts.toReopen > 0 || open < Slot.count - Self.closingSlotsMax
+            guard isAnyLeaderless, local.now.since(since) < Self.countPatience else {
+                return completion(statuses.values.reduce(0) { $0 &+ $1.keysLed })
+            }
+            surveys.retryNextTick { count(since: since, mostOpen: max(open, mostOpen), completion) }
+        }
+    }
+
+    /// Draws a node, weighted by the keys that it leads, and completes with one of its slots; nil if there are no keys.
+    /// - Parameter isOwn: consider this node only.
+    package func drawSlot(isOwn: Bool, _ completion: @escaping (Slot?) -> Void) {
+        surveys.requestStatuses { completion(drawSlot($0, from: isOwn ? [local.me] : $0.keys.sorted())) }
+    }
+
+    private func drawSlot(_ statuses: [NodeID: NodeStatus], from nodes: [NodeID]) -> Slot? {
+        let counts: [(node: NodeID, keys: UInt64)] = nodes.map { ($0, statuses[$0]?.keysLed ?? 0) }
+        let total: UInt64 = counts.reduce(0) { $0 + $1.keys }
+        guard total > 0 else { return nil }
+        var rank: UInt64 = UInt64.random(in: 0..<total, using: &replicator.random)
+        for (node, keys) in counts {
+            if rank < keys { return replicator.slotLed(by: node) }
+            rank -= keys
+        }
+        return nil
+    }
+
+    /// Asks the members of a key's slot what they have of it.
+    package func copies(of key: [UInt8], in database: Database = .zero, _ completion: @escaping ([NodeID: KeyCopy]) -> Void) {
+        let members: [NodeID] = replicator.configuration(of: database.slot(of: key))?.members.map(\.node) ?? []
+        surveys.ask(members.filter(surveys.canAsk).map { ($0, .copy(key: key, database: database)) }) { answers in
+            completion(answers.compactMapValues { if case .copy(let copy) = $0 { copy } else { nil } })
+        }
+    }
+}

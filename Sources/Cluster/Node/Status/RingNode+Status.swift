@@ -1,0 +1,102 @@
+import TorcModel
+import TorcControl
+import TorcWire
+
+/// What STATUS shows of this node.
+extension RingNode {
+    /// So many slots are looked at in a turn.
+    private static let statusSlotsPerTurn = 512
+
+    /// Nil unless this node is cut off.
+    package var isolation: Isolation? { coordinator.isolation }
+    package var outage: String? { connectivity.outage }
+    package var brokenLinks: [(peer: NodeID, relay: NodeID?)] { connectivity.brokenLinks }
+    package var keys: KeySurvey { KeySurvey(local: self, surveys: surveys, replicator: replicator) }
+    /// The members of slots, each set with the number of its slots.
+    package var slotCountsByMembers: [[Member]: Int] { replicator.configurations.slotCounts }
+    package var redundancy: Redundancy { redundancy(without: []) }
+
+    package func redundancy(without absent: Set<NodeID>) -> Redundancy {
+        Redundancy(at: self, slotCounts: slotCountsByMembers, replicas: replicas, without: absent)
+    }
+
+    /// Nil if the ring has never had that node.
+    package func departure(of node: NodeID) -> DepartureReport? { departure.report(on: node) }
+    package func relayedLink(to node: NodeID) -> (id: UInt64, relay: NodeID)? { relays.link(to: node) }
+    package func testimony(of member: Member) -> Testimony? { diskGuard.testimony(of: member) }
+
+    /// In one go: for tests and for who is about to end.
+    package func status() -> NodeStatus { whole(replicator.status()) }
+
+    /// Calls `take` with how this node is then, in this turn where little goes on, else in one of the next.
+    package func requestStatus(_ take: @escaping (NodeStatus) -> Void) {
+        statusRounds.append(take)
+        requestEndOfTurn()
+    }
+
+    /// Every turn.
+    func answerStatus() {
+        guard case (var walk, let takers)? = statusRounds.take(replicator.beginStatusWalk) else { return }
+        replicator.goOn(with: &walk, slotsMax: RingNode.statusSlotsPerTurn)
+        guard walk.isOver else { return statusRounds.giveBack(walk, for: takers) }
+        let status = whole(replicator.status(after: walk))
+        for take in takers { take(status) }
+    }
+
+    private func whole(_ status: NodeStatus) -> NodeStatus {
+        NodeStatus(
+            targets: status.targets, holds: status.holds, leads: status.leads, keys: status.keys,
+            keysLed: status.keysLed, bytes: status.bytes,
+            waiting: status.waiting + evictionsThatWait() + readiness + farewell, notes: notes)
+    }
+
+    /// What this node knows beside its slots, and what the process around it does.
+    private var notes: StatusNotes {
+        StatusNotes(
+            figures: (replicator.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] } ?? [])
+                + gatewayFigures + replicator.databaseFigures().flatMap(\.figures),
+            warnings: networkWarnings + clockWarnings + replicator.shortageWarnings + replicator.lockWarnings
+                + configurationWarnings)
+            + host.condition
+    }
+
+    package var networkWarnings: [String] { connectivity.warnings + addressProblems.warnings + replicator.lagWarnings }
+    package var clockWarnings: [String] { ownClock.warnings }
+    package var configurationWarnings: [String] {
+        settingsEditor.warnings + parameterOffer.warnings
+            + EpochBudget.warnings(highestEpoch: replicator.configurations.highestEpoch)
+    }
+
+    private var gatewayFigures: [StatusNotes.Figure] {
+        linkedGateways.isEmpty ? [] : [StatusNotes.Figure(name: "gateways", value: Int64(linkedGateways.count))]
+    }
+
+    private var farewell: [NodeStatus.Waiting] {
+        guard phase == .left, !departure.isFarewellHeard else { return [] }
+        let whom = linkedNodes.isEmpty ? "a node in reach" : linkedNodes.map(\.text).joined(separator: ", ")
+        return [.init(what: "farewell", waitingFor: "\(whom) to know that this node has left")]
+    }
+
+    private var readiness: [NodeStatus.Waiting] {
+        guard phase == .catchingUp || phase == .returning, let unreadiness else { return [] }
+        return [.init(what: "readiness", waitingFor: unreadiness)]
+    }
+
+    private func evictionsThatWait() -> [NodeStatus.Waiting] {
+        guard let membership, !settings.isReader, phase.isActive else { return [] }
+        return ring.records.compactMap { record in
+            guard record.status < .down, let since = membership.deadSince(record.node) else { return nil }
+            let what = "eviction of \(record.node)"
+            guard membership.seesMajority else {
+                let (alive, all) = (membership.activeAliveCount, membership.activeCount)
+                let missed = ring.records.filter { $0.status == .active && membership.liveness(of: $0.node) == .dead }
+                let names = missed.map(\.node.text).joined(separator: ", ")
+                return .init(
+                    what: what, waitingFor: "a majority of the ring to be seen alive (\(alive) of \(all); dead: \(names))")
+            }
+            let (dead, wanted) = (now.since(since).wholeMicroseconds, settings.evictAfter.wholeMicroseconds)
+            let left: UInt64 = UInt64(clamping: wanted).less(UInt64(clamping: dead)) / 1_000_000
+            return .init(what: what, waitingFor: "\(record.node) to return; in \(left) s its slots go to the other nodes")
+        }
+    }
+}

@@ -1,0 +1,229 @@
+import TorcBase
+import TorcMembership
+import TorcModel
+
+/// Reads and writes the ring's history (`RingHistory`). The leader of its slot records how nodes come and go; any node records an
+/// operator's changes. The ring's settings are the state that the history ends in.
+///
+/// Invariant: the history is only replaced by compare-and-set, with one that extends it.
+package final class HistoryKeeper {
+    private static let triesMax: Int = 5
+
+    private var nextCheck: Instant = .zero
+    /// The version that this node has last read as its leader.
+    private var seen: (version: Version, state: RingHistory.State)?
+    private var isWriting: Bool = false
+
+    private unowned let local: any LocalNode
+    private let records: any SystemRecords
+    private let settings: ReplicatedSettings
+    private let levels: LevelGate
+
+    package init(_ local: any LocalNode, records: any SystemRecords, settings: ReplicatedSettings, levels: LevelGate) {
+        (self.local, self.records, self.settings, self.levels) = (local, records, settings, levels)
+    }
+
+    /// Once a second, the leader records changes of membership, and spreads settings whose author has died.
+    package func onTick(isServing: Bool, isReady: Bool) {
+        guard local.now >= nextCheck, records.isConfigured(RingHistory.slot) else { return }
+        nextCheck = local.now + .seconds(1)
+        guard isServing, records.leads(RingHistory.slot),
+            let found = records.localEntry(RingHistory.name, in: RingHistory.slot)
+        else { return begin(isReady: isReady) }
+        if found.version != seen?.version {
+            guard records.verify(RingHistory.name, in: RingHistory.slot) else { return }
+            guard let history = try? RingHistory(found.value) else { return }
+            seen = (found.version, history.state)
+        }
+        guard let state = seen?.state else { return }
+        if let recorded = state.settings, settings.adopt(recorded) { settings.broadcast() }
+        let changes = changes(since: state)
+        // This node has later settings if REPAIR or a restore has set the history back.
+        if !changes.isEmpty || state.settings != settings.current { write(changes) }
+    }
+
+    private func begin(isReady: Bool) {
+        guard isReady, records.leads(RingHistory.slot), levels.nodeBelowLevelTwo == nil else { return }
+        let replicas: Int = settings.replicas
+        write([(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")")] + changes(since: .init()))
+    }
+
+    /// Every tick. A node of an earlier release that joined later could not copy what has been written.
+    package func recordUsedLevel() {
+        guard let level = levels.nextLevelToRecord() else { return }
+        write([(.level(level), "the ring uses feature level \(level.rawValue): earlier releases cannot join any more")])
+    }
+
+    private func write(_ changes: [(RingHistory.Change, String)]) {
+        guard !isWriting else { return }
+        isWriting = true
+        update(
+            { [unowned self] history in
+                // Others may have written some of it meanwhile.
+                let state = history.state
+                for (change, words) in changes where !state.has(change) { history.add(change, words, at: local.ringTime) }
+            }, triesLeft: 1
+        ) { [unowned self] _ in isWriting = false }
+    }
+
+    private func changes(since state: RingHistory.State) -> [(RingHistory.Change, String)] {
+        local.ring.records.compactMap { record in
+            record.news(since: state.record(of: record.node)).map { (.node(record), $0) }
+        }
+    }
+
+    // MARK: Reading and writing
+
+    enum UpdateResult {
+        case written(RingHistory)
+        /// There was nothing to write.
+        case unchanged(RingHistory)
+        /// Nothing was changed; in words for an operator.
+        case failed(String)
+        /// It may be written, or may yet be.
+        case unknown(String)
+    }
+
+    private func read(_ completion: @escaping (Result<(RingHistory, Expectation), ReadError>) -> Void) {
+        records.submit(.get, on: RingHistory.name) { outcome in
+            switch outcome {
+            case .found(let entry):
+                guard let history = try? RingHistory(entry.value) else {
+                    return completion(.failure(ReadError("it is of a later release: upgrade this node")))
+                }
+                completion(.success((history, .version(entry.version))))
+            case .notFound: completion(.success((RingHistory(), .absent)))
+            default: completion(.failure(ReadError(outcome.reason)))
+            }
+        }
+    }
+
+    typealias HistoryChange = (inout RingHistory) throws(RefusedChange) -> Void
+
+    /// The stored history, and the result of a change.
+    struct HistoryDraft {
+        let known: RingHistory
+        let condition: Expectation
+        var next: RingHistory
+    }
+
+    /// Applies `change` to the stored history without writing it.
+    func preview(_ change: @escaping HistoryChange, _ completion: @escaping (Result<HistoryDraft, RefusedChange>) -> Void) {
+        read { [unowned self] in
+            switch $0 {
+            case .failure(let fault): completion(.failure(.ofSettings(fault.reason)))
+            case .success((let known, let condition)):
+                if settings.current == nil, let obstacle = levels.obstacle(to: .two) {
+                    return completion(.failure(.ofSettings(obstacle)))
+                }
+                var draft = HistoryDraft(known: known, condition: condition, next: known)
+                if let current = settings.current { draft.next.takeOver(current, at: local.ringTime) }
+                do throws(RefusedChange) { try change(&draft.next) } catch { return completion(.failure(error)) }
+                completion(.success(draft))
+            }
+        }
+    }
+
+    /// Applies `change` and writes the result; starts over after a conflict.
+    func update(
+        _ change: @escaping HistoryChange, triesLeft: Int = triesMax, _ completion: @escaping (UpdateResult) -> Void
+    ) {
+        preview(change) { [unowned self] in
+            let draft: HistoryDraft
+            do throws(RefusedChange) { draft = try $0.get() } catch { return completion(.failed(error.reason)) }
+            guard draft.next != draft.known else { return completion(.unchanged(draft.known)) }
+            let condition = local.has(.changeSettingsBlindly) ? .any : draft.condition
+            let write = Write(.set(draft.next.bytes), if: condition, for: .forever)
+            records.submit(.write(write), on: RingHistory.name) { [unowned self] outcome in
+                switch outcome {
+                case .written:
+                    if let written = draft.next.state.settings, settings.adopt(written) { settings.broadcast() }
+                    completion(.written(draft.next))
+                case .conflict where triesLeft > 1: update(change, triesLeft: triesLeft - 1, completion)
+                case .conflict: completion(.failed(RefusedChange.ofSettings("others change the ring at the same time").reason))
+                case .unknown(let reason): completion(.unknown("\(reason); HISTORY shows whether it was done"))
+                default: completion(.failed(RefusedChange.ofSettings(outcome.reason).reason))
+                }
+            }
+        }
+    }
+
+    // MARK: What operators ask
+
+    /// `HISTORY`.
+    package func list(_ completion: @escaping (AdministrationAnswer) -> Void) {
+        read {
+            switch $0 {
+            case .success((let history, _)): completion(.told(.history(history.items)))
+            case .failure(let fault): completion(.refused("the ring's history cannot be read: \(fault.reason)"))
+            }
+        }
+    }
+
+    /// `QUERY n`: how the ring was after that change; -1: after the latest, -2: after the one before.
+    package func query(after wanted: Int, _ completion: @escaping (AdministrationAnswer) -> Void) {
+        read { [unowned self] in
+            switch $0 {
+            case .failure(let fault): completion(.refused("the ring's history cannot be read: \(fault.reason)"))
+            case .success((let history, _)):
+                let number = wanted < 0 ? Int(history.number) + 1 + wanted : wanted
+                guard let item = history.items.first(where: { $0.number == number }),
+                    let state = history.state(after: item.number)
+                else {
+                    let kept =
+                        history.items.first.map { "changes \($0.number) to \(history.number) are known" }
+                        ?? "nothing is known yet"
+                    return completion(.refused("there is no change \(wanted) in the ring's history: \(kept)"))
+                }
+                let rules = PlacementRules(state.settings) ?? PlacementRules(replicas: settings.replicas)
+                local.compute({ RingPast(item, state.records, rules) }) { completion(.told(.past($0))) }
+            }
+        }
+    }
+}
+
+extension RefusedChange {
+    fileprivate static func ofSettings(_ reason: String) -> RefusedChange {
+        RefusedChange(reason: "the ring's settings: \(reason); nothing was changed")
+    }
+}
+
+private struct ReadError: Error {
+    let reason: String
+    init(_ reason: String) { self.reason = reason }
+}
+
+extension RingHistory.State {
+    /// True if the change is already recorded.
+    fileprivate func has(_ change: RingHistory.Change) -> Bool {
+        switch change {
+        case .node(let new): record(of: new.node).map { new == $0 || !new.supersedes($0) } ?? false
+        case .replicas: settings != nil
+        case .pin(let pin): settings?.pins.contains(pin) == true
+        case .parameter(let parameter): settings?.parameters.contains(parameter) == true
+        case .level(let level): settings?.level ?? .one >= level
+        }
+    }
+}
+
+extension RingRecord {
+    /// The history's text for this record, given the previous one; nil if nothing notable changed.
+    fileprivate func news(since old: RingRecord?) -> String? {
+        guard status != .joining else { return nil }
+        guard let old else { return status == .gone ? nil : "\(node) joined\(isReader ? " as a reader" : ""), at \(address)" }
+        guard supersedes(old) else { return nil }
+        if status != old.status {
+            switch status {
+            case .joining: return nil
+            case .active: return old.status == .leaving ? "\(node) stays after all" : "\(node) is back"
+            case .down: return "\(node) was dead for too long" + (isReader ? "" : ": others take its slots over")
+            case .leaving: return "\(node) is about to leave"
+            case .gone: return "\(node) is out of the ring for ever"
+            }
+        }
+        if member.disk != old.member.disk { return "\(node) came with another disk" }
+        if address != old.address { return "\(node) is at \(address) now" }
+        if weight != old.weight { return "\(node) has weight \(weight) now" }
+        return zone == old.zone ? nil : "\(node) is in zone \(zone.isEmpty ? "-" : zone) now"
+    }
+}

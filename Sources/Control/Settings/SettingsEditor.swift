@@ -1,0 +1,137 @@
+import TorcMembership
+import TorcModel
+
+/// Validates an operator's change of the ring's settings, and writes it to the history.
+package final class SettingsEditor {
+    private unowned let local: any LocalNode
+    private let settings: ReplicatedSettings
+    private let levels: LevelGate
+    private let keeper: HistoryKeeper
+    private let whenDelivered: (@escaping () -> Void) -> Void
+
+    /// - Parameter whenDelivered: calls back once the peers have received everything that was sent so far.
+    package init(
+        _ local: any LocalNode, settings: ReplicatedSettings, levels: LevelGate, history: HistoryKeeper,
+        whenDelivered: @escaping (@escaping () -> Void) -> Void
+    ) {
+        (self.local, self.settings, self.levels, keeper, self.whenDelivered) = (local, settings, levels, history, whenDelivered)
+    }
+
+    private var replicas: Int { settings.replicas }
+
+    /// For STATUS, if the ring has too few nodes for its number of copies.
+    package var warnings: [String] {
+        let nodes = local.ring.records.count(where: \.takesPlaces)
+        guard settings.current?.areChanged == true, nodes < replicas, let lack = lack(for: replicas) else { return [] }
+        return ["each key is to have \(replicas) copies, but \(lack)"]
+    }
+
+    package func change(_ wish: SettingsChange, _ completion: @escaping (AdministrationAnswer) -> Void) {
+        do throws(RefusedChange) { try check(wish) } catch { return completion(.refused(error.reason)) }
+        keeper.update({ [unowned self] history throws(RefusedChange) in try write(wish, into: &history) }) { [unowned self] end in
+            switch end {
+            case .written(let history), .unchanged(let history):
+                if let written = history.state.settings { settings.adopt(written) }
+                guard wish.affectsWrites else { return completion(settings.report) }
+                // The next write may be at any node, and is to go by the new settings.
+                settings.broadcast()
+                whenDelivered { [unowned self] in completion(settings.report) }
+            case .failed(let reason): completion(.refused(reason))
+            case .unknown(let reason): completion(.unknown(reason))
+            }
+        }
+    }
+
+    /// A dry run with the same checks: completes with the placement rules after the change.
+    func preview(_ wish: SettingsChange, _ completion: @escaping (Result<PlacementRules, RefusedChange>) -> Void) {
+        do throws(RefusedChange) { try check(wish) } catch { return completion(.failure(error)) }
+        keeper.preview({ [unowned self] history throws(RefusedChange) in try write(wish, into: &history) }) { [unowned self] in
+            completion($0.map { PlacementRules($0.next.state.settings) ?? settings.placementRules })
+        }
+    }
+
+    /// Checks it against this node's view of the ring.
+    private func check(_ wish: SettingsChange) throws(RefusedChange) {
+        guard local.isInRing else { throw RefusedChange(reason: "this node is in no ring yet") }
+        if let obstacle = levels.obstacle(to: wish.level) { throw RefusedChange(reason: "\(obstacle); nothing was changed") }
+        switch wish {
+        case .replicas(let wanted, let whenPossible):
+            guard !whenPossible, wanted > replicas, let lack = lack(for: wanted) else { return }
+            throw RefusedChange(
+                reason: "\(lack); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
+        case .pin(let pin): try check(pin)
+        case .parameter: break
+        case .several(let changes): for change in changes { try check(change) }
+        }
+    }
+
+    /// Checks it against the history, and adds it.
+    private func write(_ wish: SettingsChange, into history: inout RingHistory) throws(RefusedChange) {
+        switch wish {
+        case .replicas(let wanted, _):
+            guard history.state.settings?.replicas != wanted else { return }
+            history.add(
+                .replicas(wanted), "each key is to have \(wanted) copies, by an operator at \(local.me)", at: local.ringTime)
+        case .pin(let pin): try write(pin, into: &history)
+        case .parameter(let parameter):
+            guard !(history.state.settings?.parameters ?? Parameters()).contains(parameter) else { return }
+            record(.parameter(parameter), parameter.summary, in: &history)
+        case .several(let changes): for change in changes { try write(change, into: &history) }
+        }
+    }
+
+    /// A ring's settings begin with its number of replicas.
+    func record(_ change: RingHistory.Change, _ words: String, by author: String = "an operator", in history: inout RingHistory) {
+        if history.state.settings == nil {
+            history.add(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")", at: local.ringTime)
+        }
+        history.add(change, "\(words), by \(author) at \(local.me)", at: local.ringTime)
+    }
+
+    /// Nil if there are enough nodes and zones.
+    private func lack(for replicas: Int) -> String? {
+        let nodes = local.ring.records.filter(\.takesPlaces)
+        if nodes.count < replicas { return "the ring has \(nodes.count) node\(nodes.count == 1 ? "" : "s")" }
+        let zones = Set(nodes.map { Array($0.zone.utf8) }).count
+        return zones > 1 && zones < replicas ? "its nodes are in \(zones) zones" : nil
+    }
+
+    private func check(_ pin: RingSettings.Pin) throws(RefusedChange) {
+        for node in pin.nodes where local.ring.record(of: node)?.takesPlaces != true {
+            throw RefusedChange(reason: "there is no active node \(node) in this ring; nothing was changed")
+        }
+        guard pin.nodes.count <= replicas else {
+            throw RefusedChange(reason: "each key has \(replicas) copies, not \(pin.nodes.count); nothing was changed")
+        }
+    }
+
+    private func write(_ pin: RingSettings.Pin, into history: inout RingHistory) throws(RefusedChange) {
+        func refusal(_ reason: String) -> RefusedChange { RefusedChange(reason: "\(reason); nothing was changed") }
+        guard let settings = history.state.settings else { throw refusal("the ring has only just begun: try again in a second") }
+        let known = settings.pins.first { $0.slot == pin.slot }
+        guard known != nil || !pin.nodes.isEmpty else { throw refusal("slot \(pin.slot) is where the rules say") }
+        guard known != pin else { return }
+        guard known != nil || settings.pins.count < RingSettings.pinsMax else {
+            throw refusal("\(RingSettings.pinsMax) slots are placed by hand already: UNPIN some")
+        }
+        history.add(.pin(pin), "\(pin.words), by an operator at \(local.me)", at: local.ringTime)
+    }
+}
+
+extension SettingsChange {
+    fileprivate var affectsWrites: Bool {
+        switch self {
+        case .replicas, .pin: false
+        case .parameter: true
+        case .several(let changes): changes.contains(where: \.affectsWrites)
+        }
+    }
+}
+
+extension RingSettings.Pin {
+    fileprivate var words: String {
+        guard let first = nodes.first else { return "slot \(slot) is to be where the rules say" }
+        let others = nodes.dropFirst().map(\.text).joined(separator: ", ")
+        return "slot \(slot) is to be led by \(first)" + (others.isEmpty ? "" : ", with copies on \(others)")
+    }
+}
