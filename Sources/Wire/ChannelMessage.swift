@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// What nodes say to each other of publish and subscribe (`PeerFeatures.channels`). All of it holds for one connection.
+/// What nodes say to each other of publish and subscribe. All of it holds for one connection.
 package enum ChannelMessage: Equatable, Sendable {
     /// So many clients of the sender have subscribed to it from now on.
     case interest(Topic, subscribers: UInt32)

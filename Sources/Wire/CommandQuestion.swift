@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// A Redis command about the clients of all nodes, such as CLIENT LIST, as one node passes it to another (`PeerFeatures.ringCommands`).
+/// A Redis command about the clients of all nodes, such as CLIENT LIST, as one node passes it to another.
 /// The sender has checked the client's permissions.
 package struct CommandQuestion: Equatable, Sendable {
     package let command: RESPCommand

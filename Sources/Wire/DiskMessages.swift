@@ -15,7 +15,7 @@ package struct Testimony: Hashable, Sendable {
     }
 }
 
-/// What nodes say to each other about their disks; only to who has `PeerFeatures.disks`.
+/// What nodes say to each other about their disks.
 package enum DiskMessage: Hashable, Sendable {
     /// What does the receiver know of the sender's disk? `life` names the sender's present start.
     case question(life: UInt64)

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// What gateways and the nodes of a ring tell each other (`PeerFeatures.gateways`).
+/// What gateways and the nodes of a ring tell each other.
 package enum GatewayMessage: Equatable, Sendable {
     /// To a gateway, which takes no part in gossip: all ring records on a new link, and later those that change.
     case records([RingRecord])

@@ -117,7 +117,7 @@ package enum Welcome: Equatable, Sendable {
     /// - Parameter features: stand last: a node that knows none says nothing there, and ignores what is there.
     case accepted(ring: RingID, replicas: UInt8, record: RingRecord, features: PeerFeatures = .own)
     /// In words, for the operator of the other node; `isFinal`: trying again will not help.
-    /// - Parameter respondent: who refuses; stands last, and only for who has `PeerFeatures.respondents`.
+    /// - Parameter respondent: who refuses; stands last.
     case refused(reason: String, isFinal: Bool, respondent: Respondent? = nil)
 }
 

@@ -1,8 +1,7 @@
 /// The client connection that a request came on, as its coordinator numbers them. Requests of one lane and slot keep their order;
 /// others may pass a request that waits for the disk.
 ///
-/// On the wire it is the upper 16 bits of the request's number. A node without `PeerFeatures.largeJobsAndCaches` sends and is sent
-/// `shared` only.
+/// On the wire it is the upper 16 bits of the request's number.
 package struct Lane: Hashable, Sendable {
     private static var shift: UInt64 { 48 }
 

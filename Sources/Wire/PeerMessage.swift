@@ -10,9 +10,8 @@ package enum PeerMessage: Equatable, Sendable {
     case keepAlive
 
     // What the ring knows
-    /// Who knows later ones answers with them; only to who has `PeerFeatures.settings`.
+    /// Who knows later ones answers with them.
     indirect case settings(RingSettings)
-    /// Only to who has `PeerFeatures.users`.
     indirect case users(UsersMessage)
     indirect case records(RecordExchange)
     /// For each group of 256 slots a digest of the epochs known: who sees a difference sends its
@@ -26,9 +25,8 @@ package enum PeerMessage: Equatable, Sendable {
     case memberState(MemberState)
     /// The sender is about to stop: no lead is for it, though the targets may say so.
     case stopping
-    /// What the sender has no room for; nil: it has room again. Only to who has `PeerFeatures.shortages`.
+    /// What the sender has no room for; nil: it has room again.
     case shortage(Shortage?)
-    /// Only to a node with `PeerFeatures.largeJobsAndCaches`.
     indirect case cache(CacheMessage)
     /// The sender has these slots durably up to there.
     case acknowledge([SlotPosition])
@@ -38,10 +36,10 @@ package enum PeerMessage: Equatable, Sendable {
     case confirmRequest(round: UInt64)
     /// It is, except for what the receiver was told is sealed.
     case confirmation(round: UInt64)
-    /// A `confirmRequest` whose confirmation also grants a read lease; needs `PeerFeatures.leases`.
+    /// A `confirmRequest` whose confirmation also grants a read lease.
     case leaseRequest(round: UInt64)
 
-    // What a reader has (`PeerFeatures.readers`)
+    // What a reader has
     /// Which slots does it follow the receiver in? The answer repeats the sender's time of asking.
     case freshnessQuestion(askedAt: UInt64)
     /// Of these the receiver has been sent, on this connection, all that was committed when it asked.
@@ -81,11 +79,11 @@ package enum PeerMessage: Equatable, Sendable {
     // Requests of clients on their way to the primary
     indirect case request(ForwardedRequest)
     indirect case response(ForwardedResponse)
-    /// Some of them together; only to who has `PeerFeatures.requestRuns`.
+    /// Some of them together.
     case requests(RequestRun)
     case responses(ResponseRun)
 
-    /// A link through a third node; only to who has `PeerFeatures.relays`.
+    /// A link through a third node.
     indirect case relay(RelayMessage)
 
     // Whose disk is what it says
@@ -101,18 +99,17 @@ package enum PeerMessage: Equatable, Sendable {
     case statusRequest(number: UInt64)
     indirect case statusReport(number: UInt64, NodeStatus)
 
-    // What somebody wants to know of that node (`PeerFeatures.questions`)
+    // What somebody wants to know of that node
     indirect case question(number: UInt64, PeerQuestion)
     indirect case answer(number: UInt64, PeerAnswer)
 
-    /// Whether the receiver was found where it says; only to who has `PeerFeatures.respondents`.
+    /// Whether the receiver was found where it says.
     indirect case addressReport(AddressReport)
-    /// Only to who has `PeerFeatures.secrets`.
     indirect case secret(SecretMessage)
-    /// To a joining node, before the records; needs `PeerFeatures.foundingPlans`.
+    /// To a joining node, before the records.
     indirect case foundingPlan(FoundingPlan)
 
-    // What time it is (`PeerFeatures.clocks`)
+    // What time it is
     /// Answered at once, under the same number.
     case clockQuestion(number: UInt64)
     case clock(ClockWord)
@@ -123,14 +120,13 @@ package enum PeerMessage: Equatable, Sendable {
     /// An operator says how these go on.
     case repair([RepairOrder])
 
-    /// Backups that are running, and the highest number of a cut that the sender knows. Needs `PeerFeatures.largeJobsAndCaches`.
+    /// Backups that are running, and the highest number of a cut that the sender knows.
     case cuts(latest: UInt64, [Cut])
 
-    /// Publish and subscribe; only to who has `PeerFeatures.channels`.
+    /// Publish and subscribe.
     case channels(ChannelMessage)
-    /// Blocking commands; only to who has `PeerFeatures.procedures`.
+    /// Blocking commands.
     indirect case waiter(WaiterMessage)
-    /// Only to a node with `PeerFeatures.gateways`.
     indirect case gateway(GatewayMessage)
 }
 

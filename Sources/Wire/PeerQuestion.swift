@@ -1,11 +1,11 @@
 import TorcBase
 import TorcModel
 
-/// What a node asks another one for somebody who wants to know it; only who has `PeerFeatures.questions` is asked.
+/// What a node asks another one for somebody who wants to know it.
 package enum PeerQuestion: Equatable, Sendable {
     /// How much these slots hold.
     case sizes([Slot])
-    /// What the receiver has of a key; of another database than 0 only with `PeerFeatures.procedures`.
+    /// What the receiver has of a key.
     case copy(key: [UInt8], database: Database = .zero)
     /// An operator wants the receiver to leave the ring, or to stay after all.
     case leave
@@ -14,7 +14,6 @@ package enum PeerQuestion: Equatable, Sendable {
     case mayLeave(NodeID)
     /// A node has left: the receiver is to know that for who asks.
     case departed(DepartureProof)
-    /// Only with `PeerFeatures.ringCommands`.
     case command(CommandQuestion)
 }
 

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Part of a link between two nodes that runs through a third, the relay (`PeerFeatures.relays`). The relay forwards the message
+/// Part of a link between two nodes that runs through a third, the relay. The relay forwards the message
 /// unchanged and keeps no state.
 package struct RelayMessage: Equatable, Sendable {
     package enum Body: Equatable, Sendable {

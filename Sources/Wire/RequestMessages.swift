@@ -71,7 +71,7 @@ package struct ForwardedResponse: Equatable, Sendable {
         case redirect(Configuration)
         /// The slot changed hands meanwhile: send it again, as a resend.
         case again
-        /// No answer yet: the slot is busy with a long command, so wait as long again (`PeerFeatures.largeJobsAndCaches`).
+        /// No answer yet: the slot is busy with a long command, so wait as long again.
         case running
     }
 

@@ -30,7 +30,7 @@ package struct RequestRun: Equatable, Sendable {
     ///     16   length of the key, 4, and of the value, 4: of an addition 8, its number
     ///     24   key, then value
     ///
-    /// The value of a command (`PeerFeatures.commandRuns`) is its database, 1, its flags, 1, the number of its script counted from 1,
+    /// The value of a command is its database, 1, its flags, 1, the number of its script counted from 1,
     /// 2, and its RESP. The scripts follow the last request, as many as the highest of these numbers.
     private static let headBytes = 24
     private static let commandHeadBytes: Int = 4

@@ -1,8 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Who answers at an address, told to who asks for more than a connection: behind a refusal, and only where the other side
-/// has `PeerFeatures.respondents`.
+/// Who answers at an address, told to who asks for more than a connection: behind a refusal.
 package struct Respondent: Hashable, Sendable {
     /// How it stands to the making of a first ring. The numbers are on the wire: do not change them.
     package enum Stand: UInt8, Sendable {

@@ -5,7 +5,7 @@ package struct SecretMessage: Equatable, Sendable, CustomStringConvertible {
     // On the wire: do not change.
     package enum Kind: UInt8, Sendable {
         case order = 1, state = 2, refusal = 3
-        /// The sender's proof of each secret that it accepts, separated by spaces (`PeerFeatures.secretProofs`). Not answered.
+        /// The sender's proof of each secret that it accepts, separated by spaces. Not answered.
         case proofs = 4
     }
 

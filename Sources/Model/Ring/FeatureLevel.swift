@@ -26,7 +26,7 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
 
     /// The level of a node that announces `features`.
     package init(of features: PeerFeatures) {
-        guard features.isSuperset(of: [.settings, .procedures, .keyEvents, .users, .readers, .relocations]) else {
+        guard features.isSuperset(of: [.settings, .procedures, .readers]) else {
             self = .one
             return
         }

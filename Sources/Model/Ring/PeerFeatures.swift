@@ -8,17 +8,8 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
 
     // The bits are on the wire: do not change them.
 
-    /// `NodeStatus` with figures and warnings.
-    package static let statusNotes = PeerFeatures(rawValue: 1 << 0)
-
-    /// `DiskMessage`.
-    package static let disks = PeerFeatures(rawValue: 1 << 1)
-
-    /// `Hello.purpose`, the `Respondent` behind a refusal, and `PeerMessage.addressReport`.
-    package static let respondents = PeerFeatures(rawValue: 1 << 3)
-
-    /// `PeerMessage.clockQuestion` and `clock`.
-    package static let clocks = PeerFeatures(rawValue: 1 << 2)
+    /// What 0.2.0 announces, and so every linked peer. Nodes of 0.2.0 still test these bits one by one: never reuse any.
+    package static let baseline: PeerFeatures = PeerFeatures(rawValue: 0x1_7FAF_FFFF)
 
     /// `SlotQuery.place` and `randomKey`.
     package static let keyPlaces = PeerFeatures(rawValue: 1 << 4)
@@ -28,12 +19,6 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
 
     /// `PeerMessage.shortage` and `Outcome.full`.
     package static let shortages = PeerFeatures(rawValue: 1 << 6)
-
-    /// `StatusNotes.version`.
-    package static let versions = PeerFeatures(rawValue: 1 << 7)
-
-    /// `PeerMessage.question` and `answer`.
-    package static let questions = PeerFeatures(rawValue: 1 << 8)
 
     /// `SlotQuery.entriesSince`.
     package static let seenVersions = PeerFeatures(rawValue: 1 << 9)
@@ -53,25 +38,6 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     package static let scriptReferences: PeerFeatures = PeerFeatures(rawValue: 1 << 23)
     /// `PeerQuestion.command`, and topics of the kind `monitor`.
     package static let ringCommands: PeerFeatures = PeerFeatures(rawValue: 1 << 24)
-    /// `PeerMessage.channels`.
-    package static let channels = PeerFeatures(rawValue: 1 << 14)
-    /// The setting `notify-keyspace-events`, and its changes in the ring's history.
-    package static let keyEvents = PeerFeatures(rawValue: 1 << 15)
-    /// `PeerMessage.users` and `Procedure.rights`.
-    package static let users = PeerFeatures(rawValue: 1 << 16)
-    /// `PeerMessage.secret`.
-    package static let secrets = PeerFeatures(rawValue: 1 << 17)
-    /// `SecretMessage.Kind.proofs`.
-    package static let secretProofs = PeerFeatures(rawValue: 1 << 25)
-
-    /// `PeerMessage.relay`.
-    package static let relays = PeerFeatures(rawValue: 1 << 21)
-
-    /// `Operation.relocation`, and its spaces.
-    package static let relocations = PeerFeatures(rawValue: 1 << 18)
-
-    /// `PeerMessage.foundingPlan`, and starting a slot empty as a member of its epoch 1.
-    package static let foundingPlans = PeerFeatures(rawValue: 1 << 19)
 
     /// A procedure that reads at `one` is run on committed writes only, and its reply has a `ReadSummary`.
     package static let commandsOnCopies: PeerFeatures = PeerFeatures(rawValue: 1 << 26)
@@ -85,8 +51,6 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// `RingSettings.layout`, `Hello.layout`, and `Database.zeroInOneSlot` in requests.
     package static let layouts: PeerFeatures = PeerFeatures(rawValue: 1 << 29)
 
-    /// `PeerMessage.gateway`, and links from gateways.
-    package static let gateways: PeerFeatures = PeerFeatures(rawValue: 1 << 30)
     /// A role, not a capability: the sender is a gateway.
     package static let isGateway: PeerFeatures = PeerFeatures(rawValue: 1 << 31)
 
@@ -100,10 +64,5 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     package static let ofGateway: PeerFeatures = own.union(.isGateway)
 
     /// All that this program understands.
-    package static let own: PeerFeatures = [
-        .scriptReferences, .ringCommands, .layouts, .gateways, .largeJobsAndCaches, .clusterCommands,
-        .statusNotes, .disks, .respondents, .clocks, .keyPlaces, .requestRuns, .shortages, .versions, .questions, .seenVersions,
-        .settings, .slotPieces, .readers, .procedures, .channels, .keyEvents, .users, .secrets, .relocations,
-        .foundingPlans, .relays, .secretProofs, .commandsOnCopies, .commandRuns, .leases,
-    ]
+    package static let own: PeerFeatures = [.baseline, .clusterCommands]
 }

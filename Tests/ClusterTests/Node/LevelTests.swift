@@ -8,7 +8,7 @@ import XCTest
 final class LevelTests: XCTestCase {
     private static let slots = (TestNodes.slots + [RingHistory.slot]).sorted()
     private static let firstReleases = [PeerFeatures(), PeerFeatures(rawValue: 1 << 19 - 1)]
-    private static let lastRelease = PeerFeatures.own.subtracting(.clusterCommands)
+    private static let lastRelease = PeerFeatures.baseline
     private let nodes = TestNodes()
 
     func test_level_ofEachRelease() {
