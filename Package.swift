@@ -109,10 +109,16 @@ let package = Package(
         layer("TorcMembership", on: ["TorcWire", "TorcModel", "TorcBase"]),
         layer("TorcControl", on: ["TorcMembership", "TorcWire", "TorcModel", "TorcBase"]),
         layer(
+            "TorcReplication",
+            on: ["TorcMembership", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
+        layer(
+            "TorcServing", on: ["TorcReplication", "TorcEngine", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash"]),
+        layer("TorcCoordination", on: ["TorcServing", "TorcReplication", "TorcEngine", "TorcWire", "TorcModel", "TorcBase"]),
+        layer(
             "TorcCluster",
             on: [
-                "TorcControl",
-                "TorcMembership", "TorcStore", "TorcWire", "TorcEngine", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor",
+                "TorcControl", "TorcCoordination", "TorcServing", "TorcReplication", "TorcMembership", "TorcStore", "TorcWire",
+                "TorcModel", "TorcBase",
             ]),
         layer(
             "TorcStorage",

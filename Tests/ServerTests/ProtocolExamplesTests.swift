@@ -3,6 +3,7 @@ import TorcTestSupport
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
 @testable import TorcEngine
 @testable import TorcModel
 @testable import TorcProtocol

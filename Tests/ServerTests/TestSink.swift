@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcCoordination
 import TorcModel
 
 @testable import TorcConnections

@@ -32,3 +32,11 @@ extension Duration {
 
     package var wholeMilliseconds: UInt64 { wholeMicroseconds / 1_000 }
 }
+
+extension Instant? {
+    /// The earlier of two deadlines, where nil is never.
+    package func orEarlier(_ other: Instant?) -> Instant? {
+        guard let self, let other else { return self ?? other }
+        return min(self, other)
+    }
+}

@@ -1,6 +1,7 @@
+import TorcControl
+import TorcCoordination
 import TorcModel
 import TorcWire
-import TorcControl
 
 /// How a node of the ring serves the gateways that dial it: it tells them of the ring and of each other, and forwards what they send
 /// to each other. `Gateway` is the other side.

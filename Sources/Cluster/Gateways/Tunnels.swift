@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcReplication
 import TorcWire
 
 /// A gateway's links to the other gateways. They carry what nodes tell each other about clients: subscriptions and published

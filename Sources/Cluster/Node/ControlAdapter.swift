@@ -1,7 +1,9 @@
-import TorcModel
-import TorcWire
-import TorcStore
 import TorcControl
+import TorcCoordination
+import TorcModel
+import TorcReplication
+import TorcStore
+import TorcWire
 
 /// Control's only access to replication and the store.
 struct ControlAdapter: SystemRecords, SlotDirectory {
@@ -19,11 +21,11 @@ struct ControlAdapter: SystemRecords, SlotDirectory {
     func verify(_ name: [UInt8], in slot: Slot) -> Bool { replicator.integrity.verifyRecord(name, in: slot) }
     func isDurable(_ batch: UInt64) -> Bool { store.durable >= batch }
 
-    var configurations: [SlotConfiguration] { replicator.slotConfigurations }
+    var configurations: [SlotConfiguration] { replicator.reporter.slotConfigurations }
     func configuration(of slot: Slot) -> Configuration? { replicator.configuration(of: slot) }
     func preferredLeader(of slot: Slot) -> Member? { replicator.targets[slot].first }
-    func timeToReceive(copies: Int) -> Duration { replicator.learningTime(of: copies) }
-    var slotsWithoutMajority: [SlotEpoch] { replicator.itemsWithoutMajority }
-    func repairReport() -> RepairReport { replicator.repairReport() }
-    func repair(_ orders: [RepairOrder]) { replicator.onRepair(orders) }
+    func timeToReceive(copies: Int) -> Duration { replicator.reporter.learningTime(of: copies) }
+    var slotsWithoutMajority: [SlotEpoch] { replicator.reporter.itemsWithoutMajority }
+    func repairReport() -> RepairReport { replicator.forced.repairReport() }
+    func repair(_ orders: [RepairOrder]) { replicator.forced.onRepair(orders) }
 }

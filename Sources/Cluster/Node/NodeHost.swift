@@ -1,6 +1,7 @@
 import TorcBase
 import TorcMembership
 import TorcModel
+import TorcReplication
 import TorcStore
 import TorcWire
 

@@ -1,5 +1,7 @@
 import TorcMembership
 import TorcModel
+import TorcReplication
+import TorcServing
 
 /// Who a node is when it starts, and what was set of it.
 package struct NodeSettings: Sendable {
@@ -31,6 +33,7 @@ package struct NodeSettings: Sendable {
     /// False only in the simulator: the node then neither relays nor notices that it is cut off, like earlier releases.
     package var watchesReach: Bool = true
     package var replication = ReplicatorSettings()
+    package var serving: ServingSettings = ServingSettings()
     package var membership = MembershipSettings()
 
     package init(member: Member, address: NodeAddress) {

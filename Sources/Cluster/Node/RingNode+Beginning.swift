@@ -19,9 +19,9 @@ extension RingNode {
         chooseFirstSettings()
         let epoch: FirstEpoch? = planFirstEpoch()
         foundingPlan = epoch?.plan
-        if let epoch { replicator.found(slots, as: epoch) } else { replicator.found(slots) }
+        if let epoch { replicator.bootstrap.found(slots, members: epoch.members) } else { replicator.bootstrap.found(slots) }
         store.setMeta(.ring, to: RingMemory(replicas: replicas, records: foundingPlan?.records ?? [], history: nil).bytes)
-        replicator.endTurn()
+        service.endTurn()
     }
 
     /// The second half of `found`.
@@ -49,8 +49,8 @@ extension RingNode {
         guard memory?.history.map({ ownDisk.takeUp($0, endedAt: store.position) }) != false else {
             return try comeBackFromMixedFiles(memory)
         }
-        try replicator.restore()
-        if !replicator.has(.forgetLeases) { replicator.leases.noteRestart(at: now) }
+        try replicator.bootstrap.restore()
+        if !replicator.has(.forgetLeases) { replicator.confirmations.noteRestart(at: now) }
         beginTrial(memory?.records ?? [], hasSeeds: hasSeeds)
     }
 
@@ -96,7 +96,7 @@ extension RingNode {
     /// Joins the ring again as a node that lost its disk.
     private func joinWithLeftovers(_ records: [RingRecord]) throws(StoreError) {
         host.note(.info("node \(me) joins its ring again, as one that lost its disk"))
-        try replicator.restoreLeftovers()
+        try replicator.bootstrap.restoreLeftovers()
         _ = ownDisk.mustTakeUpLeftovers()
         for record in records where record.node != me && record.status != .gone {
             host.keepLink(to: record.node, at: record.address)
@@ -108,7 +108,7 @@ extension RingNode {
     private func takeUpLeftovers() -> Bool {
         guard ownDisk.mustTakeUpLeftovers() else { return true }
         do throws(StoreError) {
-            try replicator.restoreLeftovers()
+            try replicator.bootstrap.restoreLeftovers()
             return true
         } catch {
             end(failing: error.message)

@@ -10,7 +10,7 @@ extension RingNode {
     package var users: RingUsers? { replicatedUsers.latest }
     /// Until then the ring may have other users than `users` says.
     package var knowsUsers: Bool { isInRing }
-    package var slotsWithoutMajority: Int { replicator.slotsWithoutMajority }
+    package var slotsWithoutMajority: Int { replicator.reporter.slotsWithoutMajority }
 
     package var reasonForNoSay: String? {
         if settings.isGateway { return "this is a gateway, which has no say in the ring: ask one of its nodes" }
@@ -37,9 +37,10 @@ extension RingNode {
     package func answer(_ question: PeerQuestion, _ completion: @escaping (PeerAnswer) -> Void) {
         switch question {
         case .sizes(let slots):
-            completion(.sizes(replicator.sizes(of: slots), transferRate: UInt64(max(settings.replication.transferRate, 0))))
+            completion(
+                .sizes(replicator.reporter.sizes(of: slots), transferRate: UInt64(max(settings.replication.transferRate, 0))))
         case .copy(let key, let database):
-            completion(.copy(replicator.copy(of: database.name(of: key), in: database.slot(of: key))))
+            completion(.copy(service.keyspace.copy(of: database.name(of: key), in: database.slot(of: key))))
         case .leave: leaveConsent.leave(completion)
         case .stay: completion(leaveConsent.cancel())
         case .mayLeave(let node): completion(leaveConsent.mayLeave(node))

@@ -69,13 +69,13 @@ extension RingNode {
         let expected: [NodeID] = absentFounders.filter { membership.liveness(of: $0) != .dead }
         guard expected.isEmpty else { return "\(expected.map(\.text).joined(separator: ", ")) to join the new ring" }
         guard replicator.targets.ringDigest == ring.digest else { return "its table of targets" }
-        if replicator.isOpening { return "the slots that it leads to open" }
+        if replicator.reporter.isOpening { return "the slots that it leads to open" }
         return holdsItsTargets ? nil : "the data of the slots that it should hold"
     }
 
     private var holdsItsTargets: Bool {
-        if let slots = settings.slots { return replicator.holdsItsTargets(of: slots) }
-        return replicator.holdsItsTargets(of: Slot.all)
+        if let slots = settings.slots { return replicator.reporter.holdsItsTargets(of: slots) }
+        return replicator.reporter.holdsItsTargets(of: Slot.all)
     }
 
     /// Nodes that take part, this one included.
@@ -93,7 +93,7 @@ extension RingNode {
         guard phase != .over else { return }
         phase = .over
         exitCode = code
-        replicator.reportHandOvers(quietFor: .zero)
+        replicator.epochs.reportHandOvers(quietFor: .zero)
         replicator.endTurnEarly()
         host.nodeEnded(code: code)
     }

@@ -1,7 +1,10 @@
-import TorcControl
 import TorcBase
+import TorcControl
+import TorcCoordination
 import TorcMembership
 import TorcModel
+import TorcReplication
+import TorcServing
 import TorcStore
 import TorcWire
 
@@ -32,6 +35,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
 
     package let settings: NodeSettings
     package let replicator: Replicator
+    package let service: ShardService
     /// Takes requests of clients; `Replies` has the answers.
     package let coordinator: Coordinator
     package let channels: ChannelRouter
@@ -117,7 +121,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         self, settings: replicatedSettings, editor: settingsEditor, history: history, surveys: surveys, repair: repair)
     private(set) lazy var diskGuard: DiskGuard = DiskGuard(self, settings: settings)
     private(set) lazy var departure: Departure = Departure(
-        self, settings: settings, replicator: replicator, surveys: surveys, isPersistent: store.isPersistent)
+        self, settings: settings, service: service, surveys: surveys, isPersistent: store.isPersistent)
     private(set) lazy var leaveConsent: LeaveConsent = LeaveConsent(
         self, departure: departure, surveys: surveys, isReader: settings.isReader)
     private(set) lazy var relays: Relays = Relays(self, host: host, router: router, reach: reach, life: ownDisk.life)
@@ -153,16 +157,17 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         replicator = Replicator(
             member: settings.member, store: store, outbox: outbox, settings: settings.replication,
             seed: seeds.next(), now: now)
-        coordinator = Coordinator(replicator: replicator, outbox: outbox, replies: replies, origin: origin)
+        service = ShardService(replicator, settings: settings.serving)
+        coordinator = Coordinator(service: service, outbox: outbox, replies: replies, origin: origin)
         channels = ChannelRouter(outbox: outbox)
         if settings.isGateway { gateway = Gateway(self, router: router, reach: reach) }
         channels.mayLead = !settings.isGateway
-        channels.changes.onWanted = { [unowned self] in replicator.changes = $0 ? channels.changes : nil }
+        channels.changes.onWanted = { [unowned self] in service.keyEvents.changes = $0 ? channels.changes : nil }
         replicator.isGateway = settings.isGateway
-        replicator.procedures.olderNode = { [levels] in levels.nodeBelowLevelTwo }
-        replicator.obstacle = { [levels] in levels.obstacle(toUsing: $0) }
-        replicator.hasLevel = { [levels] in levels.obstacle(to: $0) == nil }
-        replicator.leases.clock = { [unowned host] in host.readClock() }
+        service.executor.olderNode = { [levels] in levels.nodeBelowLevelTwo }
+        service.obstacle = { [levels] in levels.obstacle(toUsing: $0) }
+        service.hasLevel = { [levels] in levels.obstacle(to: $0) == nil }
+        replicator.confirmations.setClock { [unowned host] in host.readClock() }
         replicator.features = { [unowned self] in features(of: $0) }
         replicator.notice = { [unowned host] in host.note($0) }
         replicator.isLost = { [unowned self] in isLost($0) }
@@ -213,8 +218,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
 
     /// About every 50 ms.
     package func onTick() {
-        replicator.onShortage(store.shortage)
-        replicator.onTick(now: now, wallTime: replicator.wallTime)
+        replicator.capacity.onShortage(store.shortage)
+        service.onTick()
         watchClocks()
         if settings.watchesReach, isInRing { connectivity.onTick(hasLeft: phase == .left) }
         if let gateway { tend(gateway) }
@@ -239,22 +244,22 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     }
 
     /// The store's durable ticket may have moved.
-    package func onDurable() { replicator.onDurable() }
+    package func onDurable() { service.onDurable() }
 
     /// What the host was asked to compute. The ring may have changed meanwhile: the table counts until the next is there, so
     /// that a ring that goes on changing is followed all the same.
     package func onTargets(_ targets: Targets) {
         isComputingTargets = false
-        replicator.onTargets(targets)
+        replicator.reconfigurer.onTargets(targets)
     }
 
     private func onSettingsChanged(isAdopted: Bool) {
         (layout, placementRules) = (sharedSettings?.layout ?? .sharded, replicatedSettings.placementRules)
-        replicator.leases.isOn =
+        replicator.confirmations.usesLeases =
             sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
-        replicator.parameters = sharedSettings?.parameters ?? Parameters()
-        if settings.replication.alwaysAsync == nil {
-            replicator.asyncDatabases = AsyncDatabases(replicator.parameters, in: layout)
+        service.parameters = sharedSettings?.parameters ?? Parameters()
+        if settings.serving.alwaysAsync == nil {
+            service.earlyAnswers.asyncDatabases = AsyncDatabases(service.parameters, in: layout)
         }
         onSettings()
         guard isAdopted, !settings.isGateway else { return }
@@ -272,7 +277,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
         if wantsEndOfTurn && replicatedUsers.areJustSaved || gateway?.tunnels.isAnyDue == true { return now }
-        return statusRounds.areOver && !coordinator.sequels.isAnyDue ? replicator.nextTurnAt : now
+        return statusRounds.areOver ? coordinator.nextTurnAt : now
     }
 
     /// Closes the turn. What the host was given to send in it is complete now.
@@ -283,12 +288,12 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         updateTargets()
         if wantsEndOfTurn { endTurnOfParts() }
         coordinator.sendGathered()
-        replicator.endTurn()
+        service.endTurn()
         repeat {
             coordinator.onTurn()
-            replicator.finishTurn()
+            service.finishTurn()
         } while replicator.isAnyReconfigured
-        replicator.changes?.send()
+        service.keyEvents.changes?.send()
         keepRing()
         gateway?.tunnels.flush()
         if let failure = replicator.failure ?? store.failure { end(failing: failure.message) }

@@ -1,5 +1,7 @@
 import TorcControl
+import TorcCoordination
 import TorcModel
+import TorcReplication
 
 /// Which peers this node hears, and whether they are enough to serve clients.
 ///
@@ -29,11 +31,12 @@ final class Connectivity {
     var outage: String? {
         if let isolation {
             // A reader is there for reads at `one`, which it answers until its copy is too old.
-            if let lag = replicator.lag, let lagMax = replicator.settings.readerLagMax, lag <= lagMax { return nil }
+            if let lag = replicator.readReplicas.lag, let lagMax = replicator.settings.readerLagMax, lag <= lagMax { return nil }
             return isolation.reason
         }
         let slots = replicator.configuredReplicas
-        let isLost = slots.contains { _ in true } && slots.allSatisfy { $0.configuration.map(replicator.hasLostMajority) ?? true }
+        let isLost =
+            slots.contains { _ in true } && slots.allSatisfy { $0.configuration.map(replicator.forced.hasLostMajority) ?? true }
         return isLost ? "every slot has lost its majority; see REPAIR" : nil
     }
 

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcCoordination
 import TorcModel
 
 /// When each peer was last heard, and for how long this node has been without a majority.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcReplication
 import TorcWire
 
 /// Links that run through a third node, where the direct link between two nodes is broken.

@@ -1,5 +1,5 @@
 import TorcControl
-import TorcCluster
+import TorcCoordination
 import TorcModel
 
 /// The way back: answers find their connections by their tokens.

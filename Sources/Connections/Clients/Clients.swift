@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcCoordination
 import TorcModel
 import TorcProtocol
 import TorcRedis

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcCoordination
 import TorcModel
 
 /// Who carries out what clients ask of keys: the node's coordinator. Answers that are not there at once come through

@@ -1,8 +1,9 @@
-import TorcControl
 import TorcBase
-import TorcCluster
+import TorcControl
 import TorcModel
 import TorcRedis
+import TorcReplication
+import TorcServing
 import TorcWire
 
 /// What a node can say of its ring at once, from what it knows itself.

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcCoordination
 import TorcModel
 
 /// Who listens to what at this node.

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcConnections
+import TorcCoordination
 import TorcModel
 
 /// A Redis client that is told what it has not asked for: messages, or the commands of others. Its conversation lets go of it

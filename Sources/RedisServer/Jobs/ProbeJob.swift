@@ -1,7 +1,7 @@
-import TorcCluster
 import TorcEngine
 import TorcModel
 import TorcProcedures
+import TorcServing
 import TorcUV
 
 /// Scripts in database 0 that name no key: they are run here, and anew in the slot of the first key that they come to. One that computes
@@ -69,7 +69,7 @@ final class ProbeJob: RedisJob {
     /// SCRIPT KILL.
     /// - Returns: whether it was running.
     func kill() -> Bool {
-        guard let longSince, longSince.duration(to: .now) >= Replicator.killableAfter else { return false }
+        guard let longSince, longSince.duration(to: .now) >= LongCommands.killableAfter else { return false }
         isKilled = true
         return true
     }

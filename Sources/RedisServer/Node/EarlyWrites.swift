@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcServing
 
 /// Lets WAIT cover all of a connection's writes that may have been answered early, not only its last one.
 ///

@@ -1,6 +1,7 @@
 import TorcBase
-import TorcCluster
+import TorcCoordination
 import TorcModel
+import TorcServing
 
 /// Inputs from the node.
 extension RedisNode {

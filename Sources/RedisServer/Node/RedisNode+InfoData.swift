@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcConnections
+import TorcCoordination
 import TorcModel
 import TorcRedis
 import TorcUV

@@ -1,10 +1,11 @@
 import TorcBase
-import TorcCluster
 import TorcConnections
+import TorcCoordination
 import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcServing
 import TorcUV
 
 /// What the Redis clients of a node have in common, and the commands that concern the node.

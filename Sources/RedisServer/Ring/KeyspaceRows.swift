@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcServing
 
 /// A node's share of INFO keyspace. Each database has a row with its number, keys, expiring keys and their average TTL.
 enum KeyspaceRows {

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcConnections
+import TorcCoordination
 import TorcModel
 import TorcRedis
 

@@ -45,7 +45,7 @@ struct Checkup {
     }
 
     private var disk: [Finding] {
-        var (problems, warnings): ([String], [String]) = (node.ringNode.replicator.shortageWarnings, [])
+        var (problems, warnings): ([String], [String]) = (node.ringNode.replicator.capacity.shortageWarnings, [])
         guard let disk = node.store as? DiskStore else {
             let warning: String = "it keeps its data in memory only, so a restart empties it: use -storage rocksdb"
             return judge(.disks, problems: problems, warnings: [warning], otherwise: "")
@@ -88,12 +88,12 @@ struct Checkup {
         if node.clients.count * 5 > node.clients.clientsMax * 4 {
             warnings.append("\(usage): use smaller pools, or spread the clients over the nodes")
         }
-        return judge(.limits, warnings: warnings + node.ringNode.replicator.lockWarnings + contention, otherwise: usage)
+        return judge(.limits, warnings: warnings + node.ringNode.service.admission.lockWarnings + contention, otherwise: usage)
     }
 
     private var contention: [String] {
         let waits: UInt64 = node.activityCounters.lockWaits &- node.activity.earlier.lockWaits
-        guard waits >= Self.lockWaitsMax, let slot = node.ringNode.replicator.contention.hotSlot else { return [] }
+        guard waits >= Self.lockWaitsMax, let slot = node.ringNode.service.reservations.contention.hotSlot else { return [] }
         return [
             "\(waits) requests have lately waited for cross-slot transactions on hot keys, such as those of slot \(slot): "
                 + "give keys that are used together one {tag}, or keep them in one of the databases 1 to 255"

@@ -1,6 +1,6 @@
 import Glibc
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 extension ReplicatorSettings {
     /// In builds with `-D DEFECTS` a node has the defect that `TORC_DEFECT` names: it proves the checks of

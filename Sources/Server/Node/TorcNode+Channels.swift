@@ -11,7 +11,7 @@ extension TorcNode {
         }
         ringNode.onSettings = { [unowned self] in
             clients.layout = ringNode.layout
-            redis.onSettings(ringParameters, asyncDatabases: ringNode.replicator.asyncDatabases)
+            redis.onSettings(ringParameters, asyncDatabases: ringNode.service.earlyAnswers.asyncDatabases)
             followKeyEvents()
         }
     }
@@ -19,7 +19,7 @@ extension TorcNode {
     /// While none are published writes note none.
     private func followKeyEvents() {
         let classes: KeyEventClasses = KeyEventClasses(rawValue: UInt16(clamping: ringParameters.value(of: .keyEvents)))
-        guard classes.isOn else { return ringNode.replicator.onKeyEvent = nil }
-        ringNode.replicator.onKeyEvent = { [unowned redis] in redis.publish($0, as: classes) }
+        guard classes.isOn else { return ringNode.service.keyEvents.onKeyEvent = nil }
+        ringNode.service.keyEvents.onKeyEvent = { [unowned redis] in redis.publish($0, as: classes) }
     }
 }

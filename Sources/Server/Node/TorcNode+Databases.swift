@@ -1,15 +1,15 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcServing
 import TorcStorage
 import TorcUV
 import TorcWire
 
 /// What the databases and the process take, for STATUS, INFO and metrics.
 extension TorcNode {
-    var databaseFigures: [DatabaseFigures] { ringNode.replicator.databaseFigures() }
+    var databaseFigures: [DatabaseFigures] { ringNode.service.memory.databaseFigures() }
 
-    func memoryRefusal(in database: Database) -> String? { ringNode.replicator.memoryRefusal(in: database) }
+    func memoryRefusal(in database: Database) -> String? { ringNode.service.memory.refusal(in: database) }
 
     var resourceFigures: [StatusNotes.Figure] {
         let disk: DiskStore? = store as? DiskStore

@@ -1,7 +1,8 @@
-import TorcControl
 import TorcBase
-import TorcCluster
+import TorcControl
+import TorcCoordination
 import TorcMembership
+import TorcReplication
 import TorcStorage
 
 /// What Prometheus is told of replication, gossip and storage.
@@ -46,10 +47,10 @@ extension TorcNode {
     private func measureMemory(_ text: inout MetricsText) {
         text.add("torc_memory_limit_bytes", .gauge, "The resident memory that -memory allows the process.", memory.bytes)
         text.add("torc_memory_excess_bytes", .gauge, "Resident memory beyond that.", memory.excessBytes)
-        text.add("torc_requests_parked", .gauge, "Requests that wait for the disk.", ringNode.replicator.parkedCount)
+        text.add("torc_requests_parked", .gauge, "Requests that wait for the disk.", ringNode.service.parking.parkedCount)
         text.add(
             "torc_requests_shed_total", .counter, "Requests that were refused after waiting too long for the disk.",
-            ringNode.replicator.parkedRefusals)
+            ringNode.service.parking.parkedRefusals)
     }
 
     private func measureCrossSlot(_ text: inout MetricsText) {
@@ -62,7 +63,7 @@ extension TorcNode {
             counts.retries)
         text.add(
             "torc_cross_slot_waits_total", .counter, "Requests that found their slot held by a cross-slot transaction.",
-            ringNode.replicator.contention.waits)
+            ringNode.service.reservations.contention.waits)
     }
 
     private func measureRequests(_ text: inout MetricsText) {
@@ -84,13 +85,13 @@ extension TorcNode {
 
     private func measureCopies(_ text: inout MetricsText) {
         let replicator = ringNode.replicator
-        let sync = replicator.syncCounters
-        if let lag = replicator.lag {
+        let sync = replicator.reporter.syncCounters
+        if let lag = replicator.readReplicas.lag {
             text.add("torc_reader_lag_seconds", .gauge, "How far this reader may be behind.", seconds: lag.wholeMicroseconds)
         }
         text.add(
             "torc_slots_lost", .gauge, "Slots that lost the disks of most of their nodes for ever: an operator has to decide.",
-            replicator.slotsWithoutMajority)
+            replicator.reporter.slotsWithoutMajority)
         let redundancy: Redundancy = ringNode.redundancy
         text.add("torc_ring_replicas", .gauge, "Copies that each slot should have.", ringNode.replicas)
         text.add(
@@ -102,10 +103,10 @@ extension TorcNode {
         text.add(
             "torc_handover_duration_seconds", "For how long slots were closed to clients while they changed hands.",
             HandOverTimes.Kind.allCases.compactMap { kind in
-                replicator.handOverTimes.histograms[kind].map { ([("kind", "\(kind)")], $0) }
+                replicator.epochs.handOverTimes.histograms[kind].map { ([("kind", "\(kind)")], $0) }
             })
-        text.add("torc_backlog_bytes", .gauge, "Writes that are kept for nodes that lack them.", replicator.backlogBytes)
-        text.add("torc_copies_running", .gauge, "Slots that are being copied to this node.", replicator.copiesUnderWay)
+        text.add("torc_backlog_bytes", .gauge, "Writes that are kept for nodes that lack them.", replicator.reporter.backlogBytes)
+        text.add("torc_copies_running", .gauge, "Slots that are being copied to this node.", replicator.reporter.copiesUnderWay)
         text.add("torc_copy_sent_bytes_total", .counter, "Keys and values copied to other nodes.", sync.bytesSent)
         text.add("torc_copy_received_bytes_total", .counter, "Keys and values copied from other nodes.", sync.bytesTaken)
         text.add("torc_copies_received_total", .counter, "Slots that were copied from other nodes.", sync.copiesTaken)

@@ -1,4 +1,4 @@
-import TorcCluster
+import TorcCoordination
 import TorcProcedures
 import TorcUV
 
@@ -7,24 +7,26 @@ extension TorcNode {
     private static let turnMicrosecondsMax: UInt64 = 100_000
 
     func wireProcedures() {
-        let (replicator, redis) = (ringNode.replicator, redis)
-        replicator.procedures.runner = redis.runner
-        replicator.procedures.isTurnLong = { [unowned self] in
+        let (service, redis) = (ringNode.service, redis)
+        service.executor.runner = redis.runner
+        service.executor.isTurnLong = { [unowned self] in
             now.microseconds + Self.turnMicrosecondsMax < TurnClock.read(loop).microseconds
         }
-        redis.isTurnLong = replicator.procedures.isTurnLong
-        redis.obstacle = { [unowned replicator] in replicator.obstacleToProcedures }
-        redis.obstacleToLevel = { [unowned replicator] in replicator.obstacle($0) }
-        redis.slotOfEachLeader = { [unowned replicator, unowned redis] in replicator.slotOfEachLeader.filter(redis.walksOver) }
-        redis.databases = { [unowned replicator] in replicator.databasesLed() }
-        redis.averageTTL = { [unowned replicator] in replicator.averageTTL(of: $0) }
-        redis.runningScripts = { [unowned replicator] in replicator.runningScripts }
+        redis.isTurnLong = service.executor.isTurnLong
+        redis.obstacle = { [unowned service] in service.executor.obstacleToProcedures }
+        redis.obstacleToLevel = { [unowned service] in service.obstacle($0) }
+        redis.slotOfEachLeader = { [unowned service, unowned redis] in
+            service.replicator.reporter.slotOfEachLeader.filter(redis.walksOver)
+        }
+        redis.databases = { [unowned service] in service.keyQueries.databasesLed() }
+        redis.averageTTL = { [unowned service] in service.keyQueries.averageTTL(of: $0) }
+        redis.runningScripts = { [unowned service] in service.longCommands.runningScripts }
         redis.runner.report = { [unowned redis] in redis.reportToScript($0, $1, $2) }
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
-        redis.scriptTimeLimit = { [unowned replicator] in replicator.scriptTimeLimit }
+        redis.scriptTimeLimit = { [unowned service] in service.longCommands.scriptTimeLimit }
         let coordinator: Coordinator = ringNode.coordinator
-        redis.killLongScripts = { [unowned replicator, unowned coordinator] in
-            replicator.killScripts() + coordinator.crossSlot.killScripts()
+        redis.killLongScripts = { [unowned service, unowned coordinator] in
+            service.longCommands.killScripts() + coordinator.crossSlot.killScripts()
         }
         redis.writesAtOnce = { [unowned coordinator] in coordinator.writesAtOnce(in: $0.parts.lazy.map(\.slot)) }
         redis.crossSlotCounts = { [unowned coordinator] in coordinator.crossSlot.counts }

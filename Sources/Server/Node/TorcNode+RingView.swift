@@ -1,8 +1,9 @@
-import TorcControl
 import TorcConnections
-import TorcCluster
+import TorcControl
 import TorcModel
 import TorcRedis
+import TorcReplication
+import TorcServing
 import TorcStorage
 import TorcWire
 
@@ -25,7 +26,9 @@ extension TorcNode: RingView {
 
     func waiting(in slot: Slot) -> NodeStatus.Waiting? {
         let replicator = ringNode.replicator
-        return replicator.waiting(for: replicator.replica(slot)).map { NodeStatus.Waiting(what: $0.what, waitingFor: $0.why) }
+        return replicator.reporter.waiting(for: replicator.replica(slot)).map {
+            NodeStatus.Waiting(what: $0.what, waitingFor: $0.why)
+        }
     }
 
     func requestCopies(of key: [UInt8], in database: Database, _ take: @escaping ([NodeID: KeyCopy]) -> Void) {
@@ -50,11 +53,11 @@ extension TorcNode: RingView {
     var counts: SlotCensus.Counts { ringNode.replicator.census.counts }
     var keysLed: KeyCounts {
         _ = now
-        return ringNode.replicator.keysLed()
+        return ringNode.service.keyQueries.keysLed()
     }
     var slotsTargeted: Int { ringNode.replicator.targets.placesHeld(by: identity.node) }
     var slotsUnsettled: Int { ringNode.replicator.census.unsettled.count }
-    var expiredKeys: UInt64 { ringNode.replicator.expiredKeys }
+    var expiredKeys: UInt64 { ringNode.service.expirer.expiredKeys }
     var linkedNodes: [NodeID] { links.nodes.filter { !ringNode.features(of: $0).contains(.isGateway) } }
     var gateways: [NodeID] { ringNode.linkedGateways }
 
@@ -71,9 +74,9 @@ extension TorcNode: RingView {
 
     func configuration(of slot: Slot) -> Configuration? { ringNode.replicator.configuration(of: slot) }
 
-    func lag(of slot: Slot) -> Duration? { ringNode.replicator.lag(of: slot) }
+    func lag(of slot: Slot) -> Duration? { ringNode.replicator.readReplicas.lag(of: slot) }
 
-    func isComplete(_ slot: Slot) -> Bool { ringNode.replicator.mayShow(slot) }
+    func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }
 
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void) {
         _ = now
@@ -88,5 +91,5 @@ extension TorcNode: RingView {
         ]
     }
 
-    var ringParameters: Parameters { ringNode.replicator.parameters }
+    var ringParameters: Parameters { ringNode.service.parameters }
 }

@@ -120,7 +120,7 @@ final class TorcNode {
         settings.replication.transferRate = options.transferRate
         if options.transferRate == 0 { settings.replication.transferUnpaced() }
         settings.replication.backlogBytesMax = options.backlogBytes
-        if let store = store as? any MeasuredStore { settings.replication.snapshotBytesMax = store.memoryBytesMax / 4 }
+        if let store = store as? any MeasuredStore { settings.serving.snapshotBytesMax = store.memoryBytesMax / 4 }
         settings.place = identity.place
         settings.replication.takeDefectFromEnvironment()
         return settings

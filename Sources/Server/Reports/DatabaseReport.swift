@@ -1,6 +1,6 @@
-import TorcCluster
 import TorcModel
 import TorcProtocol
+import TorcServing
 import TorcWire
 
 /// One database in STATUS: its settings, and the sums of what the nodes say of it.

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcProtocol
+import TorcServing
 import TorcWire
 
 extension StatusReport {

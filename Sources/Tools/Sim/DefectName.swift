@@ -1,6 +1,6 @@
-import TorcCluster
 import TorcFlags
 import TorcModel
+import TorcReplication
 import TorcSimulator
 
 /// The value of `-defect`.

@@ -1,8 +1,8 @@
 import Glibc
 import Synchronization
-import TorcCluster
 import TorcFlags
 import TorcModel
+import TorcReplication
 import TorcSimulator
 
 /// Finds every defect, and records the seeds that do.

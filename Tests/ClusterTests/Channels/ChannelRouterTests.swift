@@ -4,6 +4,8 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
 
 final class ChannelRouterTests: XCTestCase {
     /// One end of a link on which nothing moves by itself.

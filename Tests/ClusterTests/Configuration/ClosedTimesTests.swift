@@ -2,6 +2,7 @@ import TorcBase
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class ClosedTimesTests: XCTestCase {
     func test_parts_areRoundedUpToMilliseconds() {

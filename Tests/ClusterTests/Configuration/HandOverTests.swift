@@ -3,6 +3,8 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
 
 final class HandOverTests: XCTestCase {
     private let nodes = TestNodes()
@@ -19,7 +21,7 @@ final class HandOverTests: XCTestCase {
 
     func test_stoppingNode_saysSoOnceToEachOther() throws {
         let hosts = nodes.makeRing(3)
-        nodes.turn(hosts[0]) { $0.replicator.onStopping() }
+        nodes.turn(hosts[0]) { $0.replicator.reconfigurer.onStopping() }
         let said = hosts[0].messages.filter { $0.message == .stopping }.map(\.to)
         XCTAssertEqual(said.sorted(), [hosts[1].id, hosts[2].id])
         let declared = hosts[0].messages.filter { if case .memberState = $0.message { true } else { false } }
@@ -31,7 +33,7 @@ final class HandOverTests: XCTestCase {
     /// Brings the slot to where `next` is about to have durably accepted to lead it, and will sync nothing after that.
     private func handOver(from primary: TestHost, to next: TestHost) throws -> Epoch {
         let epoch = try replica(next).epoch
-        nodes.turn(primary) { $0.replicator.onStopping() }
+        nodes.turn(primary) { $0.replicator.reconfigurer.onStopping() }
         let hasAccepted = nodes.run(until: { (try? self.replica(next).acceptor.accepted) != nil }, within: .seconds(3))
         XCTAssertTrue(hasAccepted)
         XCTAssertEqual(try replica(next).epoch, epoch)
@@ -93,7 +95,7 @@ final class HandOverTests: XCTestCase {
         nodes.turn(primary) { node in
             let replica = node.replicator.replica(self.slot)
             guard let leadership = replica.leadership else { return }
-            node.replicator.proposeAsPrimary([members[0], members[2], members[1]], for: replica, leadership)
+            node.replicator.paxos.proposeAsPrimary([members[0], members[2], members[1]], for: replica, leadership)
         }
         nodes.run(for: .milliseconds(50))
         let others = members.dropFirst().compactMap { member in nodes.hosts.first { $0.id == member.node } }
@@ -119,7 +121,7 @@ final class HandOverTests: XCTestCase {
         let write = ForwardedRequest(
             number: 1, request: RequestID(origin: 1, number: 1), slot: slot, epoch: epoch + 1, firstEpoch: epoch + 1,
             isResend: false, consistency: .quorum, key: key, operation: .write(Write(.set(.plain([1])), for: .forever)))
-        try accept(proposal, by: others[0], at: primary) { $0.replicator.onLocal(write) }
+        try accept(proposal, by: others[0], at: primary) { $0.service.admission.admit(write, from: .coordinator) }
         XCTAssertEqual(try replica(primary).epoch, epoch + 1)
         let leadership = try XCTUnwrap(replica(primary).leadership)
         XCTAssertEqual(leadership.phase, .open)

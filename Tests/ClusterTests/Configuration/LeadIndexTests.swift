@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class LeadIndexTests: XCTestCase {
     func test_index_afterRandomMoves_isThatOfTheModel() throws {

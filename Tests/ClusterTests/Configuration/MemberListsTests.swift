@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class MemberListsTests: XCTestCase {
     private func list(_ names: [String]) throws -> [Member] {

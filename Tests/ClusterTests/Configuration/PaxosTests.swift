@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// `Proposer` and `Acceptor` by themselves: whatever is lost, late or doubled, one successor is decided.
 final class PaxosTests: XCTestCase {

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class PlannerTests: XCTestCase {
     private let nodes = (0..<7).map { RingRecord.sample("n\($0)", disk: UInt64($0 + 1)).member }

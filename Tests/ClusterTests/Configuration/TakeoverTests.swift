@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class TakeoverTests: XCTestCase {
     private let nodes = TestNodes()
@@ -20,16 +21,16 @@ final class TakeoverTests: XCTestCase {
         let suspect = primary.settings.member
         nodes.kill(primary)
         nodes.turn(backup) { $0.onLinkRefused(by: primary.id) }
-        XCTAssertNil(backup.node?.replicator.suspicions[suspect]?.agreed[other.id])
+        XCTAssertNil(backup.node?.replicator.failover.suspicions[suspect]?.agreed[other.id])
         nodes.turn(backup) { $0.onMessage(.poll(suspect: suspect), from: other.id) }
-        XCTAssertNotNil(backup.node?.replicator.suspicions[suspect]?.agreed[other.id])
+        XCTAssertNotNil(backup.node?.replicator.failover.suspicions[suspect]?.agreed[other.id])
     }
 
     func test_poll_whileThePrimaryIsHeard_countsForNothing() throws {
         let hosts = nodes.makeRing(3)
         let (primary, backup, other) = try primaryAndBackups(of: TestNodes.slots[0], hosts)
         nodes.turn(backup) { $0.onMessage(.poll(suspect: primary.settings.member), from: other.id) }
-        XCTAssertTrue(backup.node?.replicator.suspicions.isEmpty == true)
+        XCTAssertTrue(backup.node?.replicator.failover.suspicions.isEmpty == true)
     }
 
     func test_requestForALostSlot_isMadeKnownToItsFirstBackup() throws {
@@ -43,8 +44,8 @@ final class TakeoverTests: XCTestCase {
             other.messages.contains { $0.message == .awaited([slot]) && $0.to == backup.id },
             "\(other.messages)")
         nodes.turn(backup) { $0.onMessage(.awaited([slot]), from: other.id) }
-        XCTAssertTrue(backup.node?.replicator.awaited.contains(slot) == true)
-        XCTAssertTrue(nodes.run(until: { backup.node?.replicator.awaited.isEmpty == true }, within: .seconds(3)))
+        XCTAssertTrue(backup.node?.replicator.failover.awaited.contains(slot) == true)
+        XCTAssertTrue(nodes.run(until: { backup.node?.replicator.failover.awaited.isEmpty == true }, within: .seconds(3)))
         XCTAssertEqual(backup.node?.replicator.configuration(of: slot)?.primary, backup.settings.member)
     }
 
@@ -67,13 +68,13 @@ final class TakeoverTests: XCTestCase {
     func test_handOver_ofAStoppingPrimary_goesWithoutPrepares() throws {
         let hosts = nodes.makeRing(3)
         var prepares = 0
-        hosts[0].node?.replicator.onStopping()
+        hosts[0].node?.replicator.reconfigurer.onStopping()
         nodes.run(
             until: {
                 prepares += hosts[0].messages.count { if case .prepare = $0.message { true } else { false } }
-                return hosts[0].node?.replicator.slotsLed == 0
+                return hosts[0].node?.replicator.reporter.slotsLed == 0
             }, within: .seconds(5))
-        XCTAssertEqual(hosts[0].node?.replicator.slotsLed, 0)
+        XCTAssertEqual(hosts[0].node?.replicator.reporter.slotsLed, 0)
         XCTAssertEqual(prepares, 0)
     }
 }

@@ -2,6 +2,8 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
 
 /// What a node sends on for its clients, in virtual time.
 final class ForwardingTests: XCTestCase {

@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// What one client sends without waiting for answers, in virtual time: each request finds what those before it did.
 final class OrderTests: XCTestCase {

@@ -2,6 +2,8 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
 
 /// GETs that are read together at the primary, in virtual time.
 final class ReadGroupTests: XCTestCase {

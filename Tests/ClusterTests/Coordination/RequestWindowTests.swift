@@ -1,6 +1,7 @@
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
 
 final class RequestWindowTests: XCTestCase {
     private final class Item {

@@ -4,6 +4,8 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
+@testable import TorcCoordination
 
 /// Atomic operations and retries by request id, on three whole nodes in virtual time.
 final class RetryTests: XCTestCase {

@@ -2,6 +2,8 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
 
 final class RoutesTests: XCTestCase {
     /// As a dictionary.

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// GETs that come from another node, while no member of their slot is heard.
 final class SentReadsTests: XCTestCase {

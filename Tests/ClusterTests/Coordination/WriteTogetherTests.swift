@@ -4,6 +4,9 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcServing
+@testable import TorcReplication
 
 /// SETs that go into the log together at the primary, in virtual time.
 final class WriteTogetherTests: XCTestCase {
@@ -20,7 +23,7 @@ final class WriteTogetherTests: XCTestCase {
     override func tearDown() {
         for host in nodes.hosts {
             XCTAssertEqual(host.answeredTwice, [], "answered twice")
-            XCTAssertEqual(host.node?.replicator.bounds.filter { $0.count > $0.max }.map(\.what), [])
+            XCTAssertEqual(host.node?.service.bounds.filter { $0.count > $0.max }.map(\.what), [])
         }
     }
 
@@ -131,7 +134,7 @@ final class WriteTogetherTests: XCTestCase {
                 leadership.phase = phase
                 XCTAssertEqual(host.writeTogether([(key, [1])], token: token), 0, "\(phase)")
                 leadership.phase = .open
-                node.replicator.takeUpHeld(of: leadership)
+                node.service.admission.resume(leadership.replica)
             }
             XCTAssertTrue(nodes.run(until: { host.answers[token] != nil }, within: .milliseconds(200)), "\(phase)")
         }

@@ -2,6 +2,9 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcCoordination
+@testable import TorcReplication
 
 /// Reservations, locks and their recovery, step by step, on three whole nodes in virtual time.
 final class CrossSlotTests: XCTestCase {
@@ -84,7 +87,9 @@ final class CrossSlotTests: XCTestCase {
         ring.nodes.run(for: .milliseconds(200))
         ring.send(ring.commands("rpush {db1}list job", in: .zero), .crossSlot(fetch(age: 6)), in: slots[0])
         ring.nodes.run(for: .milliseconds(200))
-        XCTAssertEqual(ring.replica(at: ring.leader)?.leadership?.held.count, 1, "its try waits for the reservation")
+        XCTAssertEqual(
+            ring.replica(at: ring.leader).flatMap { ring.leader.node?.service.admission.waiting(in: $0).count }, 1,
+            "its try waits for the reservation")
     }
 
     func test_transactions_ofOneNodeOnTheSameSlots_shareTheirLogEntries() throws {
@@ -117,7 +122,7 @@ final class CrossSlotTests: XCTestCase {
     }
 
     func test_transaction_withAMemberOfAnEarlierRelease_namesTheNodeToUpgrade() {
-        ring.leader.node?.replicator.obstacle = { $0 == .five ? "upgrade n2" : nil }
+        ring.leader.node?.service.obstacle = { $0 == .five ? "upgrade n2" : nil }
         XCTAssertEqual(ring.ask(transaction("mset {db1}a 1 {db2}b 1"))?.unavailability?.hasSuffix("upgrade n2"), true)
     }
 
@@ -156,7 +161,7 @@ final class CrossSlotTests: XCTestCase {
             ring.nodes.run(for: .milliseconds(300))
         }
         XCTAssertNil(read())
-        let warning = ring.leader.node?.replicator.lockWarnings.first ?? ""
+        let warning = ring.leader.node?.service.admission.lockWarnings.first ?? ""
         XCTAssertTrue(warning.contains("from \(ring.followers[0].id) wait in slot \(slots[0])"), warning)
         XCTAssertEqual(ring.wait(for: read), .notFound)
     }

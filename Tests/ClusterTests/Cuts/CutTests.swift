@@ -3,6 +3,8 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
+@testable import TorcServing
 
 /// What a backup reads of two slots while transactions change both.
 final class CutTests: XCTestCase {
@@ -29,7 +31,7 @@ final class CutTests: XCTestCase {
         return piece?.entries.entries.map { String(decoding: $0.entry.value, as: UTF8.self) }
     }
 
-    private var keptBytes: Int { ring.nodes.hosts.reduce(0) { $0 + ($1.node?.replicator.cuts.bytes ?? 0) } }
+    private var keptBytes: Int { ring.nodes.hosts.reduce(0) { $0 + ($1.node?.service.backupCuts.cuts.bytes ?? 0) } }
 
     func test_transaction_duringABackup_isLeftOutWithAllThatFollowsIt() {
         set("old")
@@ -79,11 +81,11 @@ final class CutTests: XCTestCase {
     private func restartAll() throws {
         let hosts = ring.nodes.hosts
         for host in hosts { ring.nodes.kill(host) }
-        for host in hosts { try ring.nodes.restart(host).node?.replicator.procedures.olderNode = { nil } }
+        for host in hosts { try ring.nodes.restart(host).node?.service.executor.olderNode = { nil } }
         ring.nodes.run(for: .seconds(5))
     }
 
-    private func valuesAfterAllHaveRestarted(_ change: (inout ReplicatorSettings) -> Void) throws -> [String]? {
+    private func valuesAfterAllHaveRestarted(_ change: (inout NodeSettings) -> Void) throws -> [String]? {
         ring = DatabaseRing(change)
         set("old")
         let cut = openCut()
@@ -96,12 +98,12 @@ final class CutTests: XCTestCase {
     func test_transaction_afterAllNodesHaveForgottenTheCut_stillComesAfterIt() throws {
         XCTAssertNil(try valuesAfterAllHaveRestarted { _ in })
         #if DEFECTS
-            XCTAssertEqual(try valuesAfterAllHaveRestarted { $0.defect = .forgetCutsAtRestart }, ["new"])
+            XCTAssertEqual(try valuesAfterAllHaveRestarted { $0.replication.defect = .forgetCutsAtRestart }, ["new"])
         #endif
     }
 
     /// The cut's number lies ahead of the ring's time, as after the clocks have gone back.
-    private func valuesAfterARestartWithEarlierClocks(_ change: (inout ReplicatorSettings) -> Void) throws -> [String]? {
+    private func valuesAfterARestartWithEarlierClocks(_ change: (inout NodeSettings) -> Void) throws -> [String]? {
         ring = DatabaseRing(change)
         set("old")
         let (number, order) = (openCut().number + 60_000, [0, 1].sorted { slots[$0] < slots[$1] })
@@ -114,12 +116,12 @@ final class CutTests: XCTestCase {
     func test_cut_thatAllNodesHaveForgotten_isLostWhateverTheClocksSay() throws {
         XCTAssertNil(try valuesAfterARestartWithEarlierClocks { _ in })
         #if DEFECTS
-            XCTAssertEqual(try valuesAfterARestartWithEarlierClocks { $0.defect = .reopenForgottenCuts }, ["new"])
+            XCTAssertEqual(try valuesAfterARestartWithEarlierClocks { $0.replication.defect = .reopenForgottenCuts }, ["new"])
         #endif
     }
 
     /// Only the leader of the first slot has been asked before it dies.
-    private func valuesAfterTheFirstLeaderHasDied(_ change: (inout ReplicatorSettings) -> Void) -> [String]? {
+    private func valuesAfterTheFirstLeaderHasDied(_ change: (inout NodeSettings) -> Void) -> [String]? {
         ring = DatabaseRing(change)
         set("old")
         let cut = openCut()
@@ -133,7 +135,7 @@ final class CutTests: XCTestCase {
     func test_transaction_atTheNextLeaderOfASlotThatWasRead_comesAfterTheCut() {
         XCTAssertEqual(valuesAfterTheFirstLeaderHasDied { _ in }, ["old"])
         #if DEFECTS
-            XCTAssertEqual(valuesAfterTheFirstLeaderHasDied { $0.defect = .keepCutsSecret }, ["new"])
+            XCTAssertEqual(valuesAfterTheFirstLeaderHasDied { $0.replication.defect = .keepCutsSecret }, ["new"])
         #endif
     }
 
@@ -150,7 +152,7 @@ final class CutTests: XCTestCase {
     }
 
     func test_snapshot_beyondItsMemory_losesTheCutAndNoWrite() {
-        ring = DatabaseRing { $0.snapshotBytesMax = 10 }
+        ring = DatabaseRing { $0.serving.snapshotBytesMax = 10 }
         let cut = openCut()
         set("new")
         XCTAssertNil(values(0, at: cut))
@@ -207,7 +209,7 @@ final class CutTests: XCTestCase {
     func test_swap_atNodesThatCannotTellTheRingsRelease_isStillLeftOut() {
         ring.run("set ball 1")
         let cut = openCut()
-        for host in ring.nodes.hosts { host.node?.replicator.obstacle = { $0 == .five ? "n2 is away" : nil } }
+        for host in ring.nodes.hosts { host.node?.service.obstacle = { $0 == .five ? "n2 is away" : nil } }
         XCTAssertEqual(ring.ask(.relocation(.whole(.swap(DatabaseRing.one, DatabaseRing.two))))?.mayHaveWritten, true)
         XCTAssertEqual([values(0, at: cut), values(1, at: cut)], [["1"], []])
     }
@@ -224,7 +226,7 @@ final class CutTests: XCTestCase {
     }
 
     func test_ring_withAMemberOfAnEarlierRelease_opensNoCut() {
-        ring.leader.node?.replicator.hasLevel = { $0 < .five }
+        ring.leader.node?.service.hasLevel = { $0 < .five }
         XCTAssertEqual(ring.ask(.query(.openCut)), .answer(.count(0)))
     }
 }

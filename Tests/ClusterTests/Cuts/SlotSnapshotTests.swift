@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
 
 final class SlotSnapshotTests: XCTestCase {
     private typealias Table = [[UInt8]: Entry]

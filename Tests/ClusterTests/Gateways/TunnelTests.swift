@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
 
 final class TunnelTests: XCTestCase {
     private static let (left, right) = (NodeID("left")!, NodeID("right")!)

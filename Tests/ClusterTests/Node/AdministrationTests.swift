@@ -3,6 +3,8 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
+@testable import TorcCoordination
 
 /// What operators ask for.
 final class AdministrationTests: XCTestCase {
@@ -71,7 +73,7 @@ final class AdministrationTests: XCTestCase {
 
         let done = nodes.words("REPAIR -accept-loss", at: left)
         XCTAssertTrue(done.contains("\(TestNodes.slots.count) slots begin anew"), done)
-        XCTAssertTrue(nodes.run(until: { left.node?.replicator.slotsWithoutMajority == 0 }))
+        XCTAssertTrue(nodes.run(until: { left.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         let configuration = try XCTUnwrap(left.node?.replicator.configuration(of: TestNodes.slots[0]))
         XCTAssertEqual(configuration.repair?.lost.map(\.node.text).sorted(), ["node2", "node3"])
         for key in TestNodes.keys {
@@ -88,18 +90,18 @@ final class AdministrationTests: XCTestCase {
         let replica = replicator.replica(TestNodes.slots[0])
         for (count, seconds) in [(1, 30), (1_500, 60)] {
             let order = RepairOrder(SlotEpoch(slot: replica.slot, epoch: replica.epoch), .goOn, source: nil)
-            nodes.turn(host) { $0.replicator.onRepair(Array(repeating: order, count: count)) }
+            nodes.turn(host) { $0.replicator.forced.onRepair(Array(repeating: order, count: count)) }
             nodes.run(for: .seconds(seconds - 1))
-            XCTAssertTrue(replicator.mayRepair(replica), "\(count)")
+            XCTAssertTrue(replicator.forced.mayRepair(replica), "\(count)")
             nodes.run(for: .seconds(2))
-            XCTAssertFalse(replicator.mayRepair(replica), "\(count)")
+            XCTAssertFalse(replicator.forced.mayRepair(replica), "\(count)")
         }
     }
 
     func test_repair_onceDone_costsNoFurtherTicks() {
         let left = maimedRing()
         _ = nodes.administer("REPAIR -accept-loss", at: left)
-        XCTAssertTrue(nodes.run(until: { left.node?.replicator.slotsWithoutMajority == 0 }))
+        XCTAssertTrue(nodes.run(until: { left.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         nodes.run(for: .seconds(2))
         XCTAssertEqual(left.node?.replicator.agenda.watched.count, 0)
     }
@@ -113,7 +115,7 @@ final class AdministrationTests: XCTestCase {
         nodes.kill(left)
         let again = try nodes.restart(left)
         XCTAssertNil(again.node?.replicator.configuration(of: slot)?.repair)
-        XCTAssertTrue(nodes.run(until: { again.node?.replicator.slotsWithoutMajority == 0 }))
+        XCTAssertTrue(nodes.run(until: { again.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         writeAll(again)
     }
 
@@ -125,7 +127,7 @@ final class AdministrationTests: XCTestCase {
         for host in ring[2...] { _ = nodes.administer("FORGET \(host.id)", at: ring[0]) }
         let replicator = try XCTUnwrap(ring[0].node?.replicator)
         // Those that only the other one has.
-        let lost = replicator.itemsWithoutMajority.filter { item in
+        let lost = replicator.reporter.itemsWithoutMajority.filter { item in
             replicator.configuration(of: item.slot)?.members.contains(ring[0].settings.member) == false
         }
         XCTAssertFalse(lost.isEmpty)
@@ -134,7 +136,7 @@ final class AdministrationTests: XCTestCase {
         nodes.kill(ring[1])
         let again = try nodes.restart(ring[1])
         XCTAssertNil(again.node?.replicator.configuration(of: lost[0].slot)?.repair)
-        XCTAssertTrue(nodes.run(until: { again.node?.replicator.slotsWithoutMajority == 0 }))
+        XCTAssertTrue(nodes.run(until: { again.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         writeAll(again)
     }
 
@@ -159,11 +161,11 @@ final class AdministrationTests: XCTestCase {
         let accepted = nodes.words("REPAIR -accept-loss", at: left)
         XCTAssertTrue(accepted.contains("1 slots stay as they are"), accepted)
         nodes.run(for: .seconds(3))
-        XCTAssertEqual(left.node?.replicator.slotsWithoutMajority, 1)
+        XCTAssertEqual(left.node?.replicator.reporter.slotsWithoutMajority, 1)
 
         let done = nodes.words("REPAIR -accept-incomplete", at: left)
         XCTAssertTrue(done.contains("1 slots begin anew"), done)
-        XCTAssertTrue(nodes.run(until: { left.node?.replicator.slotsWithoutMajority == 0 }))
+        XCTAssertTrue(nodes.run(until: { left.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         let configuration = try XCTUnwrap(left.node?.replicator.configuration(of: slot))
         XCTAssertEqual(configuration.repair?.source, left.settings.member)
         XCTAssertEqual(nodes.ask(left, .get, TestNodes.keys[0]), .notFound)
@@ -182,7 +184,7 @@ final class AdministrationTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { [first, second].allSatisfy { $0.readyIn != nil } }))
         XCTAssertTrue(nodes.run(until: { self.nodes.areAtRest([first, second]) }))
         writeAll(first)
-        let lost = try XCTUnwrap(nodes.hosts.first { ($0.node?.replicator.slotsHeld ?? 0) > 0 })
+        let lost = try XCTUnwrap(nodes.hosts.first { ($0.node?.replicator.reporter.slotsHeld ?? 0) > 0 })
         let left = try XCTUnwrap(nodes.hosts.first { $0 !== lost })
         let slots = TestNodes.slots.filter { lost.node?.replicator.replica($0).isMember(lost.settings.member) == true }
         nodes.kill(lost)
@@ -190,7 +192,7 @@ final class AdministrationTests: XCTestCase {
         _ = nodes.administer("FORGET \(lost.id)", at: left)
         XCTAssertTrue(nodes.words("REPAIR", at: left).contains("slot \(slots[0]): lost \(lost.id); no copy is left"))
         XCTAssertTrue(nodes.words("REPAIR -accept-incomplete", at: left).contains("\(slots.count) slots begin anew"))
-        XCTAssertTrue(nodes.run(until: { left.node?.replicator.slotsWithoutMajority == 0 }))
+        XCTAssertTrue(nodes.run(until: { left.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         writeAll(left)
     }
 

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
 
 /// Rings in which a clock is wrong by hours or years: what a ttl means then.
 final class ClockTests: XCTestCase {
@@ -35,7 +36,7 @@ final class ClockTests: XCTestCase {
     private func assertAllGo(line: UInt = #line) {
         for host in nodes.hosts where host.isRunning { XCTAssertEqual(count(at: host), 0, "\(host.id)", line: line) }
         let areGone = nodes.run(
-            until: { self.nodes.hosts.allSatisfy { ($0.node?.replicator.status().keys ?? 0) == 0 } }, within: .seconds(5))
+            until: { self.nodes.hosts.allSatisfy { ($0.node?.service.status().keys ?? 0) == 0 } }, within: .seconds(5))
         XCTAssertTrue(areGone, "they are not removed", line: line)
     }
 

@@ -4,6 +4,8 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
 
 /// Whole nodes that found their ring from one list.
 final class FirstEpochTests: XCTestCase {
@@ -152,7 +154,7 @@ final class FirstEpochTests: XCTestCase {
         XCTAssertNil(hosts[0].node?.sharedSettings)
         nodes.kill(hosts[2])
         nodes.bury(hosts[2])
-        for host in hosts.prefix(2) { XCTAssertNil(host.node?.replicator.procedures.obstacle) }
+        for host in hosts.prefix(2) { XCTAssertNil(host.node?.service.executor.obstacleToProcedures) }
     }
 
     func test_list_withDifferentReplicas_foundsNothingAndSaysWhy() {

@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// Folders that are older than what their node has said, and copies of folders whose node lives.
 final class OldDiskTests: XCTestCase {
@@ -76,7 +77,7 @@ final class OldDiskTests: XCTestCase {
         nodes.run(until: { back.exitCode != nil })
         let renewed = try beginAnew(back, disk: 33)
         XCTAssertTrue(nodes.run(until: { renewed.readyIn == 3 }))
-        XCTAssertEqual(renewed.node?.replicator.syncCounters.entriesTaken, 1)
+        XCTAssertEqual(renewed.node?.replicator.reporter.syncCounters.entriesTaken, 1)
     }
 
     /// The copy is of an earlier start, and the ring has heard nothing of writes.

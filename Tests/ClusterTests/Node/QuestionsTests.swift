@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 @testable import TorcMembership
 
 /// What a node asks others for somebody who wants to know.
@@ -49,11 +50,11 @@ final class QuestionsTests: XCTestCase {
         let whole = try XCTUnwrap(plan(.leave(ring[0].id), at: ring[0])).get()
         XCTAssertEqual(whole.unknownSlots, 0)
         XCTAssertEqual(whole.loads.values.reduce(0) { $0 + $1.then.keys }, UInt64(TestNodes.keys.count))
-        let owner = try XCTUnwrap(ring.dropFirst().first { $0.node!.replicator.slotsLed > 0 })
+        let owner = try XCTUnwrap(ring.dropFirst().first { $0.node!.replicator.reporter.slotsLed > 0 })
         ring[0].node?.links.close(to: owner.id)
         let old = try XCTUnwrap(plan(.leave(ring[0].id), at: ring[0])).get()
         XCTAssertEqual(old.silent, [owner.id])
-        XCTAssertEqual(old.unknownSlots, owner.node?.replicator.slotsLed)
+        XCTAssertEqual(old.unknownSlots, owner.node?.replicator.reporter.slotsLed)
         ring[0].node?.links.open(to: owner.id, .own)
         nodes.isSilenced = { $0 === owner }
         XCTAssertEqual(try XCTUnwrap(plan(.leave(ring[0].id), at: ring[0])).get().silent, [owner.id])
@@ -126,7 +127,7 @@ final class QuestionsTests: XCTestCase {
             guard case .refused(let reason) = answers[1] else { return XCTFail("\(answers)") }
             XCTAssertTrue(reason.hasPrefix("no other node is there that could take its slots (node1 "), reason)
             XCTAssertTrue(nodes.run(until: { ring[0].exitCode == 0 }))
-            XCTAssertEqual(ring[1].node?.replicator.slotsHeld, TestNodes.slots.count)
+            XCTAssertEqual(ring[1].node?.replicator.reporter.slotsHeld, TestNodes.slots.count)
         }
     }
 
@@ -141,7 +142,7 @@ final class QuestionsTests: XCTestCase {
         }
         XCTAssertTrue(nodes.run(until: { answers.count == 3 }, within: .seconds(1)))
         XCTAssertTrue(nodes.run(until: { ring[..<3].allSatisfy { $0.exitCode == 0 } }), "\(answers)")
-        XCTAssertEqual(ring[3].node?.replicator.slotsHeld, TestNodes.slots.count)
+        XCTAssertEqual(ring[3].node?.replicator.reporter.slotsHeld, TestNodes.slots.count)
     }
 
     func test_leave_ofWhoDoesNotAnswer_isUnknown() {
@@ -157,7 +158,7 @@ final class QuestionsTests: XCTestCase {
         XCTAssertTrue(nodes.writeAll(at: ring[0]))
         let leaver = ring[3]
         XCTAssertTrue(nodes.run(until: { self.nodes.areAtRest(ring) }))
-        let held = try XCTUnwrap(leaver.node?.replicator.slotsHeld)
+        let held = try XCTUnwrap(leaver.node?.replicator.reporter.slotsHeld)
         let before = ring[0].node?.departure(of: leaver.id)
         XCTAssertEqual(before?.record.status, .active)
         XCTAssertEqual(before?.slotsLeft, held)
@@ -193,7 +194,7 @@ final class QuestionsTests: XCTestCase {
         nodes.join(settings, through: ring[0])
         var holder: TestHost?
         nodes.run(until: {
-            holder = ring.first { $0.node?.replicator.superfluousCopies.isEmpty == false }
+            holder = ring.first { $0.node?.replicator.surplusCopies.superfluousCopies.isEmpty == false }
             return holder != nil
         })
         return (ring, try XCTUnwrap(holder))
@@ -201,10 +202,10 @@ final class QuestionsTests: XCTestCase {
 
     func test_purge_givesUpWhatIsProvenElsewhere_andSaysHowMuch() throws {
         let (_, holder) = try ringWithSurplus()
-        let held = try XCTUnwrap(holder.node?.replicator.slotsHeld)
+        let held = try XCTUnwrap(holder.node?.replicator.reporter.slotsHeld)
         let report = try XCTUnwrap(purge(holder))
         XCTAssertGreaterThan(report.copies, 0)
-        XCTAssertEqual(held - (holder.node?.replicator.slotsHeld ?? 0), Int(report.copies))
+        XCTAssertEqual(held - (holder.node?.replicator.reporter.slotsHeld ?? 0), Int(report.copies))
         XCTAssertEqual(report.left, 0)
         nodes.run(until: { self.nodes.areAtRest(self.nodes.hosts) })
         let again = purge(holder)

@@ -2,6 +2,8 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
 
 /// A node that has a copy of everything and no part in anything.
 final class ReaderTests: XCTestCase {
@@ -15,7 +17,7 @@ final class ReaderTests: XCTestCase {
     }
 
     private func isReady(_ reader: TestHost) -> Bool {
-        reader.node?.phase == .ready && TestNodes.slots.allSatisfy { reader.node?.replicator.lag(of: $0) != nil }
+        reader.node?.phase == .ready && TestNodes.slots.allSatisfy { reader.node?.replicator.readReplicas.lag(of: $0) != nil }
     }
 
     func test_reader_hasEverything_andIsNoMember_whateverHappensToTheOthers() throws {
@@ -23,7 +25,8 @@ final class ReaderTests: XCTestCase {
         _ = nodes.ask(ring[0], .set(value: [1], ttlMilliseconds: nil), key)
         let reader = nodes.join(readerSettings(), through: ring[0])
         XCTAssertTrue(nodes.run(until: { self.isReady(reader) }))
-        let replicator = try XCTUnwrap(reader.node?.replicator)
+        let service = try XCTUnwrap(reader.node?.service)
+        let replicator = service.replicator
         let primary = try XCTUnwrap(replicator.configuration(of: Slot(key: key))?.primary.node)
         let others = ring.filter { $0.id != primary }
         nodes.kill(try XCTUnwrap(ring.first { $0.id == primary }))
@@ -32,7 +35,7 @@ final class ReaderTests: XCTestCase {
         }
         XCTAssertTrue(
             nodes.run {
-                guard case .found(let entry) = replicator.readAtOnce(self.key, in: Slot(key: self.key), .one) else {
+                guard case .found(let entry) = service.readPath.readAtOnce(self.key, in: Slot(key: self.key), .one) else {
                     return false
                 }
                 return entry.value == [2]
@@ -47,19 +50,20 @@ final class ReaderTests: XCTestCase {
         let ring = nodes.makeRing(3)
         let reader = nodes.join(readerSettings(), through: ring[0])
         XCTAssertTrue(nodes.run(until: { self.isReady(reader) }))
-        let replicator = try XCTUnwrap(reader.node?.replicator)
+        let service = try XCTUnwrap(reader.node?.service)
+        let replicator = service.replicator
         let slot = Slot(key: key)
-        XCTAssertEqual(replicator.readAtOnce(key, in: slot, .one), .notFound)
-        XCTAssertEqual(replicator.lagWarnings, [])
+        XCTAssertEqual(service.readPath.readAtOnce(key, in: slot, .one), .notFound)
+        XCTAssertEqual(replicator.readReplicas.lagWarnings, [])
         nodes.isSilenced = { $0 !== reader }
         nodes.run(for: .milliseconds(1_000))
-        XCTAssertEqual(replicator.readAtOnce(key, in: slot, .one), .notFound)
+        XCTAssertEqual(service.readPath.readAtOnce(key, in: slot, .one), .notFound)
         nodes.run(for: .milliseconds(1_500))
-        XCTAssertNil(replicator.readAtOnce(key, in: slot, .one))
-        XCTAssertEqual(replicator.lagWarnings.count, 1)
-        XCTAssertTrue(replicator.lagReason(in: slot)?.contains("more than its -max-lag of 2 s") == true)
+        XCTAssertNil(service.readPath.readAtOnce(key, in: slot, .one))
+        XCTAssertEqual(replicator.readReplicas.lagWarnings.count, 1)
+        XCTAssertTrue(replicator.readReplicas.lagReason(in: slot)?.contains("more than its -max-lag of 2 s") == true)
         nodes.isSilenced = { _ in false }
-        XCTAssertTrue(nodes.run(until: { replicator.readAtOnce(self.key, in: slot, .one) == .notFound }))
+        XCTAssertTrue(nodes.run(until: { service.readPath.readAtOnce(self.key, in: slot, .one) == .notFound }))
     }
 
     func test_folder_isOfAReaderForEver_orOfAMember() {

@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 @testable import TorcMembership
 @testable import TorcStore
 
@@ -86,9 +87,9 @@ final class RingNodeTests: XCTestCase {
         let replica = replicator.replica(slot)
         replica.holding = .partial
         replica.invitedEpoch = replica.epoch
-        XCTAssertTrue(replicator.isSuperfluous(replica))
+        XCTAssertTrue(replicator.surplusCopies.isSuperfluous(replica))
         replicator.targets = Targets(ring: Ring(), replicas: 3)
-        XCTAssertFalse(replicator.isSuperfluous(replica))
+        XCTAssertFalse(replicator.surplusCopies.isSuperfluous(replica))
     }
 
     func test_foundSlots_beforeBegin_namesNoRing() {
@@ -111,7 +112,7 @@ final class RingNodeTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { second.readyIn != nil }))
         XCTAssertEqual(second.readyIn, 2)
         XCTAssertTrue(second.wasWhole)
-        XCTAssertEqual(second.node?.replicator.slotsHeld, TestNodes.slots.count)
+        XCTAssertEqual(second.node?.replicator.reporter.slotsHeld, TestNodes.slots.count)
         XCTAssertEqual(second.node?.linkedNodes, [ring[0].id])
         assertReadsAll(second)
         let third = nodes.join(TestNodes.settings(3), through: second)
@@ -222,7 +223,7 @@ final class RingNodeTests: XCTestCase {
     /// Sooner than its silence alone would tell.
     func test_primaryThatNobodyAnswersFor_isTakenOverAtOnce() {
         let ring = nodes.makeRing(3)
-        let leader = ring.first { $0.node!.replicator.slotsLed > 0 }!
+        let leader = ring.first { $0.node!.replicator.reporter.slotsLed > 0 }!
         let slots = TestNodes.slots.filter {
             leader.node!.replicator.configuration(of: $0)?.primary.node == leader.id
         }
@@ -243,7 +244,7 @@ final class RingNodeTests: XCTestCase {
         nodes.turn(ring[0]) { $0.leave() }
         XCTAssertEqual(ring[0].node?.phase, .leaving)
         assertEnds(ring[0], code: 0, saying: "has left the ring", within: .seconds(20))
-        XCTAssertEqual(ring[0].node?.replicator.slotsHeld, 0)
+        XCTAssertEqual(ring[0].node?.replicator.reporter.slotsHeld, 0)
         for other in ring[1...] { XCTAssertEqual(status(of: ring[0], at: other), .gone) }
         assertReadsAll(ring[1])
         XCTAssertThrowsError(try nodes.restart(ring[0])) { error in
@@ -291,25 +292,25 @@ final class RingNodeTests: XCTestCase {
 
     func test_stop_withOthers_givesItsLeadAway() {
         let ring = nodes.makeRing(3)
-        let leader = ring.first { $0.node!.replicator.slotsLed > 0 }!
+        let leader = ring.first { $0.node!.replicator.reporter.slotsLed > 0 }!
         nodes.turn(leader) { $0.stop() }
         XCTAssertEqual(leader.node?.phase, .stopping)
         nodes.turn(leader) { $0.leave() }
         XCTAssertEqual(leader.node?.phase, .stopping)
         assertEnds(leader, code: 0, saying: "stops; its data stays in memory", within: .seconds(2))
-        XCTAssertEqual(leader.node?.replicator.slotsLed, 0)
+        XCTAssertEqual(leader.node?.replicator.reporter.slotsLed, 0)
         for other in ring where other !== leader { XCTAssertEqual(status(of: leader, at: other), .active) }
     }
 
     /// A thousand go in the time that sixteen at a time, with pauses between them, would take several times over.
     func test_stop_ofManySlots_givesThemAwayManyAtATime() {
         let ring = nodes.makeRing(3, slots: Array(Slot.all.prefix(3_000)))
-        let leader = ring.max { $0.node!.replicator.slotsLed < $1.node!.replicator.slotsLed }!
+        let leader = ring.max { $0.node!.replicator.reporter.slotsLed < $1.node!.replicator.reporter.slotsLed }!
         nodes.run(for: .seconds(4))
-        XCTAssertGreaterThanOrEqual(leader.node!.replicator.slotsLed, 1_000)
+        XCTAssertGreaterThanOrEqual(leader.node!.replicator.reporter.slotsLed, 1_000)
         nodes.turn(leader) { $0.stop() }
         assertEnds(leader, code: 0, saying: "stops; its data stays in memory", within: .seconds(1))
-        XCTAssertEqual(leader.node?.replicator.slotsLed, 0)
+        XCTAssertEqual(leader.node?.replicator.reporter.slotsLed, 0)
     }
 
     /// As when a whole ring is stopped: there is nobody to wait for.
@@ -482,7 +483,7 @@ final class RingNodeTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { self.status(of: ring[3], at: ring[0]) == .down }))
         XCTAssertTrue(
             nodes.run(until: {
-                ring[0..<3].allSatisfy { $0.node!.replicator.holdsItsTargets(of: TestNodes.slots) }
+                ring[0..<3].allSatisfy { $0.node!.replicator.reporter.holdsItsTargets(of: TestNodes.slots) }
             }))
         for host in ring[0..<3] { XCTAssertEqual(host.node?.activeCount, 3) }
         assertReadsAll(ring[1])

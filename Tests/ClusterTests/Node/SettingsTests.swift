@@ -4,6 +4,8 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
 @testable import TorcMembership
 
 /// What all nodes of a ring go by, whatever their flags say.
@@ -73,11 +75,11 @@ final class SettingsTests: XCTestCase {
             return XCTFail("refused")
         }
         let wanted = ["script-time-limit=500", "db1.durability=async"]
-        for host in ring { XCTAssertEqual(host.node?.replicator.parameters.assigned.map(\.assignment), wanted) }
+        for host in ring { XCTAssertEqual(host.node?.service.parameters.assigned.map(\.assignment), wanted) }
         nodes.run(until: { false }, within: .seconds(1))
         for host in ring { nodes.kill(host) }
         for host in try ring.map({ try nodes.restart($0) }) {
-            XCTAssertEqual(host.node?.replicator.parameters.assigned.map(\.assignment), wanted)
+            XCTAssertEqual(host.node?.service.parameters.assigned.map(\.assignment), wanted)
         }
     }
 
@@ -89,7 +91,7 @@ final class SettingsTests: XCTestCase {
         settings.parameters = Parameters([1, 2].map { Parameter(.init(.maxmemory, of: $0), 5) })
         _ = nodes.join(settings, through: ring[0])
         let wanted = ["db1.maxmemory=1000", "db2.maxmemory=5"]
-        XCTAssertTrue(nodes.run(until: { ring[2].node?.replicator.parameters.assigned.map(\.assignment) == wanted }))
+        XCTAssertTrue(nodes.run(until: { ring[2].node?.service.parameters.assigned.map(\.assignment) == wanted }))
     }
 
     func test_whatTheRingHasTooFewNodesFor_isRefused_orWaits() {
@@ -254,7 +256,7 @@ final class SettingsTests: XCTestCase {
         let query = SlotQuery.keys(after: nil, countMax: 10, withExpired: true)
         let neighbour = (0...).lazy.map { Array("\($0)".utf8) }.first { Slot(key: $0) == slot } ?? []
         XCTAssertEqual(nodes.ask(ring[0], .query(query), neighbour), .answer(.keys([], after: nil, total: 0)), "\(slot)")
-        XCTAssertEqual(ring[0].node?.replicator.keysLed().keys, 0)
+        XCTAssertEqual(ring[0].node?.service.keyQueries.keysLed().keys, 0)
         XCTAssertEqual(ring[0].node?.status().bytes, 0)
     }
 

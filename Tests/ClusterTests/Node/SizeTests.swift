@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// Large keys and values: the ring's own entries, earlier releases, and the time that they take.
 final class SizeTests: XCTestCase {

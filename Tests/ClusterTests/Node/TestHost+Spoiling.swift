@@ -1,6 +1,7 @@
 import TorcModel
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 extension TestHost {
     /// Puts an entry that nobody wrote into the copy of `slot`, so that it is counted and nothing but a comparison with

@@ -5,6 +5,9 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
+@testable import TorcCoordination
 @testable import TorcMembership
 @testable import TorcStore
 
@@ -53,7 +56,7 @@ final class TestHost: NodeHost, Replies {
         node = RingNode(
             settings, store: store, host: self, replies: self, ring: remembered?.ring,
             incarnation: remembered?.incarnation ?? 0, seed: seed, origin: seed, now: now)
-        node?.replicator.procedures.runner = CommandRunner()
+        node?.service.executor.runner = CommandRunner()
     }
 
     /// The process is no more; what was not synced is lost.
@@ -105,7 +108,7 @@ final class TestHost: NodeHost, Replies {
 
     func nodeIsReady(activeNodes: Int) {
         readyIn = activeNodes
-        wasWhole = node?.replicator.holdsItsTargets(of: settings.slots ?? []) == true
+        wasWhole = node?.replicator.reporter.holdsItsTargets(of: settings.slots ?? []) == true
     }
 
     func nodeEnded(code: Int32) { exitCode = code }

@@ -4,6 +4,7 @@ import TorcModel
 import TorcWire
 
 @testable import TorcCluster
+@testable import TorcCoordination
 @testable import TorcMembership
 @testable import TorcStore
 

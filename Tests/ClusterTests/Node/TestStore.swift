@@ -2,6 +2,7 @@ import TorcBase
 import TorcModel
 
 @testable import TorcCluster
+@testable import TorcReplication
 @testable import TorcStore
 
 /// A store that knows what a crash would leave: batches become durable in order some time after their

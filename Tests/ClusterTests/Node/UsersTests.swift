@@ -5,6 +5,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
 
 final class UsersTests: XCTestCase {
     private static let slots = (TestNodes.slots + [RingUsers.slot]).sorted()

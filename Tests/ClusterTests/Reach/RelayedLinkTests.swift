@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
 
 final class RelayedLinkTests: XCTestCase {
     private let nodes = (1...3).map { TestNodes.settings($0).member.node }

@@ -3,6 +3,9 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcServing
+@testable import TorcReplication
 
 /// The ways of a relocation that chance seldom takes in the simulator, on three whole nodes in virtual time.
 final class LockTests: XCTestCase {
@@ -16,7 +19,7 @@ final class LockTests: XCTestCase {
         let first = nodes.found(slots: places.map(\.slot))
         for number in 2...3 { _ = nodes.join(TestNodes.settings(number), through: first) }
         nodes.run(for: .seconds(8))
-        for host in nodes.hosts { host.node?.replicator.procedures.olderNode = { nil } }
+        for host in nodes.hosts { host.node?.service.executor.olderNode = { nil } }
         for index in 0...1 { ask(.set(value: [UInt8(index)], ttlMilliseconds: nil), index) }
     }
 
@@ -119,7 +122,7 @@ final class LockTests: XCTestCase {
         ask(.delete, 1)
         XCTAssertEqual(ask(.relocation(.whole(.move(places[0], to: places[1]))), 0)?.mayHaveWritten, true)
         XCTAssertEqual(values, [nil, [0]])
-        node.replicator.obstacle = { $0 == .five ? "upgrade n2" : nil }
+        node.service.obstacle = { $0 == .five ? "upgrade n2" : nil }
         XCTAssertEqual(ask(.relocation(.whole(.move(places[1], to: places[0]))), 0)?.mayHaveWritten, true)
         XCTAssertEqual(values, [[0], nil])
         XCTAssertEqual(node.coordinator.crossSlot.counts.completed, 1)

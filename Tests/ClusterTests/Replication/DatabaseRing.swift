@@ -3,6 +3,9 @@ import TorcProcedures
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcServing
+@testable import TorcReplication
 
 /// Whole nodes in virtual time that have the slots of databases 1 and 2, and are asked as Redis clients ask.
 final class DatabaseRing {
@@ -15,10 +18,10 @@ final class DatabaseRing {
     let nodes = TestNodes()
     private var token: UInt64 = 1_000
 
-    init(count: Int = 3, _ change: (inout ReplicatorSettings) -> Void = { _ in }) {
-        _ = nodes.makeRing(count, slots: [Self.slot, Self.two.slot(of: [])].sorted()) { change(&$0.replication) }
+    init(count: Int = 3, _ change: (inout NodeSettings) -> Void = { _ in }) {
+        _ = nodes.makeRing(count, slots: [Self.slot, Self.two.slot(of: [])].sorted()) { change(&$0) }
         nodes.run(for: .seconds(8))
-        for host in nodes.hosts { host.node?.replicator.procedures.olderNode = { nil } }
+        for host in nodes.hosts { host.node?.service.executor.olderNode = { nil } }
     }
 
     /// Of database 1.

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// One slot of many pieces.
 final class LargeSlotTests: XCTestCase {
@@ -45,7 +46,7 @@ final class LargeSlotTests: XCTestCase {
         XCTAssertTrue(copy.isComplete)
         XCTAssertGreaterThan(writes, 150)
         XCTAssertLessThan(longest, 20)
-        XCTAssertEqual(joiner.node?.replicator.syncCounters.entriesKept, 0, "it never began anew")
+        XCTAssertEqual(joiner.node?.replicator.reporter.syncCounters.entriesKept, 0, "it never began anew")
         nodes.run(for: .seconds(1))
         XCTAssertEqual(joiner.node?.replicator.integrity.counted(copy), original.tally)
     }
@@ -63,7 +64,7 @@ final class LargeSlotTests: XCTestCase {
         XCTAssertTrue((10...22).contains(copy.keys), "\(copy.keys)")
         joiner.store.isBehind = false
         XCTAssertTrue(nodes.run(until: { copy.isComplete }, within: .seconds(10)))
-        XCTAssertEqual(joiner.node?.replicator.syncCounters.entriesKept, 0, "it never began anew")
+        XCTAssertEqual(joiner.node?.replicator.reporter.syncCounters.entriesKept, 0, "it never began anew")
     }
 
     func test_copy_logBetweenPieces_waitsForTheKeysThatHaveCome() throws {

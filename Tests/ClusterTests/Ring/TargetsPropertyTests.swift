@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 @testable import TorcMembership
 
 /// The bounds of placement: how even it is, how little moves, how far zones are kept apart.

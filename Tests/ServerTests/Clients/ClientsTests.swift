@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCluster
+import TorcCoordination
 import TorcModel
 import TorcUV
 import XCTest

@@ -1,7 +1,8 @@
 import TorcBase
-import TorcCluster
+import TorcCoordination
 import TorcModel
 import TorcRedis
+import TorcReplication
 import TorcWire
 import XCTest
 

@@ -4,6 +4,7 @@ import XCTest
 @testable import TorcCluster
 @testable import TorcRedisServer
 @testable import TorcServer
+@testable import TorcServing
 
 final class EarlyWritesTests: RedisTestCase {
     private let slot = Slot(key: Array("a".utf8))

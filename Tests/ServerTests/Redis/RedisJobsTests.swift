@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcServing
 import XCTest
 
 @testable import TorcConnections

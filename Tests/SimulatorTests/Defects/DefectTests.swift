@@ -1,6 +1,6 @@
 import Synchronization
-import TorcCluster
 import TorcModel
+import TorcReplication
 import TorcSimulator
 import XCTest
 

@@ -81,7 +81,7 @@ final class PlanTests: XCTestCase {
                 continue
             }
             if kind == .async {
-                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.replication.alwaysAsync != nil })
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.serving.alwaysAsync != nil })
                 continue
             }
             if kind == .cache {

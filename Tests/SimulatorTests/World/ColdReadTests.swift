@@ -4,6 +4,9 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
+@testable import TorcServing
 @testable import TorcSimulator
 
 /// One slot whose keys are cold, at a leader whose disk stands still.
@@ -41,16 +44,17 @@ final class ColdReadTests: XCTestCase {
                 get(warm, connection: 1, at: node, asView: asView)
                 get(warm, connection: 2, at: node, asView: asView)
                 ring.world.run(for: .milliseconds(300))
-                XCTAssertEqual([leader.process?.replicator.parkedCount, coordinator.requestsInFlight], [2, 2], "\(node)")
+                XCTAssertEqual([leader.process?.service.parking.parkedCount, coordinator.requestsInFlight], [2, 2], "\(node)")
                 ring.world.run(for: .seconds(1))
-                XCTAssertEqual([leader.process?.replicator.parkedCount, coordinator.requestsInFlight], [0, 0], "\(node)")
+                XCTAssertEqual([leader.process?.service.parking.parkedCount, coordinator.requestsInFlight], [0, 0], "\(node)")
             }
         }
-        XCTAssertEqual(leader.process?.replicator.parkedRefusals, 0)
+        XCTAssertEqual(leader.process?.service.parking.parkedRefusals, 0)
     }
 
     func test_write_atAnOverloadedLeader_isRefusedBeforeItsTimeout_andNeverLogged() throws {
-        let replicator = try XCTUnwrap(leader.process?.replicator)
+        let service = try XCTUnwrap(leader.process?.service)
+        let replicator = service.replicator
         let position = replicator.replica(slot).log.position
         stallLeader(for: .seconds(3))
         leader.receive { [cold, slot = slot!] in
@@ -58,35 +62,37 @@ final class ColdReadTests: XCTestCase {
                 .set(value: [1], ttlMilliseconds: nil), key: cold, slot: slot, consistency: .quorum, token: 1 << 39)
         }
         ring.world.run(for: .milliseconds(1_500))
-        XCTAssertEqual(replicator.parkedRefusals, 1)
+        XCTAssertEqual(service.parking.parkedRefusals, 1)
         XCTAssertEqual(leader.process?.coordinator.requestsInFlight, 0)
         ring.world.run(for: .seconds(3))
         XCTAssertEqual(replicator.replica(slot).log.position, position)
     }
 
     func test_write_behindALongCommand_isHeld_althoughTheDiskIsOverloaded() throws {
-        let replicator = try XCTUnwrap(leader.process?.replicator)
+        let service = try XCTUnwrap(leader.process?.service)
+        let replicator = service.replicator
         let leadership = try XCTUnwrap(replicator.replica(slot).leadership)
         let epoch = replicator.replica(slot).epoch
         let request = ForwardedRequest(
             number: 0, request: RequestID(origin: 1, number: 1), slot: slot, epoch: epoch, firstEpoch: epoch, isResend: false,
             consistency: .quorum, key: [], operation: .procedure(.inquiry()))
-        leadership.longCommand = LongCommand(.inquiry(), for: request, from: .coordinator, now: replicator.now)
+        service.lockTable.set(
+            longCommand: LongCommand(.inquiry(), for: request, from: .coordinator, now: replicator.now), in: leadership.replica)
         stallLeader(for: .seconds(3))
         leader.receive { [cold, slot = slot!] in
             $0.coordinator.submit(
                 .set(value: [1], ttlMilliseconds: nil), key: cold, slot: slot, consistency: .quorum, token: 1 << 39)
         }
         ring.world.run(for: .milliseconds(20))
-        XCTAssertEqual([replicator.parkedCount, leadership.held.count], [0, 1])
+        XCTAssertEqual([service.parking.parkedCount, service.admission.waiting(in: leadership.replica).count], [0, 1])
     }
 
     func test_attempt_thatMissesAndOverruns_makesNoOtherProcedureLong() throws {
-        let replicator = try XCTUnwrap(leader.process?.replicator)
-        replicator.beginAttempt()
-        XCTAssertNil(replicator.tableEntry(cold, in: slot))
-        replicator.procedures.long.overrun = slot
-        XCTAssertFalse(replicator.endAttempt())
-        XCTAssertNil(replicator.procedures.long.overrun)
+        let service = try XCTUnwrap(leader.process?.service)
+        service.cold.beginAttempt()
+        XCTAssertNil(service.keyspace.tableEntry(cold, in: slot))
+        service.executor.noteOverrun(in: slot)
+        XCTAssertFalse(service.cold.endAttempt())
+        XCTAssertNil(service.executor.overrun)
     }
 }

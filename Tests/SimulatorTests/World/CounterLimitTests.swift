@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 import XCTest
 
 @testable import TorcSimulator

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 @testable import TorcMembership
 @testable import TorcSimulator
 

@@ -19,9 +19,9 @@ extension RingNode {
     /// before the folder names another ring.
     private func discardAbortedFounding() throws(StoreError) {
         guard ownDisk.mustTakeUpLeftovers() else { return }
-        try replicator.restoreLeftovers()
+        try replicator.bootstrap.restoreLeftovers()
         guard replicator.replicas.contains(where: { _ in true }) else { return }
-        replicator.endTurn()
+        service.endTurn()
         store.setMeta(.ring, to: nil)
         discardTicket = store.commit(mustSync: true)
     }
@@ -92,7 +92,7 @@ extension RingNode {
     /// Called on joining. Without a usable plan the configurations arrive from the peers, as they do in any ring.
     func adoptFoundingPlan() {
         guard let epoch = foundingPlan.flatMap(FirstEpoch.init) else { return }
-        replicator.found(settings.slots ?? Array(Slot.all), as: epoch)
+        replicator.bootstrap.found(settings.slots ?? Array(Slot.all), members: epoch.members)
     }
 
     /// Founding nodes that have not joined yet.

@@ -1,7 +1,9 @@
-import TorcModel
-import TorcWire
-import TorcMembership
 import TorcControl
+import TorcMembership
+import TorcModel
+import TorcReplication
+import TorcServing
+import TorcWire
 
 /// Drives a node through the phases `leaving`, `left` and `stopping`.
 ///
@@ -24,12 +26,13 @@ final class Departure {
 
     private unowned let local: any DepartingNode
     private let settings: NodeSettings
-    private let replicator: Replicator
+    private let service: ShardService
+    private var replicator: Replicator { service.replicator }
     private let surveys: Surveys
     private let isPersistent: Bool
 
-    init(_ local: any DepartingNode, settings: NodeSettings, replicator: Replicator, surveys: Surveys, isPersistent: Bool) {
-        (self.local, self.settings, self.replicator) = (local, settings, replicator)
+    init(_ local: any DepartingNode, settings: NodeSettings, service: ShardService, surveys: Surveys, isPersistent: Bool) {
+        (self.local, self.settings, self.service) = (local, settings, service)
         (self.surveys, self.isPersistent) = (surveys, isPersistent)
     }
 
@@ -58,18 +61,20 @@ final class Departure {
         // Other leavers must hear of this one (`onAllLeaving`).
         guard !successors.isEmpty || !otherLeavers.isEmpty else {
             local.note(
-                .error("cannot leave: no other node can take its \(replicator.slotsHeld) slots; data kept in \(settings.place)"))
+                .error(
+                    "cannot leave: no other node can take its \(replicator.reporter.slotsHeld) slots; data kept in \(settings.place)"
+                ))
             return local.end(code: Self.cannotLeave)
         }
-        local.note(.info("leaves the ring: \(replicator.slotsHeld) slots go to other nodes"))
+        local.note(.info("leaves the ring: \(replicator.reporter.slotsHeld) slots go to other nodes"))
         enter(.leaving)
-        (watch.slots, watch.isOrdered) = (replicator.copiedSlots, isOrdered)
+        (watch.slots, watch.isOrdered) = (replicator.reporter.copiedSlots, isOrdered)
         replicator.sync.provenDrops = SlotSet()
         local.membership?.update(status: .leaving, now: local.now)
     }
 
     func continueLeaving() {
-        let left: Int = replicator.slotsHeld
+        let left: Int = replicator.reporter.slotsHeld
         guard left > 0 else { return becomeGone() }
         if local.now.since(watch.begunAt) > settings.leaveTimeout { return giveUpLeaving(left) }
         let others: [RingRecord] = local.ring.records.filter { $0.node != local.me && !$0.isReader }
@@ -107,7 +112,7 @@ final class Departure {
     }
 
     private func giveUpLeaving(_ left: Int) {
-        let reasons: [String] = replicator.status().waiting.map { "\($0.what) waits for \($0.waitingFor)" }
+        let reasons: [String] = service.status().waiting.map { "\($0.what) waits for \($0.waitingFor)" }
         local.note(
             .error(
                 "cannot leave within \(settings.leaveTimeout): \(left) slots are not safe elsewhere yet "
@@ -126,14 +131,15 @@ final class Departure {
     // MARK: Having left
 
     private func becomeGone() {
-        assert(settings.isReader || replicator.slotsHeld == 0)
+        assert(settings.isReader || replicator.reporter.slotsHeld == 0)
         local.note(
             .info(
                 settings.isReader
                     ? "leaves the ring: no slot counts on a reader"
                     : "all slots are handed over: their new members are complete, with equal digests"))
-        let proof: DepartureProof = DepartureProof(member: settings.member, groups: replicator.whereabouts(of: watch.slots))
-        for line in replicator.lines(of: proof) { local.note(.info("handed over: \(line)")) }
+        let proof: DepartureProof = DepartureProof(
+            member: settings.member, groups: replicator.reporter.whereabouts(of: watch.slots))
+        for line in replicator.reporter.lines(of: proof) { local.note(.info("handed over: \(line)")) }
         proofs.keep(proof)
         enter(.left)
         local.membership?.update(status: .gone, now: local.now)
@@ -175,18 +181,19 @@ final class Departure {
     func beginStopping() {
         local.note(.info("stops; its data stays in \(settings.place)"))
         enter(.stopping)
-        replicator.onStopping()
+        replicator.reconfigurer.onStopping()
         continueStopping()
     }
 
     /// Waits while transfers make progress: a transfer closes a slot for milliseconds, a failover for much longer.
     func continueStopping() {
-        let left: Int = replicator.slotsLed
+        let left: Int = replicator.reporter.slotsLed
         guard left > 0, !local.linkedNodes.isEmpty else { return local.end(code: exitCode) }
         watch.note(left, now: local.now)
-        let isStuck: Bool = watch.rests(for: replicator.isGivingAway ? Self.transferPatience : Self.stopPatience, now: local.now)
+        let isStuck: Bool = watch.rests(
+            for: replicator.reconfigurer.isGivingAway ? Self.transferPatience : Self.stopPatience, now: local.now)
         guard !isStuck, local.now.since(watch.begunAt) < Self.stopTimeMax else { return local.end(code: exitCode) }
-        if !replicator.isGivingAway { replicator.giveLeadsAway() }
+        if !replicator.reconfigurer.isGivingAway { replicator.reconfigurer.giveLeadsAway() }
     }
 
     // MARK: Other nodes
@@ -199,7 +206,7 @@ final class Departure {
 
     func report(on node: NodeID) -> DepartureReport? {
         guard let record = local.ring.record(of: node) else { return nil }
-        let left: Int = replicator.slotConfigurations.count { $0.configuration.members.contains(record.member) }
+        let left: Int = replicator.reporter.slotConfigurations.count { $0.configuration.members.contains(record.member) }
         return DepartureReport(
             record: record, liveness: local.liveness(of: node), slotsLeft: left, proof: proofs.proof(of: record.member))
     }

@@ -1,6 +1,7 @@
-import TorcModel
-import TorcWire
 import TorcControl
+import TorcModel
+import TorcReplication
+import TorcWire
 
 /// The outbox of a node. A message takes the direct link, unless `Relays` or `Tunnels` carries the peer's traffic through a third node.
 ///

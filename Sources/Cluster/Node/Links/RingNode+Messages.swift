@@ -54,7 +54,7 @@ extension RingNode {
             answer(question) { [unowned self] in send(.answer(number: number, $0), to: node) }
         case .answer(let number, let answer): surveys.onAnswer(answer, from: node, number: number)
         case .addressReport(let report): if let notice = addressProblems.onReport(report, from: node) { host.note(notice) }
-        case .repairQuery(let number): send(.repairReport(number: number, replicator.repairReport()), to: node)
+        case .repairQuery(let number): send(.repairReport(number: number, replicator.forced.repairReport()), to: node)
         case .repairReport(let number, let report): repair.onReport(report, from: node, number: number)
         case .clockQuestion(let number): answerClockQuestion(number, of: node)
         case .clock(let word): take(word, from: node)

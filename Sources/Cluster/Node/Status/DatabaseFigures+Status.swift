@@ -1,3 +1,4 @@
+import TorcServing
 import TorcWire
 
 /// In a node's status they are figures with names such as `db1.keys`, which a node of any release can carry.

@@ -1,7 +1,8 @@
 import TorcBase
-import TorcModel
-import TorcWire
 import TorcControl
+import TorcModel
+import TorcReplication
+import TorcWire
 
 /// Questions about the keys of the whole ring.
 package struct KeySurvey {
@@ -41,7 +42,7 @@ package struct KeySurvey {
         guard total > 0 else { return nil }
         var rank: UInt64 = UInt64.random(in: 0..<total, using: &replicator.random)
         for (node, keys) in counts {
-            if rank < keys { return replicator.slotLed(by: node) }
+            if rank < keys { return replicator.reporter.slotLed(by: node) }
             rank -= keys
         }
         return nil

@@ -1,5 +1,7 @@
-import TorcModel
 import TorcControl
+import TorcCoordination
+import TorcModel
+import TorcReplication
 import TorcWire
 
 /// What STATUS shows of this node.
@@ -26,7 +28,7 @@ extension RingNode {
     package func testimony(of member: Member) -> Testimony? { diskGuard.testimony(of: member) }
 
     /// In one go: for tests and for who is about to end.
-    package func status() -> NodeStatus { whole(replicator.status()) }
+    package func status() -> NodeStatus { whole(service.status()) }
 
     /// Calls `take` with how this node is then, in this turn where little goes on, else in one of the next.
     package func requestStatus(_ take: @escaping (NodeStatus) -> Void) {
@@ -36,10 +38,10 @@ extension RingNode {
 
     /// Every turn.
     func answerStatus() {
-        guard case (var walk, let takers)? = statusRounds.take(replicator.beginStatusWalk) else { return }
-        replicator.goOn(with: &walk, slotsMax: RingNode.statusSlotsPerTurn)
+        guard case (var walk, let takers)? = statusRounds.take(replicator.reporter.beginStatusWalk) else { return }
+        replicator.reporter.goOn(with: &walk, slotsMax: RingNode.statusSlotsPerTurn)
         guard walk.isOver else { return statusRounds.giveBack(walk, for: takers) }
-        let status = whole(replicator.status(after: walk))
+        let status = whole(service.status(after: walk))
         for take in takers { take(status) }
     }
 
@@ -53,14 +55,17 @@ extension RingNode {
     /// What this node knows beside its slots, and what the process around it does.
     private var notes: StatusNotes {
         StatusNotes(
-            figures: (replicator.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] } ?? [])
-                + gatewayFigures + replicator.databaseFigures().flatMap(\.figures),
-            warnings: networkWarnings + clockWarnings + replicator.shortageWarnings + replicator.lockWarnings
+            figures: (replicator.readReplicas.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] }
+                ?? [])
+                + gatewayFigures + service.memory.databaseFigures().flatMap(\.figures),
+            warnings: networkWarnings + clockWarnings + replicator.capacity.shortageWarnings + service.admission.lockWarnings
                 + configurationWarnings)
             + host.condition
     }
 
-    package var networkWarnings: [String] { connectivity.warnings + addressProblems.warnings + replicator.lagWarnings }
+    package var networkWarnings: [String] {
+        connectivity.warnings + addressProblems.warnings + replicator.readReplicas.lagWarnings
+    }
     package var clockWarnings: [String] { ownClock.warnings }
     package var configurationWarnings: [String] {
         settingsEditor.warnings + parameterOffer.warnings

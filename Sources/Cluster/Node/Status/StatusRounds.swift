@@ -1,3 +1,4 @@
+import TorcReplication
 import TorcWire
 
 /// Who wants to hear how a node is. That is found out for several at a time, some slots in each turn.

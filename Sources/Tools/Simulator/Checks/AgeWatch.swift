@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 /// Whether the copies of a reader are as young as it takes them to be: each shows all that was committed so long ago.
 struct AgeWatch {
@@ -13,7 +13,7 @@ struct AgeWatch {
 
     /// - Returns: what is missing; nil: nothing is.
     func look(at replica: Replica, _ index: Int, of replicator: Replicator, at now: Instant) -> Version? {
-        guard replica.isTrusted, let lag = replicator.lag(of: replica.slot) else { return nil }
+        guard replica.isTrusted, let lag = replicator.readReplicas.lag(of: replica.slot) else { return nil }
         // The reader's clock may run slow by some percent.
         let span = min((lag * 105 / 100).wholeMicroseconds, now.microseconds)
         let then = Instant(microseconds: now.microseconds - span)

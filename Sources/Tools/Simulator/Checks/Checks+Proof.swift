@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 /// Whoever gives a copy up, as a node that leaves does with all, must know that it is needed no more.
 extension Checks {

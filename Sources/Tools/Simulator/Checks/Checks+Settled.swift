@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 /// What must be so some time after the last fault.
 extension Checks {
@@ -91,7 +91,7 @@ extension Checks {
         }
         guard replica.isComplete else { return "\(node) is not complete in slot \(slot)" }
         guard !replica.isChangingHands, !replica.mustReopen else { return "\(node) is about to change slot \(slot)" }
-        if node.process?.replicator.isEpochSpent(in: replica) == true {
+        if node.process?.replicator.reconfigurer.isEpochSpent(in: replica) == true {
             return "\(node) has not renewed the epoch of slot \(slot)"
         }
         checkTable(of: replica, node)

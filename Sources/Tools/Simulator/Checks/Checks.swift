@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 /// Looks at a node after each of its turns, from outside, and compares what it has with the omniscient model
 /// of each slot.
@@ -433,7 +433,7 @@ final class Checks {
 
     private func checkLimits(of node: SimulatedNode) {
         guard let process = node.process else { return }
-        for bound in process.replicator.bounds + [process.coordinator.bound]
+        for bound in process.service.bounds + [process.coordinator.bound]
         where bound.count > bound.max {
             world.fail(.limit, "\(node) has \(bound.count) \(bound.what), the limit is \(bound.max)")
         }

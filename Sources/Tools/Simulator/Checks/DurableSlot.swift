@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 import TorcWire
 
 /// What a disk durably has of one slot: what a vow of its node may rely on.

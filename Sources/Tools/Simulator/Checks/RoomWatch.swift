@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 /// Whether primaries give more data to members of which they know that they have no room for it.
 struct RoomWatch {
@@ -15,14 +15,14 @@ struct RoomWatch {
         else { return nil }
         let full = configuration.members.first { member in
             // A node may have come back with another disk than the one that the slot counts on.
-            known.contains(member.node) && process.replicator.nodesWithoutRoom.contains(member.node)
+            known.contains(member.node) && process.replicator.capacity.nodesWithoutRoom.contains(member.node)
                 && process.replicator.isReachable(member)
         }
         return full.map { "\(node) gave \(entry.version) of slot \(replica.slot) to \($0.node), which has no room" }
     }
 
     mutating func endTurn(of node: SimulatedNode) {
-        known[node.number] = node.process.map { Set($0.replicator.nodesWithoutRoom) }
+        known[node.number] = node.process.map { Set($0.replicator.capacity.nodesWithoutRoom) }
     }
 
     /// A write of a string always counts, unless its workload also changes expiries or renames. Those, pops and the end of a
@@ -37,7 +37,9 @@ struct RoomWatch {
             let space: Space? = Space(of: name, in: replica.slot)
             if space == .staged, new != nil, stagesEffects { return }
             // A transaction took its room when it was prepared.
-            if space == .lock, new == nil, replica.leadership?.unlockedAt == entry.version { unstages = true }
+            if space == .lock, new == nil, node.process?.service.lockTable.lastUnlock(in: replica) == entry.version {
+                unstages = true
+            }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
             if new?.isCollection == false, space != .pages, Database(of: name, in: replica.slot) != CacheWorkload.database,
                 new?.value != CollectionWorkload.stringValue

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcStore
 
 /// What is true of one slot, as nobody in the ring can know it: every configuration that was decided, every
 /// write that was ever given a version, every write that was committed, in their one order.

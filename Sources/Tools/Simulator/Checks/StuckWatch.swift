@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcModel
+import TorcReplication
 
 /// Once a second: whatever has been pending at a node for ten seconds without progress is named by its status, with
 /// whom it waits for.
@@ -87,7 +88,7 @@ struct StuckWatch {
             if waiting.contains(where: { $0.what == thing.what && !$0.waitingFor.isEmpty }) { return nil }
             return "\(node) does not say why \(thing.what) waits"
         }
-        guard let reason = process.replicator.waiting(for: process.replicator.replica(slot)) else {
+        guard let reason = process.replicator.reporter.waiting(for: process.replicator.replica(slot)) else {
             return "\(node) says nothing of slot \(slot), where a \(thing.what) waits"
         }
         guard waiting.contains(where: { $0.what.hasPrefix("\(reason.what) of ") && $0.waitingFor == reason.why }) else {

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 /// Draws a plan from a seed. Each seed makes a world of another kind (swarm testing: Groce, Zhang, Eide, Chen,
 /// Regehr, ISSTA 2012): which faults there are at all, how often, how small the limits are. A mix of everything
@@ -94,9 +94,9 @@ struct PlanMaker {
         settings.hasTracking = kinds.contains(.tracking)
         settings.hasCrossSlot = kinds.contains(.across)
         settings.hasFlushes = kinds.contains(.flush)
-        settings.replication.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
-        settings.replication.garbagePagesMax = 2
-        settings.replication.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
+        settings.serving.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
+        settings.serving.garbagePagesMax = 2
+        settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
         settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache)
         if kinds.contains(.cache) { settings.cachePolicy = EvictionPolicy(rawValue: UInt8(1 + request.seed % 7)) }
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }
@@ -108,7 +108,7 @@ struct PlanMaker {
         if kinds.contains(.async) { prepareAsyncDatabase(&settings) }
         if kinds.contains(.aged) { drawAge(&settings) }
         // With so few changes in a log entry, the effects on lists are staged.
-        if kinds.contains(.across), request.seed % 2 == 0 { settings.replication.stagedChangesMax = 3 }
+        if kinds.contains(.across), request.seed % 2 == 0 { settings.serving.stagedChangesMax = 3 }
         return settings
     }
 
@@ -126,15 +126,15 @@ struct PlanMaker {
     private func drawSlices(_ settings: inout WorldSettings) {
         var random: Random = Random(seed: request.seed, purpose: 40)
         settings.hasLongCommands = true
-        settings.replication.slice = .passes(Int.random(in: 1...8, using: &random))
-        settings.replication.slicePause = .milliseconds([1, 5, 20, 100][Int.random(in: 0..<4, using: &random)])
-        settings.replication.stagedChangesMax = Int.random(in: 2...5, using: &random)
-        settings.replication.busyAfter = .seconds(1)
+        settings.serving.slice = .passes(Int.random(in: 1...8, using: &random))
+        settings.serving.slicePause = .milliseconds([1, 5, 20, 100][Int.random(in: 0..<4, using: &random)])
+        settings.serving.stagedChangesMax = Int.random(in: 2...5, using: &random)
+        settings.serving.busyAfter = .seconds(1)
     }
 
     /// Where the other clients use database 1, database 0 is the async one, and they have no key in it.
     private func prepareAsyncDatabase(_ settings: inout WorldSettings) {
-        settings.replication.alwaysAsync = settings.hasScripts ? .zero : AsyncWorkload.oneSlotDatabase
+        settings.serving.alwaysAsync = settings.hasScripts ? .zero : AsyncWorkload.oneSlotDatabase
         // Cross-slot clients have their keys in database 0, and count on every acknowledged write.
         if settings.hasScripts { (settings.slots, settings.hasCrossSlot) = (1, false) }
     }

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 extension ReplicatorSettings {
     /// Whether this build can have defects at all.

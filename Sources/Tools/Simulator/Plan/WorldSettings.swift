@@ -1,6 +1,7 @@
-import TorcCluster
 import TorcMembership
 import TorcModel
+import TorcReplication
+import TorcServing
 
 /// What kind of world a run lives in: the ring's settings and how its network, disks and clocks behave when
 /// nothing goes wrong.
@@ -40,6 +41,7 @@ package struct WorldSettings: Sendable {
     package var firstSequence: UInt64 = 0
     package var firstTicket: UInt64 = 0
     package var replication = ReplicatorSettings()
+    package var serving: ServingSettings = ServingSettings()
     package var membership = MembershipSettings()
     package var evictAfter = Duration.seconds(60)
 

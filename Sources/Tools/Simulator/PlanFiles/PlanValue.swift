@@ -1,6 +1,6 @@
-import TorcCluster
 import TorcEngine
 import TorcModel
+import TorcReplication
 
 /// A value that can stand in a plan file. Reading its `planText` gives the same value.
 protocol PlanValue {

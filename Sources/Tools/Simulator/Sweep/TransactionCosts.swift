@@ -41,7 +41,7 @@ package struct TransactionCosts {
             transactions: load.count,
             messages: (Double(messages) - Double(idleMessages) * (world.now.since(beganAt) / span)) / count,
             delays: load.time / .milliseconds(1) / count,
-            waits: Double(processes.reduce(0) { $0 + $1.replicator.contention.waits }) / count,
+            waits: Double(processes.reduce(0) { $0 + $1.service.reservations.contention.waits }) / count,
             retries: Double(processes.reduce(0) { $0 + $1.coordinator.crossSlot.counts.retries }) / count)
     }
 

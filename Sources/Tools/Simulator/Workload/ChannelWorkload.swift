@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCluster
+import TorcCoordination
 import TorcModel
 
 /// Publishers and subscribers at all nodes, of channels, a pattern and a sharded channel.

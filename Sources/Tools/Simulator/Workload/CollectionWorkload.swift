@@ -140,7 +140,7 @@ final class CollectionWorkload {
                 return "\(node) has a job for which somebody waits"
             }
         }
-        let left = world.nodes.reduce(0) { $0 + ($1.process?.replicator.waiterCount ?? 0) }
+        let left = world.nodes.reduce(0) { $0 + ($1.process?.service.blockedClients.waiterCount ?? 0) }
         return left == waiters && clients.pendingCount == waiters
             ? nil : "\(left) waiters are known, of \(clients.pendingCount) who wait"
     }

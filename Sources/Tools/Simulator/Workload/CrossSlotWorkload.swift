@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCluster
+import TorcCoordination
 import TorcModel
 
 /// Clients of cross-slot transactions, in four slots of their own.

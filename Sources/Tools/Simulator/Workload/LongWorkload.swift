@@ -108,7 +108,7 @@ final class LongWorkload {
     private func killScripts() {
         world.schedule(after: clients.random.duration(in: .zero ... .seconds(10))) { [unowned self] in
             guard !clients.isStopped else { return }
-            for node in world.servingNodes { node.receive { _ = $0.replicator.killScripts() } }
+            for node in world.servingNodes { node.receive { _ = $0.service.longCommands.killScripts() } }
             killScripts()
         }
     }

@@ -1,7 +1,8 @@
 import TorcBase
-import TorcCluster
+import TorcCoordination
 import TorcHistory
 import TorcModel
+import TorcReplication
 
 /// Clients that work one operation after the other, each against a node that it can reach, and what they saw.
 final class Workload {

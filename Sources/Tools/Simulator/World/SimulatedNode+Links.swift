@@ -1,5 +1,6 @@
 import TorcBase
 import TorcCluster
+import TorcCoordination
 import TorcModel
 import TorcProtocol
 import TorcStore

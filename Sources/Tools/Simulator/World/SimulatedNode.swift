@@ -174,6 +174,7 @@ package final class SimulatedNode {
         settings.evictAfter = world.settings.evictAfter
         settings.leaveTimeout = .seconds(30)
         settings.replication = world.settings.replication
+        settings.serving = world.settings.serving
         settings.membership = world.settings.membership
         settings.watchesReach = world.settings.watchesReach || isGateway
         if isGateway { settings.becomeGateway() }
@@ -181,9 +182,9 @@ package final class SimulatedNode {
         let process = RingNode(
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
-        process.replicator.procedures.runner = makeRunner()
+        process.service.executor.runner = makeRunner()
         // A real ring knows that by its history, which most worlds have not.
-        process.replicator.procedures.olderNode = { nil }
+        process.service.executor.olderNode = { nil }
         return process
     }
 

@@ -1,5 +1,5 @@
-import TorcCluster
 import TorcModel
+import TorcReplication
 
 extension World {
     /// Moves the counters of a ring that has just settled to where the plan starts them.
@@ -8,7 +8,7 @@ extension World {
         // No message about the old positions may still be under way.
         run(for: .seconds(2))
         let replicators: [Replicator] = nodes.compactMap { $0.process?.replicator }
-        for replicator in replicators { CounterLeap.skipTickets(settings.firstTicket, in: replicator) }
+        for node in nodes { node.process?.service.reservations.skipTickets(settings.firstTicket) }
         for slot in slots where settings.firstSequence > 0 {
             guard let model = checks.model(of: slot), model.issued.isEmpty, let epoch = model.latest?.epoch else { continue }
             let position: Version = Version(epoch: epoch, sequence: settings.firstSequence)

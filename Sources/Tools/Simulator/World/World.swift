@@ -26,7 +26,7 @@ package final class World {
     private(set) lazy var relocations = settings.hasRelocations ? RelocationWorkload(self) : nil
     private(set) lazy var longCommands: LongWorkload? = settings.hasLongCommands ? LongWorkload(self) : nil
     private(set) lazy var flushes: FlushWorkload? = settings.hasFlushes ? FlushWorkload(self) : nil
-    private(set) lazy var early: AsyncWorkload? = settings.replication.alwaysAsync.map { AsyncWorkload(self, in: $0) }
+    private(set) lazy var early: AsyncWorkload? = settings.serving.alwaysAsync.map { AsyncWorkload(self, in: $0) }
     private(set) lazy var channels = settings.hasChannels ? ChannelWorkload(self) : nil
     private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
     private(set) lazy var tracking: TrackingWorkload? = settings.hasTracking ? TrackingWorkload(self) : nil
@@ -75,7 +75,7 @@ package final class World {
         var keys: [[UInt8]] = []
         var tag = 0
         while slots.count < settings.slots {
-            let text: String = settings.replication.alwaysAsync.flatMap { tag == 0 ? "db\($0.number)" : nil } ?? "\(tag)"
+            let text: String = settings.serving.alwaysAsync.flatMap { tag == 0 ? "db\($0.number)" : nil } ?? "\(tag)"
             let probe = tag == 0 && settings.hasScripts ? Database(number: 1).name(of: []) : Array("{\(text)}".utf8)
             if slots.insert(Slot(ofSimulated: probe)).inserted {
                 for number in 0..<settings.keysPerSlot { keys.append(probe + Array("key\(number)".utf8)) }

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
 
 final class AccessTableTests: XCTestCase {
     private let now = Timestamp(milliseconds: 1_800_000_000_000)

@@ -3,12 +3,14 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
 
 /// Database 1 is async. An answer that is there before any time has passed was given early.
 final class AsyncTests: XCTestCase {
     private var ring: DatabaseRing!
 
-    override func setUp() { ring = DatabaseRing { $0.alwaysAsync = DatabaseRing.one } }
+    override func setUp() { ring = DatabaseRing { $0.serving.alwaysAsync = DatabaseRing.one } }
 
     override func tearDown() { ring = nil }
 
@@ -38,7 +40,7 @@ final class AsyncTests: XCTestCase {
     }
 
     func test_take_ofPlainWrites_answersWithinTheCall_andGivesEachItsOwnID() throws {
-        ring = DatabaseRing { $0.alwaysAsync = .zero }
+        ring = DatabaseRing { $0.serving.alwaysAsync = .zero }
         let (leader, key) = (ring.leader, Array("{db1}a".utf8))
         ring.nodes.turn(leader) { _ in
             leader.take([(key, [1]), (key, [2]), (key, [3])], token: 1)
@@ -113,7 +115,7 @@ final class AsyncTests: XCTestCase {
     }
 
     func test_nodeThatIsAlone_answersAtOnce_andKeepsAllThroughAStop() throws {
-        ring = DatabaseRing(count: 1) { $0.alwaysAsync = DatabaseRing.one }
+        ring = DatabaseRing(count: 1) { $0.serving.alwaysAsync = DatabaseRing.one }
         let host = ring.leader
         host.store.logBypass = .whileAlone
         XCTAssertNotNil(write())
@@ -121,7 +123,7 @@ final class AsyncTests: XCTestCase {
         ring.nodes.turn(host) { $0.stop() }
         host.store.advance(to: ring.nodes.now + .seconds(1))
         let again = try ring.nodes.restart(host)
-        again.node?.replicator.procedures.olderNode = { nil }
+        again.node?.service.executor.olderNode = { nil }
         ring.nodes.run(for: .seconds(3))
         XCTAssertEqual(ring.run("get n"), "1")
     }

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// A copy is given up, and a leave ends with 0, only when the new members' copies are complete and equal.
 final class DropTests: XCTestCase {

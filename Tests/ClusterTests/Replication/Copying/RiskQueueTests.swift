@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class RiskQueueTests: XCTestCase {
     private func slot(_ number: Int) throws -> Slot { try XCTUnwrap(Slot(number)) }

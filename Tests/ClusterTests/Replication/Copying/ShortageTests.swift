@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// Nodes that have no room for more data, in rings of whole nodes in virtual time.
 final class ShortageTests: XCTestCase {
@@ -111,7 +112,7 @@ final class ShortageTests: XCTestCase {
         primary.store.shortage = .disk
         nodes.run(for: .milliseconds(200))
         guard case .busy? = set(asking) else { return XCTFail("not busy") }
-        XCTAssertFalse(asking.node?.replicator.nodesWithoutRoom.contains(primary.id) == true)
+        XCTAssertFalse(asking.node?.replicator.capacity.nodesWithoutRoom.contains(primary.id) == true)
     }
 
     func test_nodeAlone_refusesAtOnce() throws {

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// Copies of a slot for somebody outside of the ring, while it is written to, on whole nodes in virtual time.
 final class SlotPieceTests: XCTestCase {

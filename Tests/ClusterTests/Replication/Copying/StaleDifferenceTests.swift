@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class StaleDifferenceTests: XCTestCase {
     /// A difference names the entries to delete by their index in a list that the member sent earlier.

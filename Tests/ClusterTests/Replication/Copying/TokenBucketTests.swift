@@ -2,6 +2,7 @@ import TorcBase
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class TokenBucketTests: XCTestCase {
     private func at(_ milliseconds: UInt64) -> Instant { Instant(microseconds: 1_000_000 + milliseconds * 1_000) }

@@ -1,6 +1,7 @@
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class TransferTests: XCTestCase {
     private let nodes = TestNodes()

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class OriginNumbersTests: XCTestCase {
     func test_beyondTheHighestOfItsOrigin_isNew() {

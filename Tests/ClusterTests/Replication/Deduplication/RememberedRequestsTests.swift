@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class RememberedRequestsTests: XCTestCase {
     private static let answers: [WriteAnswer] = [

@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class RequestTableTests: XCTestCase {
     private func request(_ number: UInt64) -> RememberedRequest {

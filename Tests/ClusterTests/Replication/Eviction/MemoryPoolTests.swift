@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
 
 final class MemoryPoolTests: XCTestCase {
     private typealias Leader = (bytes: UInt64, evictable: UInt64, idle: UInt64)

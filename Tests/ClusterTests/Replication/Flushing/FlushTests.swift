@@ -2,6 +2,9 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
+@testable import TorcServing
+@testable import TorcStore
 
 /// What shows of a flushed database while its keys are still there: they go at about 30 a second here.
 final class FlushTests: XCTestCase {
@@ -11,8 +14,8 @@ final class FlushTests: XCTestCase {
 
     override func setUp() {
         ring = DatabaseRing {
-            $0.flushedKeysPerWriteMax = 1
-            $0.chunkBytesMax = 100
+            $0.serving.flushedKeysPerWriteMax = 1
+            $0.replication.chunkBytesMax = 100
         }
         ring.run("mset " + (100..<250).map { "k\($0) old" }.joined(separator: " "))
         ring.run("hset large " + (0..<60).map { "f\($0) " + String(repeating: "v", count: 80) }.joined(separator: " "))
@@ -42,7 +45,7 @@ final class FlushTests: XCTestCase {
         XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: answer)), "+OK")
         XCTAssertEqual(ring.run("dbsize; keys *; randomkey; exists k249 large; scan 0"), ":0 *0 $-1 :0 *2 0 *0")
         XCTAssertEqual(names(), [])
-        XCTAssertEqual(ring.leader.node?.replicator.databasesLed().first?.counts, KeyCounts())
+        XCTAssertEqual(ring.leader.node?.service.keyQueries.databasesLed().first?.counts, KeyCounts())
         XCTAssertGreaterThan(spaces?.keys ?? 0, 100)
         collect()
         ring.nodes.run(for: .seconds(1))
@@ -55,7 +58,7 @@ final class FlushTests: XCTestCase {
         _ = ring.ask(.set(value: [1], ttlMilliseconds: 60_000), key: ring.name("k244"))
         let all = ["k244", "k246", "k247", "k249", "large"]
         XCTAssertEqual(names(), all)
-        XCTAssertEqual(ring.leader.node?.replicator.databasesLed().first?.counts, KeyCounts(keys: 5, expiring: 1))
+        XCTAssertEqual(ring.leader.node?.service.keyQueries.databasesLed().first?.counts, KeyCounts(keys: 5, expiring: 1))
         XCTAssertTrue(all.contains(ring.run("randomkey")))
         collect()
         XCTAssertEqual(names(), all)
@@ -99,11 +102,11 @@ final class FlushTests: XCTestCase {
     func test_flushedKeys_thatExpire_haveNoEvent_andAreNotCountedTwice() {
         var events: [KeyEvent] = []
         ring.run("set z1 a px 200; set z2 a px 200")
-        ring.leader.node?.replicator.onKeyEvent = { events.append($0) }
+        ring.leader.node?.service.keyEvents.onKeyEvent = { events.append($0) }
         ring.run("flushdb")
-        ring.leader.node?.replicator.onKeyEvent = nil
+        ring.leader.node?.service.keyEvents.onKeyEvent = nil
         ring.run("set live 1")
-        ring.leader.node?.replicator.onKeyEvent = { events.append($0) }
+        ring.leader.node?.service.keyEvents.onKeyEvent = { events.append($0) }
         for _ in 0..<20 { XCTAssertEqual(ring.run("dbsize"), ":1") }
         XCTAssertEqual(spaces?.expiring, 0)
         XCTAssertEqual(events, [])
@@ -118,7 +121,7 @@ final class FlushTests: XCTestCase {
         XCTAssertEqual(ring.run("dbsize; get k249"), ":1 $-1")
         let again = try ring.nodes.restart(old)
         XCTAssertEqual(ring.replica(at: again)?.tally.spaces.flushMarkers, 1)
-        XCTAssertNil(again.node?.replicator.visibleEntry(ring.name("k249"), in: slot))
+        XCTAssertNil(again.node?.service.keyspace.visibleEntry(ring.name("k249"), in: slot))
         XCTAssertTrue(ring.nodes.run(until: { ring.nodes.hosts.allSatisfy { ring.replica(at: $0)?.keys == 1 } }))
     }
 
@@ -148,7 +151,7 @@ final class FlushTests: XCTestCase {
     }
 
     func test_flush_inARingWithAnEarlierRelease_deletesKeyByKey() {
-        ring.leader.node?.replicator.obstacle = { $0 >= .five ? "n2 is of an earlier release" : nil }
+        ring.leader.node?.service.obstacle = { $0 >= .five ? "n2 is of an earlier release" : nil }
         XCTAssertEqual(ring.run("flushdb"), "+OK")
         XCTAssertEqual([spaces?.keys, spaces.map { UInt32($0.flushMarkers) }], [0, 0])
     }

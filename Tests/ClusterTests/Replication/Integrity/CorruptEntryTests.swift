@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// A write never computes from an entry that fails its checksum.
 final class CorruptEntryTests: XCTestCase {

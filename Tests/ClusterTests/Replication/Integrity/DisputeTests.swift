@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// Slots whose copies differ without a majority.
 final class DisputeTests: XCTestCase {

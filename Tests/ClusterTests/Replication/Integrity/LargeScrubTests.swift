@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 @testable import TorcStore
 
 /// Values that are looked at again a piece at a time.

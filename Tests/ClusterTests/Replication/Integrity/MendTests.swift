@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// A copy that holds what was not written so is made right from another one that is not as far.
 final class MendTests: XCTestCase {

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcStore
 
 final class TallyTests: XCTestCase {
     private func entry(_ number: Int, bytes: Int, expiry: UInt64? = nil, hasDigest: Bool = false) -> Entry {

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// Read leases as a setting of the ring, in virtual time. The simulator checks the promise itself (`Checks+Leases`).
 final class LeaseTests: XCTestCase {

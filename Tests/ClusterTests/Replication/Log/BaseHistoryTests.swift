@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class BaseHistoryTests: XCTestCase {
     private func base(_ epoch: Epoch) -> Version { Version(epoch: epoch - 1, sequence: UInt64(epoch)) }

@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// When members hear what is committed, and forget what all of them have.
 final class CommitWordTests: XCTestCase {

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class SlotLogTests: XCTestCase {
     private func entry(_ epoch: Epoch, _ sequence: UInt64, key: String = "k") -> LogEntry {

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class VersionsByHashTests: XCTestCase {
     func test_anyChanges_leaveWhatADictionaryHas() {

@@ -5,6 +5,9 @@ import TorcProcedures
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
+@testable import TorcServing
 
 /// Long commands in database 1, on three whole nodes in virtual time. A slice reads one entry, and takes a step of the nodes.
 final class LongCommandTests: XCTestCase {
@@ -20,8 +23,8 @@ final class LongCommandTests: XCTestCase {
     override func setUp() {
         func settings(_ number: Int) -> NodeSettings {
             var settings = TestNodes.settings(number)
-            (settings.replication.slice, settings.replication.slicePause) = (.passes(1), .milliseconds(1))
-            settings.replication.stagedChangesMax = 4
+            (settings.serving.slice, settings.serving.slicePause) = (.passes(1), .milliseconds(1))
+            settings.serving.stagedChangesMax = 4
             return settings
         }
         nodes = TestNodes()
@@ -36,14 +39,16 @@ final class LongCommandTests: XCTestCase {
                 time += 2_000
                 return time
             }
-            host.node?.replicator.procedures.runner = runner
-            host.node?.replicator.procedures.olderNode = { nil }
+            host.node?.service.executor.runner = runner
+            host.node?.service.executor.olderNode = { nil }
         }
         hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
     }
 
     private func replica(_ host: TestHost) -> Replica? { host.node?.replicator.replica(slot) }
-    private var phase: LongCommand.Phase? { replica(hosts[0])?.leadership?.longCommand?.phase }
+    private var phase: LongCommand.Phase? {
+        replica(hosts[0]).flatMap { hosts[0].node?.service.lockTable.longCommand(in: $0)?.phase }
+    }
 
     private func fill(_ count: Int) -> String {
         "for i = 1, \(count) do redis.call('incr', 'k' .. i) end return ('x'):rep(300) .. redis.call('get', 'k1')"
@@ -133,13 +138,13 @@ final class LongCommandTests: XCTestCase {
         let long = script(Self.endless)
         nodes.run(for: .milliseconds(100))
         XCTAssertEqual(outcome(submit([["incr", "n"]])), .busy(Outcome.busyScript))
-        nodes.turn(hosts[0]) { XCTAssertEqual($0.replicator.killScripts(), 1) }
+        nodes.turn(hosts[0]) { XCTAssertEqual($0.service.longCommands.killScripts(), 1) }
         XCTAssertEqual(outcome(long), .refused(.killed))
         XCTAssertEqual(keyCount(), ":0")
     }
 
     func test_transaction_pastTheTimeLimit_leavesNothing() {
-        hosts[0].node?.replicator.parameters.set(Parameter(.init(.scriptTimeLimit), 3_000))
+        hosts[0].node?.service.parameters.set(Parameter(.init(.scriptTimeLimit), 3_000))
         XCTAssertEqual(outcome(submit((0..<1_000).map { ["incr", "k\($0)"] })), .refused(.procedureTooSlow))
         XCTAssertEqual(keyCount(), ":0")
     }
@@ -157,14 +162,14 @@ final class LongCommandTests: XCTestCase {
         let long = script(fill(100))
         XCTAssertTrue(nodes.run(until: { replica(hosts[1])?.tally.spaces.keys ?? 0 > 0 }))
         XCTAssertLessThan(replica(hosts[1])?.tally.spaces.keys ?? 100, 100)
-        XCTAssertEqual(hosts[1].node?.replicator.mayShow(slot), false)
+        XCTAssertEqual(hosts[1].node?.service.admission.mayShow(slot), false)
         nodes.kill(hosts[0])
         XCTAssertEqual(reply(long), "1")
         XCTAssertEqual(keyCount(), ":100")
     }
 
     func test_effects_withAMemberOfAnEarlierRelease_areOneEntry() {
-        hosts[0].node?.replicator.obstacle = { $0 > .four ? "upgrade node3" : nil }
+        hosts[0].node?.service.obstacle = { $0 > .four ? "upgrade node3" : nil }
         let long = script(fill(100))
         XCTAssertFalse(nodes.run(until: { replica(hosts[0])?.tally.spaces.locks == 1 }, within: .seconds(3)))
         XCTAssertEqual(reply(long), "1")
@@ -174,7 +179,7 @@ final class LongCommandTests: XCTestCase {
         let long = script(text)
         XCTAssertTrue(nodes.run(until: { if case .staging? = phase { true } else { false } }))
         guard let member = hosts[2].node?.replicator.me.node else { return long }
-        nodes.turn(hosts[0]) { $0.replicator.note(.disk, of: member) }
+        nodes.turn(hosts[0]) { $0.replicator.capacity.note(.disk, of: member) }
         return long
     }
 
@@ -197,7 +202,7 @@ final class LongCommandTests: XCTestCase {
 
     func test_longScript_withFewEffects_doesNotAskForLevelFive() {
         var asked: [FeatureLevel] = []
-        hosts[0].node?.replicator.obstacle = {
+        hosts[0].node?.service.obstacle = {
             asked.append($0)
             return nil
         }
@@ -208,24 +213,25 @@ final class LongCommandTests: XCTestCase {
     func test_keyEvents_ofOneLargeWrite_takeSeveralTurns_andStayInOrder() {
         var keys: [[UInt8]] = []
         var mostAtOnce = 0
-        guard let replicator = hosts[0].node?.replicator, let replica = replica(hosts[0]) else { return XCTFail() }
-        replicator.onKeyEvent = { keys.append($0.key) }
+        guard let service = hosts[0].node?.service, let replica = replica(hosts[0]) else { return XCTFail() }
+        service.keyEvents.onKeyEvent = { keys.append($0.key) }
         let expected = (0..<5_001).map { Array("k\($0)".utf8) }
         for part in [expected.dropLast(), expected.suffix(1)] {
-            replicator.note(part.map { NameEvent(kind: .set, name: database.name(of: $0)) }, replica.log.commit, in: replica)
+            service.keyEvents.note(
+                part.map { NameEvent(kind: .set, name: database.name(of: $0)) }, replica.log.commit, in: replica)
         }
         repeat {
             let before = keys.count
-            replicator.tellEvents()
+            service.keyEvents.publish()
             mostAtOnce = max(mostAtOnce, keys.count - before)
-        } while replicator.hasUntoldEvents
+        } while service.keyEvents.hasUntoldEvents
         XCTAssertEqual(keys, expected)
         XCTAssertEqual(mostAtOnce, 1_024)
     }
 
     func test_keyEvents_ofStagedEffects_areAllTold() {
         var events = 0
-        hosts[0].node?.replicator.onKeyEvent = { if $0.kind == .new { events += 1 } }
+        hosts[0].node?.service.keyEvents.onKeyEvent = { if $0.kind == .new { events += 1 } }
         XCTAssertEqual(reply(script(fill(50))), "1")
         XCTAssertEqual(events, 50)
     }

@@ -3,6 +3,9 @@ import TorcProcedures
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
+@testable import TorcServing
 
 /// Procedures in database 1, on three whole nodes in virtual time.
 final class ProcedureTests: XCTestCase {
@@ -18,14 +21,14 @@ final class ProcedureTests: XCTestCase {
     override func setUp() {
         func settings(_ number: Int) -> NodeSettings {
             var settings = TestNodes.settings(number)
-            settings.replication.keptReplyBytesMax = 64 << 20
+            settings.serving.keptReplyBytesMax = 64 << 20
             return settings
         }
         nodes = TestNodes()
         let first = nodes.found(settings(1), slots: [slot])
         for number in 2...3 { _ = nodes.join(settings(number), through: first) }
         nodes.run(for: .seconds(8))
-        for host in nodes.hosts { host.node?.replicator.procedures.olderNode = { nil } }
+        for host in nodes.hosts { host.node?.service.executor.olderNode = { nil } }
         hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
     }
 
@@ -96,7 +99,7 @@ final class ProcedureTests: XCTestCase {
         submit(commands("rpush q a b c"), commands("blpop q 0.1"), at: hosts[0])
         XCTAssertEqual(tokens.map { replies(to: $0) }, ["a", "b", "c"].map { ["*2 $1 q $1 \($0)"] })
         XCTAssertEqual(replies(to: token), ["*-1"])
-        XCTAssertEqual(hosts[0].node?.replicator.waiterCount, 0)
+        XCTAssertEqual(hosts[0].node?.service.blockedClients.waiterCount, 0)
     }
 
     func test_burstOfJobs_wakesAllWaitersThatItServes_atOnce() {
@@ -106,11 +109,11 @@ final class ProcedureTests: XCTestCase {
             return token
         }
         submit(commands("rpush q" + (0..<20).map { " job\($0)" }.joined()), at: hosts[0])
-        XCTAssertEqual(hosts[0].node?.replicator.procedures.waiters.woken.count, 20, "in the turn of the push")
+        XCTAssertEqual(hosts[0].node?.service.blockedClients.waiters.woken.count, 20, "in the turn of the push")
         let jobs = tokens.map { replies(to: $0) }
         XCTAssertEqual(Set(jobs.prefix(20).compactMap(\.self)).count, 20)
         XCTAssertEqual(jobs.suffix(10).compactMap(\.self), [])
-        XCTAssertEqual(hosts[0].node?.replicator.waiterCount, 10)
+        XCTAssertEqual(hosts[0].node?.service.blockedClients.waiterCount, 10)
     }
 
     // MARK: Reads of copies
@@ -138,7 +141,7 @@ final class ProcedureTests: XCTestCase {
         submit(commands("blpop q 0"), at: hosts[1])
         hosts[1].node?.coordinator.endWaiting(token)
         XCTAssertEqual(replies(to: token), ["*-1"])
-        XCTAssertEqual(hosts[0].node?.replicator.waiterCount, 0)
+        XCTAssertEqual(hosts[0].node?.service.blockedClients.waiterCount, 0)
     }
 
     func test_longReply_ofAListThatIsChangedAndDeletedMeanwhile_isWhole() {
@@ -166,7 +169,7 @@ final class ProcedureTests: XCTestCase {
     }
 
     func test_transaction_thatMeetsALimit_doesNothing() {
-        hosts[0].node?.replicator.obstacle = { $0 > .four ? "upgrade node3" : nil }
+        hosts[0].node?.service.obstacle = { $0 > .four ? "upgrade node3" : nil }
         _ = run("redis.call('rpush', 'list', string.rep('x', 9000000))")
         guard case .procedure(var procedure) = commands("copy list a", "copy list b", "copy list c", "del list") else {
             return XCTFail()
@@ -252,18 +255,18 @@ final class ProcedureTests: XCTestCase {
     }
 
     func test_script_inALongTurn_waitsForAnother() {
-        hosts[0].node?.replicator.procedures.isTurnLong = { true }
+        hosts[0].node?.service.executor.isTurnLong = { true }
         submit(script("return redis.call('incr', 'n')"), at: hosts[1])
         nodes.run(for: .milliseconds(300))
         XCTAssertNil(hosts[1].answers[token])
-        hosts[0].node?.replicator.procedures.isTurnLong = { false }
+        hosts[0].node?.service.executor.isTurnLong = { false }
         XCTAssertEqual(reply(), ":1")
     }
 
     func test_script_heldWhileItsOwnNodeStalls_isRunAfterwards() {
-        hosts[0].node?.replicator.procedures.isTurnLong = { true }
+        hosts[0].node?.service.executor.isTurnLong = { true }
         submit(script("return redis.call('incr', 'n')"), at: hosts[0])
-        hosts[0].node?.replicator.procedures.isTurnLong = { false }
+        hosts[0].node?.service.executor.isTurnLong = { false }
         nodes.stall(for: .seconds(2), thenTick: hosts[0])
         XCTAssertNil(hosts[0].answers[token])
         XCTAssertEqual(replica(hosts[0])?.log.pendingCount, 1)
@@ -283,7 +286,7 @@ final class ProcedureTests: XCTestCase {
     }
 
     func test_script_inARingWithAnOlderNode_isRefused() {
-        hosts[1].node?.replicator.procedures.olderNode = { NodeID("old") }
+        hosts[1].node?.service.executor.olderNode = { NodeID("old") }
         XCTAssertTrue(run("return 1").contains("old may have an earlier one"))
         // An earlier attempt may have run at a node that knows better.
         submit(script("return 1"), at: hosts[1], as: ClientRequest(id: RequestID(origin: 77, number: 1), isRetry: true))
@@ -292,7 +295,9 @@ final class ProcedureTests: XCTestCase {
 
     func test_events_areToldAfterTheCommit_andNotOfWhatWasTakenBack() {
         var events: [String] = []
-        hosts[0].node?.replicator.onKeyEvent = { events.append("\($0.kind.rawValue) \(String(decoding: $0.key, as: UTF8.self))") }
+        hosts[0].node?.service.keyEvents.onKeyEvent = {
+            events.append("\($0.kind.rawValue) \(String(decoding: $0.key, as: UTF8.self))")
+        }
         submit(
             script("redis.call('set', 'z', 1) error()"),
             script("redis.call('set', 'a', 1, 'ex', 99) redis.call('rename', 'a', 'b')"), at: hosts[0])
@@ -309,7 +314,7 @@ final class ProcedureTests: XCTestCase {
         XCTAssertEqual(outcome(), .answer(.keys(keys, after: nil, total: 2)))
         submit(.query(.names(.database, after: nil, countMax: 10)), at: hosts[1])
         XCTAssertEqual(outcome(), .answer(.keys([[], keys[0], [0x63]].map(database.name), after: nil, total: 3)))
-        XCTAssertEqual(hosts[0].node?.replicator.keysLed(), KeyCounts(keys: 2))
-        XCTAssertEqual(hosts[0].node?.replicator.databasesLed().map(\.counts), [KeyCounts(keys: 3, expiring: 1)])
+        XCTAssertEqual(hosts[0].node?.service.keyQueries.keysLed(), KeyCounts(keys: 2))
+        XCTAssertEqual(hosts[0].node?.service.keyQueries.databasesLed().map(\.counts), [KeyCounts(keys: 3, expiring: 1)])
     }
 }

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class CopyAgesTests: XCTestCase {
     private let slot = Slot(key: [1])

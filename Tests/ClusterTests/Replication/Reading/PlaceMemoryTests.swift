@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
 
 final class PlaceMemoryTests: XCTestCase {
     private let slot = Slot(key: [1])

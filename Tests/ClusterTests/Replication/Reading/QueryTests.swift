@@ -4,6 +4,8 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
+@testable import TorcServing
 
 /// Questions to a slot, on three whole nodes in virtual time.
 final class QueryTests: XCTestCase {
@@ -156,18 +158,19 @@ final class QueryTests: XCTestCase {
 
     func test_keyCount_isWithoutWhatHasExpired_removedOrNot() throws {
         for number in 0..<30 { _ = try set(tagged("\(number)"), [1], ttl: number < 10 ? 2_000 : number < 20 ? 60_000 : nil) }
-        let replicator = try XCTUnwrap(primary?.node?.replicator)
-        XCTAssertEqual(replicator.keysLed(), KeyCounts(keys: 30, expiring: 20))
+        let service = try XCTUnwrap(primary?.node?.service)
+        let replicator = service.replicator
+        XCTAssertEqual(service.keyQueries.keysLed(), KeyCounts(keys: 30, expiring: 20))
         nodes.run(for: .milliseconds(2_050))
-        XCTAssertEqual(replicator.keysLed(), KeyCounts(keys: 20, expiring: 10))
+        XCTAssertEqual(service.keyQueries.keysLed(), KeyCounts(keys: 20, expiring: 10))
         XCTAssertEqual(try keys(.keys(after: nil, countMax: 100), at: nodes.hosts[1]).keys.count, 20)
         nodes.run(for: .seconds(3))
         XCTAssertEqual(replicator.replica(slot).keys, 20, "by now they are removed")
-        XCTAssertEqual(replicator.keysLed(), KeyCounts(keys: 20, expiring: 10))
+        XCTAssertEqual(service.keyQueries.keysLed(), KeyCounts(keys: 20, expiring: 10))
         _ = try set(tagged("11"), [1])
         _ = nodes.ask(nodes.hosts[0], .delete, tagged("12"))
         nodes.run(for: .milliseconds(100))
-        XCTAssertEqual(replicator.keysLed(), KeyCounts(keys: 19, expiring: 8))
+        XCTAssertEqual(service.keyQueries.keysLed(), KeyCounts(keys: 19, expiring: 8))
     }
 
     // MARK: Chance

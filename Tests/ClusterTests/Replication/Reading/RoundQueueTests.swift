@@ -1,6 +1,7 @@
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
 
 final class RoundQueueTests: XCTestCase {
     private final class Item: AwaitsRound {

@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class ReplicaPersistenceTests: XCTestCase {
     private func version(_ epoch: Epoch, _ sequence: UInt64) -> Version {

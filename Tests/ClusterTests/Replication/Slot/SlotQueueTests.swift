@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class SlotQueueTests: XCTestCase {
     func test_randomWork_isLikeAnArrayWithoutRepetitions() {

@@ -3,6 +3,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 final class SlotRoundTests: XCTestCase {
     func test_next_anyStepAndAnySet_visitsTheMembersInOrder() {

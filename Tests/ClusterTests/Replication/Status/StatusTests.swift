@@ -4,6 +4,8 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
 
 final class StatusTests: XCTestCase {
     private let nodes = TestNodes()
@@ -15,12 +17,13 @@ final class StatusTests: XCTestCase {
         while nodes.now < end {
             nodes.run(for: .milliseconds(10))
             for host in nodes.hosts where host.isRunning {
-                guard let replicator = host.node?.replicator else { continue }
-                for bound in replicator.bounds { XCTAssertLessThanOrEqual(bound.count, bound.max, bound.what) }
-                var walk = replicator.beginStatusWalk()
-                replicator.goOn(with: &walk, slotsMax: Slot.count)
+                guard let service = host.node?.service, case let replicator = service.replicator else { continue }
+                for bound in service.bounds { XCTAssertLessThanOrEqual(bound.count, bound.max, bound.what) }
+                var walk = replicator.reporter.beginStatusWalk()
+                replicator.reporter.goOn(with: &walk, slotsMax: Slot.count)
                 let said = Set(walk.waiting.values.flatMap { $0.values.joined() })
-                let waiting = Set(replicator.configuredReplicas.filter { replicator.waiting(for: $0) != nil }.map(\.slot))
+                let waiting = Set(
+                    replicator.configuredReplicas.filter { replicator.reporter.waiting(for: $0) != nil }.map(\.slot))
                 XCTAssertEqual(said, waiting)
                 states.insert(waiting.isEmpty)
             }

@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcReplication
 
 /// What a primary sends its members, on three whole nodes in virtual time.
 final class StreamTests: XCTestCase {

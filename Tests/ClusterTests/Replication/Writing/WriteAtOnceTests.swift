@@ -4,6 +4,10 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
+@testable import TorcReplication
+@testable import TorcCoordination
+@testable import TorcStore
 
 /// Writes that pass by the log: what they come to, and what is left of them.
 final class WriteAtOnceTests: XCTestCase {
@@ -60,7 +64,7 @@ final class WriteAtOnceTests: XCTestCase {
             for (key, entry) in quick.store.table(of: slot) { tally.add(entry, key: key) }
             XCTAssertEqual(quick.node?.replicator.replica(slot).tally, tally)
         }
-        XCTAssertEqual(quick.node?.replicator.bounds.filter { $0.count > $0.max }.map(\.what), [])
+        XCTAssertEqual(quick.node?.service.bounds.filter { $0.count > $0.max }.map(\.what), [])
     }
 
     /// But for times, and versions: removals of what has expired come in between at other moments.
@@ -178,7 +182,7 @@ final class WriteAtOnceTests: XCTestCase {
         XCTAssertNil(first.answers[token])
         nodes.run(until: { first.answers[token] != nil })
         guard case .written? = first.answers[token] else { return XCTFail("\(String(describing: first.answers[token]))") }
-        for host in nodes.hosts { XCTAssertEqual(host.node?.replicator.bounds.filter { $0.count > $0.max }.map(\.what), []) }
+        for host in nodes.hosts { XCTAssertEqual(host.node?.service.bounds.filter { $0.count > $0.max }.map(\.what), []) }
     }
 
     // MARK: Where it takes time to be durable

@@ -1,0 +1,47 @@
+import TorcBase
+import TorcModel
+
+/// Ends requests, and says why when one could not be served in time.
+extension Coordinator {
+    /// Where a majority is lost for ever there is nothing to wait for, once a later configuration than is known
+    /// here would have been heard of.
+    func isHopeless(_ request: RequestInFlight) -> Bool {
+        let timeout = replicator.settings.requestTimeout
+        guard request.consistency != .one, replicator.now + timeout >= request.deadline + timeout / 4 else { return false }
+        return replicator.configuration(of: request.slot).map(replicator.forced.hasLostMajority) ?? false
+    }
+
+    /// A paused primary keeps its links, so requests are sent to it as usual. Their slots are to fail over first all the same.
+    func awaitSilentPrimaries(dueBy time: Instant) {
+        let numbers: [UInt64] = inFlight.numbers(dueBy: time) { request in
+            guard let primary = replicator.replica(request.slot).primary else { return false }
+            return request.target == primary.node && !replicator.isAlive(primary)
+        }
+        for number in numbers {
+            if let slot = inFlight[number]?.slot { replicator.failover.awaitPrimary(of: slot) }
+        }
+    }
+
+    func giveUp(_ number: UInt64) {
+        guard let request = remove(number) else { return }
+        let seconds = Double(replicator.settings.requestTimeout.wholeMicroseconds) / 1e6
+        let who = request.consistency == .all && request.isWrite ? "not every member" : "no majority"
+        var reason = "\(who) of slot \(request.slot) answered in \(seconds) s"
+        if let silence = replicator.reporter.silentPrimaryWords(in: request.slot) { reason = "\(silence) in \(seconds) s" }
+        if let absence = replicator.reporter.absence(in: request.slot) {
+            reason = isHopeless(request) ? absence : "\(reason): \(absence)"
+        }
+        if let cutOff = cutOffReason(for: request.slot, needsMajority: request.isInOrder) { reason = cutOff }
+        if request.consistency == .one, let lag = replicator.readReplicas.lagReason(in: request.slot) { reason += "; \(lag)" }
+        let mayBeDone = request.isWrite && request.firstEpoch != nil
+        complete(request, with: mayBeDone ? .unknown(reason) : .unavailable(reason), servedBy: replicator.me.node)
+    }
+
+    func complete(_ request: RequestInFlight, with outcome: Outcome, servedBy node: NodeID) {
+        if let onEnd = request.onEnd { return onEnd(outcome) }
+        guard request.isProcedure else { return replies.complete(request.token, with: outcome, servedBy: node) }
+        let name: ClientRequest? =
+            request.request.isNamed ? ClientRequest(id: request.request, isRetry: request.openSends > 1) : nil
+        conclude(request.token, request.operation, in: request.slot, request.consistency, with: outcome, servedBy: node, as: name)
+    }
+}

@@ -1,0 +1,165 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcServing
+import TorcWire
+
+/// Requests as most programs write them, from where they lie. Each is taken up once, in its turn, and comes as far as it can:
+///
+///     answered            where nobody has to be asked or waited for
+///     read, or entered    where this node leads the slot: other members have the next word
+///     sent                to who leads it, or it waits for one
+extension Coordinator {
+    /// Takes up what one client has sent.
+    ///
+    /// `Replies` hears of none of it before this returns.
+    /// - Parameters:
+    ///   - token: of the first; those of the others follow.
+    ///   - hear: is told of each, in their order, how far it has come; returns whether more are to be taken up. It is also told of
+    ///     commands that have been run together with the one at which it says no.
+    /// - Returns: how many were taken up.
+    package func take(
+        _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
+    ) -> Int {
+        var reads: ReadGroup?
+        var mayWait = isAnyWaiting
+        var count = 0
+        while count < requests.count {
+            let request = requests[count]
+            let isBehind = mayWait && request.isInOrder && hasWaiting(in: request.slot, before: token)
+            var takesMore: Bool?
+            if !isBehind {
+                let isSent = !routes.isEmpty && sendOn(request, token: token + UInt64(count))
+                if !isSent, request.isCommand,
+                    let (done, goesOn) = runAtOnce(.init(rebasing: requests[count...]), token: token + UInt64(count), hear)
+                {
+                    (count, takesMore) = (count + done - 1, goesOn)
+                } else {
+                    takesMore = isSent ? hear(request, .underWay) : service.lone.carryOutAtOnce(request, hear)
+                }
+            }
+            if takesMore == nil {
+                takesMore = begin(request, isBehind: isBehind, token: token + UInt64(count), &reads, hear)
+                mayWait = isAnyWaiting
+            }
+            count += 1
+            guard takesMore == true else { break }
+        }
+        if let reads { service.readPath.awaitConfirmation(of: reads) }
+        return count
+    }
+
+    package var isAlone: Bool { replicator.hasNoPeers }
+
+    /// Runs the first command, and those that follow it for its slot, if this node has that slot alone.
+    /// - Returns: nil if none was run.
+    private func runAtOnce(
+        _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
+    ) -> (count: Int, takesMore: Bool)? {
+        var takesMore: Bool = true
+        let count: Int = service.executor.runAtOnce(requests) { index, reply, outcome in
+            if let outcome { outcomes.append((token + UInt64(index), outcome)) }
+            takesMore = hear(requests[index], reply.map { .answered(.reply($0)) } ?? .underWay)
+        }
+        return count > 0 ? (count, takesMore) : nil
+    }
+
+    /// What is answered at once makes nothing wait.
+    private var isAnyWaiting: Bool { !stalled.isEmpty || replicator.isAnyReconfigured || replicator.isBeyondMemory }
+
+    @inline(__always)
+    private func begin(
+        _ request: RequestView, isBehind: Bool, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
+    ) -> Bool {
+        guard hasRoom else {
+            outcomes.append((token, .busy(lackOfRoom)))
+            return hear(request, .underWay)
+        }
+        let isLed = replicator.replica(request.slot).leadership != nil
+        if !isBehind, isLed {
+            if service.earlyAnswers.asyncDatabases.areAny, let takesMore = service.earlyAnswers.readEarly(request, hear) {
+                return takesMore
+            }
+            if case .get = request.kind {
+                if let takesMore = read(request, token: token, &reads, hear) { return takesMore }
+            } else if request.isWrite, let takesMore = enter(request, token: token, hear) {
+                return takesMore
+            }
+        }
+        if !isBehind, isLed || !request.isInOrder, let outcome = service.lone.carryOutAtOnce(request) {
+            outcomes.append((token, outcome))
+            return hear(request, .underWay)
+        }
+        if !isBehind, gather(request, token: token) { return hear(request, .underWay) }
+        begin(request.operation, key: request.keyOfOperation, request.slot, request.consistency, token: token)
+        return hear(request, .underWay)
+    }
+
+    /// Reads what nothing has to be awaited for but that a majority confirms that this node still leads.
+    /// - Returns: nil: something else has to.
+    @inline(__always)
+    private func read(
+        _ request: RequestView, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
+    ) -> Bool? {
+        let group = reads ?? service.readPath.makeReadGroup(for: .coordinator)
+        guard let takesMore = service.readPath.read(request, in: group, token: token, number: inFlight.next, hear) else {
+            return nil
+        }
+        reads = group
+        reserved += 1
+        inFlight.reserve()
+        return takesMore
+    }
+
+    /// Enters a write in the log.
+    /// - Returns: what `hear` returned; nil if nothing was done.
+    @inline(__always)
+    private func enter(_ request: RequestView, token: UInt64, _ hear: (RequestView, Reception) -> Bool) -> Bool? {
+        let number: UInt64 = inFlight.next
+        var takesMore: Bool?
+        let id: RequestID = RequestID(origin: origin, number: number)
+        let entry: LogEntry? = service.writePath.enter(request, as: id, number: number, from: .coordinator) { answer in
+            // Its id is in the log, so no other request may get this number.
+            inFlight.reserve()
+            takesMore = hear(request, .answered(answer))
+        }
+        guard let entry, takesMore == nil else { return takesMore }
+        keep(request, enteredAs: entry, token: token)
+        return hear(request, .underWay)
+    }
+
+    private func keep(_ request: RequestView, enteredAs entry: LogEntry, token: UInt64) {
+        let number: UInt64 = inFlight.next
+        guard request.isCommand else {
+            return inFlight.append(EnteredRequest(request, entry, token: token, deadline: nextDeadline))
+        }
+        let kept: SentRequests =
+            ownCommands
+            ?? SentRequests(RequestRun(origin: origin, reserving: 1_024), to: replicator.me.node, deadline: nextDeadline)
+        inFlight.append(
+            kept.run.append(request, RequestRun.Address(number: number, epoch: entry.version.epoch)), in: kept, token: token)
+        ownCommands = kept.run.size > Self.runBytesMax ? nil : kept
+    }
+
+    package func onEnd(of group: ReadGroup, _ end: ReadGroup.End) {
+        reserved -= group.count
+        guard end != .confirmed else { return replies.confirm(group.items[0].token) }
+        for index in group.items.indices { inFlight.fill(group.items[index].number, with: request(index, of: group)) }
+        for item in group.items {
+            if end == .expired {
+                giveUp(item.number)
+            } else if let request = inFlight[item.number] {
+                dispatch(item.number, request)
+            }
+        }
+    }
+
+    private func request(_ index: Int, of group: ReadGroup) -> RequestInFlight {
+        let item = group.items[index]
+        // The group does not keep levels, and a read at `all` must not be answered early.
+        let level: Consistency = service.earlyAnswers.asyncDatabases.mayHaveKeys(in: item.slot) ? .all : .quorum
+        return RequestInFlight(
+            token: item.token, request: RequestID(origin: origin, number: item.number), slot: item.slot, key: group.key(index),
+            operation: .get, consistency: level, deadline: group.since + replicator.settings.requestTimeout, isRetry: false)
+    }
+}

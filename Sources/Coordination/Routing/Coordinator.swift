@@ -1,0 +1,446 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcServing
+import TorcWire
+
+/// Carries the requests of this node's clients to whoever can serve them, until the answer or the deadline.
+///
+/// Invariant: a write keeps its request id however often it is sent, so it takes effect at most once; a
+/// client of a living node sees a delay, not an error, while its slot changes hands.
+///
+/// Invariant: requests of one slot, but for reads at `one`, reach each of its primaries in the order in which they
+/// were submitted: while one waits to be sent, those behind it wait as well. So a client may send its next request
+/// before the answer to the one before, and finds what it wrote.
+///
+/// After a sleep what clients sent meanwhile is read. They may have sent it again elsewhere since, and there it may
+/// have been done and forgotten: a named write that is read then is taken for a retry, whatever it says.
+package final class Coordinator: LocalCoordinator {
+    /// Well below the time for which slots remember what was done (`RequestTable`).
+    private static let sleepMin = Duration.seconds(5)
+
+    let service: ShardService
+    let replicator: Replicator
+    let outbox: any Outbox
+    let replies: any Replies
+    let origin: UInt64
+    /// Under numbers that name requests here; those of one client may bear the same request id.
+    var inFlight: RequestsInFlight
+    /// Of their numbers, how many are reserved for GETs that wait for a confirmation.
+    var reserved = 0
+    /// What became of requests that were taken up and are done; their clients hear it at the end of the turn.
+    var outcomes: [(token: UInt64, outcome: Outcome)] = []
+    /// Nodes for which requests are gathered.
+    var gathering: [PeerConnection] = []
+    /// The commands that this node has entered in its own logs in this turn, in case they have to be sent again.
+    var ownCommands: SentRequests?
+    var routes = Routes()
+    /// Nil: the node is not cut off.
+    package var isolation: Isolation?
+    var fetched = FetchedReplies()
+    var sequels = Sequels()
+    var drivers: [RelocationDriver] = []
+    package var crossSlot: CrossSlotTransactions = CrossSlotTransactions()
+    lazy var lockWatch = LockWatch(at: self)
+    /// For so long a request is tried, in microseconds.
+    private let patience: UInt64
+    /// Of each slot the requests that wait to be sent, and have a place in its order: those without a target.
+    private(set) var stalled: [Slot: Set<UInt64>] = [:]
+    /// Requests that were handed back and are tried again soon.
+    private var retryAt: [UInt64: Instant] = [:]
+    /// Requests that other nodes were sent, by their numbers.
+    var calls = SampledTimes<UInt64>()
+    /// Until then what is read may have been sent long ago.
+    private var doubtsUntil = Instant.zero
+
+    /// - Parameter origin: names this start of the node in request ids: random, never used before.
+    package init(service: ShardService, outbox: any Outbox, replies: any Replies, origin: UInt64) {
+        self.service = service
+        replicator = service.replicator
+        self.outbox = outbox
+        self.replies = replies
+        self.origin = RequestID.originOfNode(origin)
+        inFlight = RequestsInFlight(of: replicator.me.node)
+        patience = replicator.settings.requestTimeout.wholeMicroseconds
+        service.responder.coordinator = self
+    }
+
+    package var requestsInFlight: Int { inFlight.count + reserved }
+    var hasRoom: Bool { requestsInFlight < Limits.requestsInFlightMax }
+
+    /// Of a request that begins now.
+    var nextDeadline: Instant { Instant(microseconds: replicator.now.microseconds &+ patience) }
+
+    /// - Parameter slept: for how long this node did nothing at all.
+    package func onTime(slept: Duration) {
+        if slept >= Coordinator.sleepMin { doubtsUntil = replicator.now + replicator.settings.requestTimeout }
+    }
+
+    /// These requests will come in a moment: what can be done now to be quicker then.
+    package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {
+        guard !routes.isEmpty else { return replicator.prefetch(requests) }
+        requests.filtered({ !routes.contains($0.slot) || !$0.isInOrder }, { replicator.prefetch($0) })
+    }
+
+    /// A client's request of any kind; `token` is answered once, perhaps before this returns.
+    /// - Parameters:
+    ///   - slot: nil: that of `key`.
+    ///   - request: the client's own name for a write; nil: it is given one here.
+    package func submit(
+        _ operation: Operation, key: [UInt8], slot: Slot? = nil, consistency: Consistency, token: UInt64,
+        request: ClientRequest? = nil
+    ) {
+        let isInDoubt = request != nil && replicator.now < doubtsUntil
+        let isRetry = operation.isWrite && (isInDoubt || request?.isRetry == true)
+        guard request?.id.isOwn != true else {
+            let reason = "origin 0 names what nodes do by themselves; nothing was done"
+            return replies.complete(token, with: .unavailable(reason), servedBy: replicator.me.node)
+        }
+        let slot = slot ?? Slot(key: key)
+        if operation.needsProcedures(key: key, in: slot), let reason = service.executor.obstacleToProcedures {
+            let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        }
+        if let outcome = refusal(bySizeOf: operation, key: key, in: slot, isRetry: isRetry) {
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        }
+        if isolation != nil, let reason = cutOffReason(for: slot, needsMajority: consistency != .one || operation.isWrite) {
+            let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        }
+        if spansSlots(operation, in: slot) {
+            let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
+            return beginCrossSlot(operation, in: slot, consistency, token: token, as: name)
+        }
+        if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
+        if case .get = operation, let outcome = readAtOnce(key, slot, consistency, token: token) {
+            return replies.complete(token, with: outcome, servedBy: replicator.me.node)
+        }
+        if request == nil, operation.isWrite, !hasWaiting(in: slot, before: token),
+            let outcome = service.lone.writeAtOnce(operation, key: key, in: slot)
+        {
+            return conclude(token, operation, in: slot, consistency, with: explained(outcome), servedBy: replicator.me.node)
+        }
+        if case .procedure(let procedure) = operation, !procedure.isWrite, !hasWaiting(in: slot, before: token),
+            let outcome = service.executor.readAtOnce(procedure, in: slot)
+        {
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        }
+        guard hasRoom else {
+            // Of what an earlier sending did nothing is known here.
+            let outcome: Outcome = isRetry ? .unknown(lackOfRoom) : .busy(lackOfRoom)
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        }
+        begin(operation, key: key, slot, consistency, token: token, as: request?.id, isRetry: isRetry)
+    }
+
+    var lackOfRoom: String { "this node has \(requestsInFlight) requests under way" }
+
+    /// - Parameter request: nil: it is given a new name.
+    func begin(
+        _ operation: Operation, key: [UInt8], _ slot: Slot, _ consistency: Consistency, token: UInt64,
+        as request: RequestID? = nil, isRetry: Bool = false
+    ) {
+        let number = inFlight.next
+        let new = RequestInFlight(
+            token: token, request: request ?? RequestID(origin: origin, number: number),
+            slot: slot, key: key, operation: operation, consistency: consistency,
+            deadline: nextDeadline, isRetry: isRetry)
+        inFlight.append(new)
+        dispatch(number, new)
+    }
+
+    /// A request of the node itself, about a name of the ring's own. `take` hears the outcome once, perhaps before this returns.
+    /// - Parameter request: names a write that another node may have sent for the same client.
+    package func ask(
+        _ operation: Operation, of name: [UInt8], in slot: Slot? = nil, consistency: Consistency = .quorum,
+        as request: ClientRequest? = nil, _ take: @escaping (Outcome) -> Void
+    ) {
+        let number = inFlight.next
+        let new = RequestInFlight(
+            token: 0, request: request?.id ?? RequestID(origin: origin, number: number), slot: slot ?? Slot(key: name), key: name,
+            operation: operation, consistency: consistency, deadline: nextDeadline, isRetry: request?.isRetry == true)
+        new.onEnd = take
+        inFlight.append(new)
+        dispatch(number, new)
+    }
+
+    /// What nobody has to be asked for, where no request of the slot waits to be sent before it.
+    private func readAtOnce(_ key: [UInt8], _ slot: Slot, _ consistency: Consistency, token: UInt64) -> Outcome? {
+        guard consistency == .one || !hasWaiting(in: slot, before: token) else { return nil }
+        return service.readPath.readAtOnce(key, in: slot, consistency)
+    }
+
+    func hasWaiting(in slot: Slot, before token: UInt64) -> Bool {
+        replicator.isReconfigured(slot) || (!stalled.isEmpty && stalled[slot] != nil)
+            || service.parking.isBehindParked(Lane(ofToken: token), of: .coordinator, in: slot)
+    }
+
+    /// Sends the request, unless it has to wait, and those of its slot that waited for it.
+    func dispatch(_ number: UInt64, _ request: RequestInFlight) {
+        endRetry(number)
+        guard !isBehindAnother(number, request) else { return stall(number, request) }
+        if send(number, request), request.isInOrder { goOn(in: request.slot) }
+    }
+
+    /// Sends those of a slot that wait for nothing but those before them.
+    private func goOn(in slot: Slot) {
+        guard !stalled.isEmpty, let waiting = stalled[slot], !replicator.isReconfigured(slot) else { return }
+        for next in waiting.sorted() {
+            guard retryAt[next] == nil, inFlight[next].map({ send(next, $0) }) ?? true else { return }
+        }
+    }
+
+    /// Whether the request has to wait for one before it, or for the end of a turn in which those before it are sent
+    /// to another primary.
+    private func isBehindAnother(_ number: UInt64, _ request: RequestInFlight) -> Bool {
+        guard request.isInOrder, !replicator.has(.sendInAnyOrder) else { return false }
+        if replicator.isReconfigured(request.slot) { return true }
+        guard !stalled.isEmpty else { return false }
+        return stalled[request.slot]?.contains { $0 < number } ?? false
+    }
+
+    private func stall(_ number: UInt64, _ request: RequestInFlight) {
+        request.target = nil
+        if request.isInOrder { stalled[request.slot, default: []].insert(number) }
+    }
+
+    private func endStall(_ number: UInt64, _ slot: Slot) {
+        guard !stalled.isEmpty, stalled[slot]?.remove(number) != nil else { return }
+        if stalled[slot]?.isEmpty == true { stalled[slot] = nil }
+    }
+
+    /// Sends the request to whom the latest known configuration names, if it can be reached; else it waits.
+    private func send(_ number: UInt64, _ request: RequestInFlight) -> Bool {
+        let replica = replicator.replica(request.slot)
+        guard let server = server(for: request, replica) else {
+            stall(number, request)
+            replicator.failover.awaitPrimary(of: request.slot)
+            return false
+        }
+        if case .query(let query) = request.operation, server != replicator.me.node,
+            !replicator.features(server).isSuperset(of: query.features)
+        {
+            if case .entriesSince(let keys, _) = query {
+                request.askPrimaryPlainly(for: keys)
+                return send(number, request)
+            }
+            finish(number, with: .unsupported(server), servedBy: server)
+            return true
+        }
+        // It could not read a name that is longer than keys.
+        if request.onEnd != nil, server != replicator.me.node, !replicator.features(server).contains(.settings) {
+            finish(number, with: .unsupported(server), servedBy: server)
+            return true
+        }
+        var operation: Operation = request.operation
+        if case .procedure(let procedure) = operation, server != replicator.me.node {
+            let features: PeerFeatures = replicator.features(server)
+            if !request.isInOrder, !features.contains(.commandsOnCopies) {
+                request.askPrimary()
+                return send(number, request)
+            }
+            guard features.contains(.procedures), let understood = procedure.understood(by: features),
+                features.contains(.largeJobsAndCaches) || procedure.size <= Limits.formerProcedureBytesMax
+            else {
+                refuseProcedure(number, request, at: server)
+                return true
+            }
+            if understood.usesScriptReferences { operation = .procedure(understood) }
+        }
+        endStall(number, request.slot)
+        let epoch = replica.epoch
+        let message = ForwardedRequest(
+            number: number, request: request.request, slot: request.slot, epoch: epoch,
+            firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
+            consistency: request.consistency, key: request.key, operation: operation,
+            lane: server == replicator.me.node || replicator.peers[server]?.takesLanes == true ? request.lane : .shared)
+        request.target = server
+        request.firstEpoch = message.firstEpoch
+        request.openSends += 1
+        request.sentEpoch = epoch
+        if server == replicator.me.node {
+            service.admission.admit(message, from: .coordinator)
+        } else {
+            sendGathered(to: server)
+            outbox.send(.request(message), to: server)
+        }
+        return true
+    }
+
+    private func refuseProcedure(_ number: UInt64, _ request: RequestInFlight, at server: NodeID) {
+        let reason: String =
+            "\(server) is of an earlier release, which cannot run this command, or one of this size: upgrade it"
+        finish(number, with: request.isWrite && request.openSends > 0 ? .unknown(reason) : .unavailable(reason), servedBy: server)
+    }
+
+    private func server(for request: RequestInFlight, _ replica: Replica) -> NodeID? {
+        if request.consistency == .one, !request.isWrite {
+            if service.admission.mayShow(replica) { return replicator.me.node }
+            return replica.configuration?.members.first { replicator.isReachable($0) }?.node
+        }
+        guard let primary = replica.primary, replicator.isReachable(primary) else { return nil }
+        return primary.node
+    }
+
+    package func onResponse(_ response: ForwardedResponse, from node: NodeID) {
+        let number = response.number
+        guard let request = inFlight[number] else { return }
+        switch response.result {
+        case .outcome(.busy(let reason)) where request.openSends > 1,
+            .outcome(.full(let reason)) where request.openSends > 1:
+            guard request.target == node else { return }
+            guard request.isWrite else { return retry(number) }
+            // To send it once more would put it behind those after it.
+            finish(number, with: .unknown(reason), servedBy: node)
+        case .outcome(.unavailable(let reason)) where request.openSends > 1 && request.isWrite:
+            finish(number, with: .unknown(reason), servedBy: node)
+        case .outcome(let outcome):
+            if request.isDeclined(by: outcome) { return askPrimary(number) }
+            if request.consistency == .one, request.isBehind(outcome), !replicator.has(.showWhatIsOlder) {
+                return askPrimary(number)
+            }
+            finish(number, with: request.isAskedPlainly ? outcome.ofUnknownVersion : outcome, servedBy: node)
+        case .redirect(let configuration):
+            guard request.target == node else { return }
+            // Nothing was done there: if it was sent nowhere else, the next sending is the first again.
+            request.openSends -= 1
+            if request.openSends == 0 { request.firstEpoch = nil }
+            replicator.epochs.adopt(configuration, of: replicator.replica(request.slot))
+            retry(number)
+        case .again:
+            guard request.target == node else { return }
+            retry(number)
+        case .running:
+            guard request.target == node else { return }
+            request.deadline = max(request.deadline, nextDeadline)
+            inFlight.setAside(number)
+        }
+    }
+
+    /// Under another number: what others answer who were asked under this one does not count any more.
+    private func askPrimary(_ number: UInt64) {
+        guard let request = remove(number) else { return }
+        request.askPrimary()
+        let next = inFlight.next
+        inFlight.append(request)
+        dispatch(next, request)
+    }
+
+    private func finish(_ number: UInt64, with outcome: Outcome, servedBy node: NodeID) {
+        guard let request = remove(number) else { return }
+        if case .written(_, _, .reply(let reply?)) = outcome { fetched.note(reply, to: request) }
+        complete(request, with: explained(outcome), servedBy: node)
+        goOnBehind(request)
+    }
+
+    /// What it was sent first may have answered while it waited to be sent again.
+    func goOnBehind(_ request: RequestInFlight) {
+        if request.target == nil { goOn(in: request.slot) }
+    }
+
+    private func endRetry(_ number: UInt64) {
+        if !retryAt.isEmpty { retryAt[number] = nil }
+    }
+
+    func remove(_ number: UInt64) -> RequestInFlight? {
+        guard let request = inFlight[number] else { return nil }
+        _ = inFlight.remove(number)
+        forget(number, request)
+        return request
+    }
+
+    /// It is not in flight any more.
+    func forget(_ number: UInt64, _ request: RequestInFlight) {
+        endRetry(number)
+        endStall(number, request.slot)
+    }
+
+    /// At once where a later configuration is known than the one it was sent under; else a little later.
+    private func retry(_ number: UInt64) {
+        guard let request = inFlight[number] else { return }
+        let known = replicator.replica(request.slot).epoch
+        if known > request.sentEpoch { return dispatch(number, request) }
+        stall(number, request)
+        retryAt[number] = replicator.now + .milliseconds(10)
+    }
+
+    // MARK: What may let waiting requests go on
+
+    /// To be called at the end of each turn: configurations may have changed in it.
+    package func onTurn() {
+        if !outcomes.isEmpty { tellOutcomes() }
+        if sequels.isAnyDue { sendDueSequels() }
+        if crossSlot.isAnyComputing { pollCrossSlotThreads() }
+        if fetched.areMany { deleteFetchedReplies() }
+        if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
+        guard replicator.isAnyReconfigured else { return }
+        let changed: SlotSet = replicator.takeReconfigured()
+        routes.remove(changed)
+        sequels.mayBeMisplaced = true
+        sendAgain(inFlight.numbers { changed.contains($0.slot) })
+    }
+
+    private func tellOutcomes() {
+        let done = outcomes
+        outcomes.removeAll(keepingCapacity: true)
+        for item in done { replies.complete(item.token, with: item.outcome, servedBy: replicator.me.node) }
+    }
+
+    package func onSessionOpened(with node: NodeID) {
+        routes.removeAll()
+        sequels.mayBeMisplaced = true
+        sendAgain(inFlight.waiting())
+    }
+
+    package func onSessionClosed(with node: NodeID) {
+        routes.removeAll()
+        sequels.mayBeMisplaced = true
+        let numbers = inFlight.numbers { $0.target == node }
+        for number in numbers {
+            inFlight[number]?.noteLoss(replicator.settings)
+            if replicator.has(.interruptUnasked), case .procedure(let procedure) = inFlight[number]?.operation,
+                procedure.isInquiry, procedure.isWrite
+            {
+                finish(number, with: .refused(.interrupted), servedBy: node)
+            }
+        }
+        sendAgain(numbers)
+    }
+
+    /// Each once, and none before all of them are known to wait.
+    private func sendAgain(_ numbers: [UInt64]) {
+        for number in numbers {
+            if let request = inFlight[number] { stall(number, request) }
+        }
+        let order = replicator.has(.sendInAnyOrder) ? numbers.reversed() : numbers
+        for number in order {
+            if let request = inFlight[number], request.target == nil { dispatch(number, request) }
+        }
+    }
+
+    package func onTick() {
+        let now = replicator.now
+        if !isAlone { calls.onTick() }
+        watchWaiters()
+        watchRelocations()
+        watchCrossSlot()
+        deleteFetchedReplies()
+        // Of what came a moment ago nothing is hopeless (`isHopeless`).
+        let due = now + replicator.settings.requestTimeout * 3 / 4
+        let clock: Instant = replicator.timeoutClock
+        for number in inFlight.numbers(dueBy: due, where: { clock >= $0.deadline || isHopeless($0) }) { giveUp(number) }
+        awaitSilentPrimaries(dueBy: due)
+        for (number, time) in retryAt where now >= time { retryAt[number] = nil }
+        sendAgain(inFlight.waiting().filter { retryAt[$0] == nil })
+    }
+
+    package var bound: Bound {
+        Bound(what: "requests in flight", count: requestsInFlight, max: Limits.requestsInFlightMax)
+    }
+
+    /// When a turn is needed even if nothing happens.
+    package var nextTurnAt: Instant? {
+        sequels.isAnyDue ? replicator.now : service.nextTurnAt.orEarlier(crossSlot.pollAt).map { max(replicator.now, $0) }
+    }
+}

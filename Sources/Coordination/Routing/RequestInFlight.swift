@@ -1,0 +1,162 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// A client's request that its coordinator has not answered.
+final class RequestInFlight {
+    /// What is asked. What went straight into the log, or to another node, is not copied from there unless it has to be sent
+    /// again.
+    private enum Contents {
+        case submitted([UInt8], Operation)
+        case set(LogEntry)
+        case sent(SentRequests, Int)
+    }
+
+    let token: UInt64
+    let request: RequestID
+    let slot: Slot
+    private var contents: Contents
+    let isWrite: Bool
+    private(set) var consistency: Consistency
+    /// It moves while the slot's primary is busy with a long command.
+    var deadline: Instant
+    /// The epoch of its first sending that may have been taken up, 0 where a client's was at another
+    /// coordinator; nil: there was none.
+    var firstEpoch: Epoch?
+    /// How many sendings may have been taken up; all that a client did before count as one, for ever.
+    var openSends: Int
+    var sentEpoch: Epoch = 0
+    /// Where it was sent last; nil: it waits to be sent.
+    var target: NodeID?
+    private(set) var isAskedPlainly = false
+    /// Hears how it ended; nil: a client does.
+    var onEnd: ((Outcome) -> Void)?
+
+    init(
+        token: UInt64, request: RequestID, slot: Slot, key: [UInt8], operation: Operation,
+        consistency: Consistency, deadline: Instant, isRetry: Bool
+    ) {
+        self.token = token
+        self.request = request
+        self.slot = slot
+        contents = .submitted(key, operation)
+        isWrite = operation.isWrite
+        self.consistency = consistency
+        self.deadline = deadline
+        firstEpoch = isRetry ? 0 : nil
+        openSends = isRetry ? 1 : 0
+    }
+
+    /// A write that the primary, this node, has entered in its log.
+    convenience init(_ entered: EnteredRequest, at node: NodeID) {
+        let entry = entered.entry
+        self.init(
+            token: entered.token, as: entry.request.general, entered.slot,
+            .set(entry), isWrite: true, entered.consistency,
+            epoch: entry.version.epoch, deadline: entered.deadline, to: node)
+    }
+
+    /// One that went to the primary with others.
+    /// - Parameter place: where it stands among them.
+    /// - Returns: nil: there is none.
+    convenience init?(token: UInt64, _ sent: SentRequests, at place: Int) {
+        guard
+            let (number, slot, epoch, isWrite, consistency, contents) = sent.run.at(
+                place,
+                { request, address in
+                    let contents: Contents = request.isCommand ? .submitted([], request.operation) : .sent(sent, place)
+                    return (address.number, request.slot, address.epoch, request.isWrite, request.consistency, contents)
+                })
+        else { return nil }
+        self.init(
+            token: token, as: RequestID(origin: sent.run.origin, number: number), slot, contents, isWrite: isWrite,
+            consistency, epoch: epoch, deadline: sent.deadline, to: sent.node)
+    }
+
+    private init(
+        token: UInt64, as request: RequestID, _ slot: Slot, _ contents: Contents, isWrite: Bool, _ consistency: Consistency,
+        epoch: Epoch, deadline: Instant, to node: NodeID
+    ) {
+        self.token = token
+        self.request = request
+        self.slot = slot
+        self.contents = contents
+        self.isWrite = isWrite
+        self.consistency = consistency
+        self.deadline = deadline
+        firstEpoch = epoch
+        openSends = 1
+        sentEpoch = epoch
+        target = node
+    }
+
+    var key: [UInt8] {
+        switch contents {
+        case .submitted(let key, _): key
+        case .set(let entry): entry.key
+        case .sent(let sent, let place): sent.run.at(place) { request, _ in Array(request.key) } ?? []
+        }
+    }
+
+    var operation: Operation {
+        switch contents {
+        case .submitted(_, let operation): operation
+        case .sent(let sent, let place): sent.run.at(place) { request, _ in request.operation } ?? .get
+        case .set(let entry): .write(Write(.set(entry.withSmallValue { Array($1) } ?? []), for: .forever))
+        }
+    }
+
+    var lane: Lane { onEnd == nil ? Lane(ofToken: token) : .own }
+
+    var isProcedure: Bool {
+        if case .submitted(_, .procedure) = contents { true } else { false }
+    }
+
+    /// The copy that was asked lacks what the client has seen: only the primary has it for sure.
+    func askPrimary() {
+        consistency = .quorum
+        (target, firstEpoch, openSends) = (nil, nil, 0)
+    }
+
+    /// In words that every node knows. The answer will not say how far the copy was.
+    func askPrimaryPlainly(for keys: [[UInt8]]) {
+        contents = .submitted([], .query(.entries(keys)))
+        consistency = .quorum
+        isAskedPlainly = true
+    }
+
+    /// The node that it was sent to has vanished, perhaps by it.
+    func noteLoss(_ settings: ReplicatorSettings) {
+        guard case .submitted(let key, .procedure(var procedure)) = contents, !procedure.isInquiry else { return }
+        procedure.lossesMax -= min(procedure.lossesMax, 1)
+        // If the answer tells a blocking command to wait, its next tries use the inquiry's database and RESP version.
+        let database: Database = settings.has(.inquireInDatabaseZero) ? .zero : procedure.database
+        let inquiry: Procedure = .inquiry(in: database, procedure.version, isWrite: isWrite)
+        contents = .submitted(key, .procedure(procedure.lossesMax > 0 ? procedure : inquiry))
+    }
+
+    /// Any copy answers reads at `one`.
+    var isInOrder: Bool { consistency != .one || isWrite }
+
+    /// Whether it is a read at `one` that the copy has left to the primary.
+    func isDeclined(by outcome: Outcome) -> Bool { !isInOrder && isProcedure && outcome == .refused(.interrupted) }
+
+    /// Whether the copy that answers has not come as far as the client has seen.
+    func isBehind(_ outcome: Outcome) -> Bool {
+        if !isWrite, case .submitted(_, .procedure(let procedure)) = contents {
+            return outcome.procedureReply?.summary.map { $0.version < procedure.floor } ?? false
+        }
+        guard case .answer(.entriesAt(_, let version)) = outcome, case .query(.entriesSince(_, let floor)) = operation else {
+            return false
+        }
+        return version < floor
+    }
+}
+
+extension Outcome {
+    /// As the answer to a question that says what its client has seen.
+    var ofUnknownVersion: Outcome {
+        if case .answer(.entries(let entries)) = self { .answer(.entriesAt(entries, SeenVersions.unknown)) } else { self }
+    }
+}

@@ -1,0 +1,96 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+
+/// The requests of this node's clients that have no answer, under numbers that ascend.
+///
+/// Nearly all are answered as they were sent: of a plain one no more is kept than where it is to be found, in what was sent or in
+/// the log. It becomes a `RequestInFlight` when something has to be decided about it.
+struct RequestsInFlight {
+    private enum Item {
+        /// With others, to another node; where it stands among them.
+        case sent(SentRequests, place: Int, token: UInt64)
+        case entered(EnteredRequest)
+        case opened(RequestInFlight)
+
+        func isDue(by time: Instant) -> Bool {
+            switch self {
+            case .sent(let sent, _, _): sent.deadline <= time
+            case .entered(let request): request.deadline <= time
+            case .opened: true
+            }
+        }
+    }
+
+    private let me: NodeID
+    private var items = RequestWindow<Item>()
+
+    init(of me: NodeID) { self.me = me }
+
+    /// The number of the next.
+    var next: UInt64 { items.next }
+    var count: Int { items.count }
+
+    mutating func append(_ request: RequestInFlight) { items.append(.opened(request)) }
+    mutating func append(_ place: Int, in sent: SentRequests, token: UInt64) {
+        items.append(.sent(sent, place: place, token: token))
+    }
+    mutating func append(_ request: EnteredRequest) { items.append(.entered(request)) }
+
+    /// See `RequestWindow`.
+    mutating func reserve() { items.reserve() }
+    mutating func setAside(_ number: UInt64) { items.setAside(number) }
+    mutating func fill(_ number: UInt64, with request: RequestInFlight) { items.fill(number, with: .opened(request)) }
+
+    subscript(number: UInt64) -> RequestInFlight? {
+        mutating get {
+            guard let item = items[number] else { return nil }
+            if case .opened(let request) = item { return request }
+            guard let request = opened(item) else { return nil }
+            items[number] = .opened(request)
+            return request
+        }
+    }
+
+    /// - Returns: whom to answer, and the request if something had to be decided about it; nil: it has been answered.
+    mutating func remove(_ number: UInt64) -> (token: UInt64, request: RequestInFlight?)? {
+        switch items.remove(number) {
+        case .sent(_, _, let token): (token, nil)
+        case .entered(let request): (request.token, nil)
+        case .opened(let request): (request.token, request)
+        case nil: nil
+        }
+    }
+
+    /// The numbers of those that match, ascending.
+    /// - Parameter time: those whose deadline is later are left out, unless something has been decided about them.
+    mutating func numbers(dueBy time: Instant? = nil, where matches: (RequestInFlight) -> Bool) -> [UInt64] {
+        let numbers = items.numbers { item in time.map { item.isDue(by: $0) } ?? true }
+        return numbers.filter { self[$0].map(matches) ?? false }
+    }
+
+    /// The numbers of those that wait to be sent, ascending.
+    func waiting() -> [UInt64] {
+        items.numbers { if case .opened(let request) = $0 { request.target == nil } else { false } }
+    }
+
+    /// Which node carries it out, and until when that is waited for; nil: it has been answered, or waits to be sent.
+    func whereabouts(_ number: UInt64) -> (node: NodeID, deadline: Instant)? {
+        switch items[number] {
+        case .sent(let sent, _, _): (sent.node, sent.deadline)
+        case .entered(let request): (me, request.deadline)
+        case .opened(let request): request.target.map { ($0, request.deadline) }
+        case nil: nil
+        }
+    }
+
+    func contains(_ number: UInt64) -> Bool { items[number] != nil }
+
+    private func opened(_ item: Item) -> RequestInFlight? {
+        switch item {
+        case .sent(let sent, let place, let token): RequestInFlight(token: token, sent, at: place)
+        case .entered(let request): RequestInFlight(request, at: me)
+        case .opened(let request): request
+        }
+    }
+}

@@ -1,0 +1,89 @@
+import TorcBase
+import TorcMembership
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// What happens where a node has no room for more data.
+///
+/// Invariants: a primary enters no client's write that a member in reach has told it that it has no room for; what deletes it
+/// enters. A node without room begins no copy, and no slot takes it in. So what clients fill ends where a node still has what it
+/// needs to go on, and no node is lost to the ring by it.
+package final class Capacity: ReplicationPart {
+    private var shortages = Shortages()
+
+    /// This node has run out of something, or has room again.
+    package func onShortage(_ shortage: Shortage?) {
+        let known = shortages[me.node]
+        guard known != shortage else { return }
+        note(shortage, of: me.node)
+        for node in replicator.connectedPeers { tellOfShortage(to: node) }
+        if let shortage {
+            if known == nil { notice(.warning("takes no more data: \(words(shortage, of: me.node))")) }
+        } else {
+            notice(.info("has room for more data again"))
+        }
+        guard shortage != .endOfDisk else { return }
+        replicator.agenda.review(shortages.takePutOff())
+    }
+
+    private func tellOfShortage(to node: NodeID) {
+        if replicator.features(node).contains(.shortages) { send(.shortage(shortages[me.node]), to: node) }
+    }
+
+    func note(_ shortage: Shortage?, of node: NodeID) {
+        shortages[node] = shortage
+        replicator.takesAtOnce = replicator.failure == nil && shortages.areNone
+    }
+
+    func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
+        for member in replica.configuration?.members ?? [] {
+            // A node may have come with another disk than the one that the slot has data on.
+            if let shortage = shortages[member.node], matches(shortage), isReachable(member) { return (member.node, shortage) }
+        }
+        return nil
+    }
+
+    func words(_ shortage: Shortage, of node: NodeID) -> String { "\(node) has \(words(shortage))" }
+
+    private func words(_ shortage: Shortage) -> String {
+        switch shortage {
+        case .disk, .endOfDisk: "no room for more data on its disk: free space there, or delete keys"
+        case .memory: "no room for more data in its memory: give it more by -memory, or delete keys"
+        }
+    }
+
+    /// For STATUS, where this node has no room.
+    package var shortageWarnings: [String] { shortages[me.node].map { [words($0)] } ?? [] }
+
+    /// Those in reach, as far as this node has heard.
+    package var nodesWithoutRoom: some Collection<NodeID> { shortages.nodes }
+
+    // MARK: Copies
+
+    /// Whether this node may get itself a slot's table, or go on with that. A member had it: what it lacks is little, and others
+    /// count on it.
+    func hasRoomForTable(of replica: Replica) -> Bool {
+        guard !shortages.areNone, let shortage = shortages[me.node] else { return true }
+        return shortage != .endOfDisk && replica.isMember(me) && replica.holding != .nothing
+    }
+
+    /// The copy waits for room.
+    func putOff(_ replica: Replica) {
+        shortages.putOff(replica.slot)
+        if replica.pull != nil { copier.endPull(of: replica) }
+    }
+
+    /// Whether `member` may be taken in by slots.
+    func hasRoom(_ member: Member) -> Bool { shortages.areNone || shortages[member.node] == nil }
+
+    func isPutOff(_ slot: Slot) -> Bool { shortages.isPutOff(slot) }
+
+    func onSessionOpened(with node: NodeID) { if shortages[me.node] != nil { tellOfShortage(to: node) } }
+
+    /// Names a reachable member whose shortage `forbids` a write; nil if there is none.
+    package func refusal(in replica: Replica, where forbids: (Shortage) -> Bool) -> String? {
+        guard !shortages.areNone, !has(.fillShortMembers) else { return nil }
+        return firstShortage(in: replica, where: forbids).map { words($1, of: $0) }
+    }
+}

@@ -1,0 +1,96 @@
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// Sync by comparison: a node that has any data of a slot, however old, fetches only what differs.
+///
+/// It walks its table in key order and sends the digest of each chunk. If the source's differs, it sends the names of the entries,
+/// and the source answers with the entries to add and those to remove. A range without local entries is copied plainly. The log
+/// that is written meanwhile follows in both cases.
+///
+/// Invariants:
+/// - up to the cursor (`Pull.Phase.copying`), the table plus the log beyond `start` equals the source's table, and the tally
+///   covers those entries;
+/// - the copy is whole only when its digest is what the source kept at the same position (`isProven`).
+///
+/// A comparison that is cut short, by a restart or by the loss of its source, leaves a table that is nearer to the
+/// source's. The next one begins anew, and finds equal what has come already: that is how it resumes.
+extension Copier {
+    /// Asks for what follows `after`.
+    func fetchPiece(of replica: Replica, after: [UInt8]?, from source: Member) {
+        guard capacity.hasRoomForTable(of: replica) else { return capacity.putOff(replica) }
+        if after == nil { replica.pull?.isEmptyAhead = false }
+        if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
+        // For the pieces after this one.
+        if let after { _ = store.prepareChunk(of: replica.slot, after: after) }
+        guard let (entries, range) = replicator.ownPiece(of: replica, KeyRange(after: after, through: nil)) else { return }
+        let tally = entries.reduce(into: Tally(of: replica.slot)) { $0.add($1.entry, key: $1.key) }
+        // The stream may still write to a held table.
+        replica.pull?.isEmptyAhead = entries.isEmpty && !replica.isHeld
+        replica.pull?.compared = replica.isHeld ? nil : (range, tally)
+        fetch(entries.isEmpty ? .copy(after: after) : .compare(range, digest: tally.digest), of: replica, from: source)
+    }
+
+    /// The source's digest of the chunk differs.
+    func fetchDifference(of replica: Replica, through: [UInt8]?, _ pull: Pull) {
+        guard case .copying(let after, _) = pull.phase,
+            let (entries, _) = replicator.ownPiece(of: replica, KeyRange(after: after, through: through))
+        else { return }
+        let range = KeyRange(after: after, through: through)
+        let names = entries.map { EntryHash.name(of: $0.entry, key: $0.key) }
+        replica.pull?.namedAt = replica.log.commit
+        fetch(.difference(range, names: names), of: replica, from: pull.source)
+    }
+
+    /// Makes the table equal to the source's, from `after` to the end of `piece`.
+    func apply(_ piece: Difference, after: [UInt8]?, to replica: Replica, _ pull: Pull) {
+        if piece.entries.isEmpty, piece.lacking?.isEmpty == true, let compared = pull.compared,
+            compared.covered == KeyRange(after: after, through: piece.through)
+        {
+            replica.tally = replica.tally + compared.tally
+            sync.counters.entriesKept += compared.tally.keys
+            return
+        }
+        let sent = Set(piece.entries.map(\.key))
+        let lacking = piece.lacking.map(Set.init)
+        var replaced: [[UInt8]: Entry] = [:]
+        var place: UInt32 = 0
+        replicator.walk(replica, after: after, through: piece.through) { item in
+            let goes = lacking?.contains(place) ?? true
+            place += 1
+            if sent.contains(item.key) {
+                replaced[item.key] = item.entry
+            } else if goes, !keepsDefectively(isListed: lacking != nil) {
+                replicator.change(item.key, from: item.entry, to: nil, in: replica)
+            } else {
+                replica.tally.add(item.entry, key: item.key)
+                sync.counters.entriesKept += 1
+            }
+        }
+        for item in piece.entries {
+            replicator.change(item.key, from: replaced[item.key], to: item.entry, in: replica)
+            replica.tally.add(item.entry, key: item.key)
+            sync.counters.bytesTaken += UInt64(item.key.count + item.entry.value.count)
+        }
+        sync.counters.entriesTaken += UInt64(piece.entries.count)
+    }
+
+    /// A copy must add up to what its source has counted, write by write, at the same position. An entry that has
+    /// rotted at the source does not spread so.
+    func isProven(_ replica: Replica, commit: Version, digest: UInt64?, _ pull: Pull) -> Bool {
+        guard case .replaying = pull.phase, let digest, replica.log.commit == commit else { return true }
+        sync.counters.copiesTaken += 1
+        guard replica.tally.digest != digest else { return true }
+        // Either side may be wrong, so the source recounts and this copy is compared again.
+        send(.doubt(replica.slot), to: pull.source.node)
+        notice(
+            .contradiction(
+                "slot \(replica.slot): the copy from \(pull.source) has digest \(replica.tally.digest) at \(commit), "
+                    + "it should be \(digest); it is compared once more"))
+        return false
+    }
+
+    private func keepsDefectively(isListed: Bool) -> Bool {
+        has(.keepWhatThePrimaryLacks) || isListed && has(.compareWithoutDeletions)
+    }
+}

@@ -1,0 +1,149 @@
+import TorcBase
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// Applies the pieces of a table, and the log that is written between them.
+extension Copier {
+    /// A piece of a plain copy: all entries that the source has behind the cursor, up to `through`.
+    func take(
+        _ run: EntryRun, through: [UInt8]?, applied: Version, tail: CopyTail?, into replica: Replica, _ pull: Pull
+    ) {
+        guard pull.isEmptyAhead else {
+            let all = Difference(entries: run.entries, lacking: nil, through: through, applied: applied, tail: tail)
+            return take(all, into: replica, pull)
+        }
+        guard let cursor = cursor(of: replica, at: applied, pull) else { return }
+        fill(replica, with: run)
+        advance(replica, from: cursor, through: through, applied: applied, tail: tail, pull)
+    }
+
+    func take(_ piece: Difference, into replica: Replica, _ pull: Pull) {
+        // The answer refers to entries by their index, and the stream may have changed a held table since they were named.
+        if replica.isHeld, let namedAt = pull.namedAt, namedAt != replica.log.commit, !has(.applyStaleDifferences) {
+            return failPull(of: replica)
+        }
+        guard let cursor = cursor(of: replica, at: piece.applied, pull) else { return }
+        apply(piece, after: cursor.after, to: replica, pull)
+        advance(replica, from: cursor, through: piece.through, applied: piece.applied, tail: piece.tail, pull)
+    }
+
+    private typealias Cursor = (after: [UInt8]?, start: Version)
+
+    /// How far the copy has come, and from which commit position of the source on it will need the log.
+    /// The first piece begins it.
+    /// - Parameter applied: the source's commit position when it made the piece.
+    private func cursor(of replica: Replica, at applied: Version, _ pull: Pull) -> Cursor? {
+        guard case .copying(let after, let started) = pull.phase else { return nil }
+        guard applied.epoch <= replica.epoch, applied >= started ?? applied else {
+            failPull(of: replica)
+            return nil
+        }
+        if started == nil { beginCopy(of: replica, at: applied) }
+        return (after, started ?? applied)
+    }
+
+    private func advance(
+        _ replica: Replica, from cursor: Cursor, through: [UInt8]?, applied: Version, tail: CopyTail?, _ pull: Pull
+    ) {
+        replicator.markProgress(of: replica)
+        if let tail {
+            takeRequests(tail, into: replica)
+            replica.pull?.phase = .replaying(start: cursor.start)
+            // The table is copied. What the source wrote meanwhile follows as log.
+            fetch(.log(heldEpoch: replica.epoch, position: cursor.start), of: replica, from: pull.source)
+        } else if let through {
+            replica.pull?.phase = .copying(after: through, start: cursor.start)
+            if applied.rawValue - cursor.start.rawValue > unfollowedWritesMax, !replica.isHeld {
+                fetch(.log(heldEpoch: replica.epoch, position: cursor.start), of: replica, from: pull.source)
+            } else {
+                fetchPiece(of: replica, after: through, from: pull.source)
+            }
+        } else {
+            failPull(of: replica)
+        }
+    }
+
+    /// About one piece. Fewer writes are not worth a fetch of their own.
+    private var unfollowedWritesMax: Int { settings.chunkBytesMax / 1_024 }
+
+    /// Applies committed log entries to the keys that have been copied so far. Later pieces include these writes for the other keys,
+    /// and the last piece has the request ids, so neither side needs to keep the entries.
+    func follow(_ entries: [LogEntry], after previous: Version, commit: Version, whileCopying replica: Replica, _ pull: Pull) {
+        guard case .copying(let after?, let start?) = pull.phase, previous == start, !replica.isHeld else {
+            return failPull(of: replica)
+        }
+        var reached = start
+        for entry in entries where entry.version <= commit {
+            entry.forEachChange { key, new in
+                guard !after.lexicographicallyPrecedes(key), !has(.copyPastTheLog) else { return }
+                if let new { replicator.put(new, key: key, in: replica) } else { replicator.remove(key: key, in: replica) }
+            }
+            reached = entry.version
+        }
+        replica.log = SlotLog(at: reached)
+        replica.generation &+= 1
+        replica.pull?.phase = .copying(after: after, start: reached)
+        replicator.markProgress(of: replica)
+        guard reached > start, reached < commit else { return fetchPiece(of: replica, after: after, from: pull.source) }
+        fetch(.log(heldEpoch: replica.epoch, position: reached), of: replica, from: pull.source)
+    }
+
+    /// Appends entries whose keys come after all keys of the table.
+    private func fill(_ replica: Replica, with run: EntryRun) {
+        var tally = replica.tally
+        var rotten: [KeyedEntry] = []
+        run.forEach { view in
+            if let digest = view.digest {
+                // An entry that has rotted at the source must not pass for a good one: its digest is taken anew.
+                let item = KeyedEntry(key: Array(view.key), entry: view.entry.recounted)
+                tally.add(item.entry, key: item.key)
+                if item.entry.digest != digest { rotten.append(item) }
+            } else {
+                tally.add(view)
+            }
+            if let expiry = view.expiry { replicator.noteExpiry(from: nil, to: expiry, in: replica) }
+        }
+        replica.tally = tally
+        store.putAll(run, in: replica.slot)
+        for item in rotten { store.put(item.entry, key: item.key, in: replica.slot) }
+        replicator.noteChange()
+        sync.counters.entriesTaken += UInt64(run.count)
+        sync.counters.bytesTaken += UInt64(run.payloadBytes)
+    }
+
+    /// From here on the table mixes old and new data, and is unusable until the copy is whole.
+    private func beginCopy(of replica: Replica, at start: Version) {
+        for entry in replica.log.entries(after: replica.log.start) {
+            store.removeLogEntry(entry.version, of: replica.slot)
+        }
+        if replica.isHeld { replica.floor = max(replica.floor, replica.log.position) }
+        replica.log = SlotLog(at: start)
+        replica.tally = Tally(of: replica.slot)
+        integrity.forgetScrub(of: replica)
+        replica.generation &+= 1
+        replica.holding = .partial
+        replica.heldEpoch = 0
+        replica.isHeldDurably = false
+        if has(.completeBeforeCopied) {
+            replica.holding = .whole
+            replica.heldEpoch = replica.epoch
+            replicator.deferHeld(replica)
+        }
+        replicator.saveRecord(of: replica)
+    }
+
+    private func takeRequests(_ tail: CopyTail, into replica: Replica) {
+        for old in replica.requests?.kept ?? [] {
+            store.setMeta(.request(replica.slot, old.version), to: nil)
+        }
+        replica.forgetRequests(through: tail.forgotten, unmarked: tail.unmarked)
+        if has(.copyWithoutRequestIDs) { return }
+        for request in tail.requests {
+            replica.remember(request, now: now) { _ in }
+            var writer = ByteWriter()
+            writer.write(request)
+            store.setMeta(.request(replica.slot, request.version), to: writer.bytes)
+        }
+    }
+}

@@ -1,0 +1,248 @@
+import TorcBase
+import TorcMembership
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// Has the successor of a slot's configuration decided by its members, in single-decree Paxos.
+///
+/// What may be promised, accepted and proposed is for `Acceptor` and `Proposer` to say. Here stands what that has to do with the
+/// slot's log, with the disk and with other nodes.
+///
+/// Source: Lamport, Paxos Made Simple, 2001; the value carries a base as in Vertical Paxos (Lamport, Malkhi, Zhou, 2009).
+package final class Paxos: ReplicationPart {
+    private(set) var proposals: ProposalPlaces
+
+    init(_ settings: ReplicatorSettings) {
+        proposals = ProposalPlaces(countMax: settings.proposalsMax, startsPerTurnMax: settings.startsPerTurnMax)
+    }
+
+    func beginTurn() { proposals.beginTurn() }
+
+    /// The shards whose proposals may start now.
+    func takeWaiting() -> [Slot] { proposals.takeWaiting(preferring: failover.awaited.slots) }
+
+    // MARK: Proposing
+
+    /// Begins a proposal that `members`, the primary first, follow the present configuration.
+    /// - Parameter lost: members that an operator has given up, a majority.
+    func propose(_ members: [Member], for replica: Replica, lost: [Member] = []) {
+        guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
+        guard proposals.mayStart else { return proposals.wait(replica.slot) }
+        proposals.begin()
+        let ballot = replica.proposer.begin(
+            members, after: configuration, lost: lost, quorum: quorum(of: configuration, lost: lost), by: me,
+            above: replica.acceptor.promised, now: now)
+        watch(replica)
+        let prepare = Prepare(slot: replica.slot, epoch: replica.epoch, ballot: ballot)
+        onPrepare(prepare, from: me.node)
+        // While the own promise is being synced. A crash may forget this ballot and use it again: the answers
+        // to it do not outlive the connections, and nothing was proposed under it (`Proposer`).
+        sendToOthers(.prepare(prepare), of: replica)
+    }
+
+    private func mayPropose(_ members: [Member], for replica: Replica) -> Bool {
+        replica.isComplete && replica.isMember(me) && replica.proposer.proposal == nil && replica.epoch < EpochBudget.lastEpoch
+            && members.count <= Configuration.membersMax && areDistinct(members)
+    }
+
+    private func areDistinct(_ members: [Member]) -> Bool {
+        members.indices.allSatisfy { index in !members[..<index].contains { $0.node == members[index].node } }
+    }
+
+    /// Begins a proposal of the epoch's primary, which needs no promises: none is committed beyond its own position.
+    ///
+    /// It uses its ballot once: only while it leads, which it does not again in this epoch once it has ended, and
+    /// after that only with the value that it proposed.
+    func proposeAsPrimary(_ members: [Member], for replica: Replica, _ leadership: Leadership) {
+        guard !leadership.hasProposed else { return propose(members, for: replica) }
+        guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
+        guard proposals.hasPlace else { return proposals.wait(replica.slot) }
+        leadership.hasProposed = true
+        proposals.begin(asPrimary: true)
+        watch(replica)
+        let value = Configuration(epoch: replica.epoch + 1, members: members, base: replica.log.position)
+        let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byPrimary: me, now: now)
+        let accept = Accept(slot: replica.slot, epoch: replica.epoch, ballot: ballot, value: value, holder: me)
+        onAccept(accept, from: me.node)
+        sendToOthers(.accept(accept), of: replica)
+    }
+
+    private func quorum(of configuration: Configuration, lost: [Member]) -> Quorum {
+        if has(.decideByMinority), lost.isEmpty { return Quorum(count: max(1, configuration.majority - 1)) }
+        if has(.repairWithoutAll), !lost.isEmpty { return Quorum(count: 0) }
+        return Quorum(of: configuration, lost: lost)
+    }
+
+    private func sendToOthers(_ message: PeerMessage, of replica: Replica) {
+        for member in replica.configuration?.members ?? [] where member != me && isReachable(member) {
+            send(message, to: member.node)
+        }
+    }
+
+    func onPromise(_ promise: Promise, from member: Member) {
+        let replica = replica(promise.slot)
+        guard promise.epoch == replica.epoch, replica.isMember(member), promise.position.epoch <= replica.epoch,
+            let promises = replica.proposer.take(promise, of: member), let furthest = furthest(promises)
+        else { return }
+        guard let value = value(following: replica, promises, base: furthest.position) else { return giveUpProposal(of: replica) }
+        replica.proposer.propose(value)
+        let accept = Accept(
+            slot: replica.slot, epoch: replica.epoch, ballot: promise.ballot, value: value, holder: furthest.holder)
+        for member in replica.configuration?.members ?? [] where isReachable(member) { send(.accept(accept), to: member.node) }
+    }
+
+    private func furthest(_ promises: Promises) -> (holder: Member, position: Version)? {
+        has(.lowestPositionAsBase) ? promises.furthest(by: <) : promises.furthest()
+    }
+
+    /// What a quorum's promises leave to propose: what was accepted binds; nil: nothing may be.
+    private func value(following replica: Replica, _ promises: Promises, base: Version) -> Configuration? {
+        guard let configuration = replica.configuration, let proposal = replica.proposer.proposal else { return nil }
+        let bound = has(.ignoreAcceptedValues) ? nil : promises.bound
+        guard proposal.lost.isEmpty else {
+            let repaired = forced.repairs.successor(
+                of: configuration, by: proposal, bound: bound, furthest: base, source: replica.repairSource)
+            if repaired == nil { notice(.error("epoch \(configuration.epoch) is too high for another repair")) }
+            return repaired
+        }
+        return bound ?? Configuration(epoch: configuration.epoch + 1, members: proposal.members, base: base)
+    }
+
+    func onAccepted(_ accepted: Accepted, from member: Member) {
+        let replica = replica(accepted.slot)
+        guard accepted.epoch == replica.epoch, replica.isMember(member),
+            let proposal = replica.proposer.take(accepted, of: member)
+        else { return }
+        replica.leadership?.flow(to: member)?.accepted = proposal.ballot
+        guard let value = proposal.decided else { return }
+        let former = replica.leadership?.flows.filter { $0.accepted == proposal.ballot && !$0.isAhead }.map(\.member) ?? []
+        epochs.adopt(value, of: replica)
+        spreader.spread(value, of: replica.slot)
+        spreader.forgetIntroduction(replica.slot)
+        epochs.countAcceptors(former, of: replica)
+    }
+
+    func onRejection(_ rejection: Rejection) {
+        let replica = replica(rejection.slot)
+        if rejection.epoch == replica.epoch, replica.proposer.take(rejection) { giveUpProposal(of: replica) }
+    }
+
+    private func giveUpProposal(of replica: Replica) {
+        endProposal(of: replica)
+        replica.proposer.fail(now: now, settings, using: &replicator.random)
+        watch(replica)
+    }
+
+    func endProposal(of replica: Replica) {
+        guard replica.proposer.proposal != nil else { return }
+        replica.proposer.end()
+        proposals.end()
+    }
+
+    // MARK: Promising and accepting
+
+    func onPrepare(_ prepare: Prepare, from node: NodeID) {
+        let replica = replica(prepare.slot)
+        guard prepare.epoch == replica.epoch else {
+            return spreader.reconcile(replica, epoch: prepare.epoch, with: node)
+        }
+        guard replica.isComplete, replica.isMember(me), prepare.ballot.round < Ballot.roundMax else { return }
+        if let primary = replica.configuration?.primary { failover.noteProgress(from: primary) }
+        guard !hasRejected(prepare.ballot, of: replica, from: node) else { return }
+        seal(replica, for: prepare.ballot)
+        let promise = Promise(
+            slot: replica.slot, epoch: replica.epoch, ballot: prepare.ballot,
+            position: replica.log.position, accepted: replica.acceptor.accepted)
+        replicator.sendDurably(.promise(promise), to: node)
+    }
+
+    /// Says no to `node` where this member has promised a higher ballot.
+    private func hasRejected(_ ballot: Ballot, of replica: Replica, from node: NodeID) -> Bool {
+        guard let promised = replica.acceptor.objection(to: ballot), !has(.promiseLowerBallots) else { return false }
+        let rejection = Rejection(slot: replica.slot, epoch: replica.epoch, ballot: ballot, promised: promised)
+        send(.rejected(rejection), to: node)
+        return true
+    }
+
+    /// From here on this member takes part in nothing of its epoch. The primary hears of that before
+    /// anyone hears of the promise, unless it has proposed this itself, and so was sealed before.
+    private func seal(_ replica: Replica, for ballot: Ballot) {
+        let wasSealed = replica.isSealed
+        replicator.check(replica.isComplete && replica.isMember(me), "only a complete member votes")
+        replicator.check(replica.acceptor.objection(to: ballot) == nil, "promises never go down")
+        replica.acceptor.promise(ballot)
+        replicator.saveRecord(of: replica)
+        replica.proposer.giveWay(to: ballot, now: now, settings, using: &replicator.random)
+        guard !wasSealed else { return }
+        replica.acceptor.leasedUntil = confirmations.endOfLeases(on: replica)
+        watch(replica)
+        if !has(.sealSilently), !has(.followWhileSealed), ballot.proposer != replica.primary { replicator.declare(replica) }
+    }
+
+    func onAccept(_ accept: Accept, from node: NodeID) {
+        let replica = replica(accept.slot)
+        guard accept.epoch == replica.epoch else {
+            return spreader.reconcile(replica, epoch: accept.epoch, with: node)
+        }
+        guard let configuration = replica.configuration, replica.isMember(me),
+            forced.repairs.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
+            !hasRejected(accept.ballot, of: replica, from: node)
+        else { return }
+        // Only who durably holds the slot up to the base vouches for it.
+        guard replica.isComplete, replica.log.position >= accept.value.base || has(.acceptWithoutTheBase) else {
+            replica.acceptor.park(accept)
+            return attend(replica)
+        }
+        if accept.ballot != replica.acceptor.promised { seal(replica, for: accept.ballot) }
+        guard !confirmations.holdForLease(accept, of: replica) else { return }
+        let acceptance = Acceptance(ballot: accept.ballot, value: accept.value)
+        replica.acceptor.accept(acceptance)
+        replicator.saveRecord(of: replica)
+        replicator.batch.wait(.accepted(replica.slot, generation: replica.generation, acceptance))
+        let accepted = Accepted(slot: replica.slot, epoch: replica.epoch, ballot: accept.ballot)
+        replicator.sendDurably(.accepted(accepted), to: accept.ballot.proposer.node)
+    }
+
+    /// What is accepted durably is not forgotten: if it has been decided meanwhile, that is as good as to have recorded
+    /// the decision.
+    func onAcceptedDurably(_ replica: Replica, generation: UInt32, _ acceptance: Acceptance) {
+        if !replica.acceptor.noteDurable(acceptance), replica.configuration == acceptance.value {
+            replicator.onHeldDurably(replica, generation: generation, epoch: replica.epoch)
+        }
+    }
+
+    func retryParkedAccept(of replica: Replica) {
+        guard let parked = replica.acceptor.parked, replica.isComplete else { return }
+        guard replica.log.position >= parked.value.base else {
+            watch(replica)
+            return
+        }
+        if let accept = replica.acceptor.takeParked() { onAccept(accept, from: accept.ballot.proposer.node) }
+    }
+
+    func step(_ replica: Replica) {
+        guard replica.isMember(me), let configuration = replica.configuration else { return }
+        if replica.proposer.proposal != nil {
+            watch(replica)
+            if replica.proposer.isOverdue(now: now, settings) { giveUpProposal(of: replica) }
+            return
+        }
+        let heardSealed = replica.leadership?.heardSealed.map { now.since($0) > settings.sealedPatience }
+        if !replica.isSealed, configuration.primary != me, failover.suspects(configuration.primary) {
+            failover.takeOverIfAgreed(replica, from: configuration.primary)
+        }
+        guard replica.mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
+        // After a start 16,384 slots wait for their turn: each is looked at when it comes (`Replicator.stepShards`), not in every tick.
+        if !proposals.mayStart, proposals.waiting.contains(replica.slot) { return }
+        watch(replica)
+        guard now >= replica.proposer.nextAt, replica.isComplete, !replicator.isOnTrial,
+            replicator.reachesMajority(of: configuration)
+        else {
+            return
+        }
+        if replica.isSealed || replica.mustReopen || heardSealed == true {
+            propose(failover.successors(of: configuration), for: replica)
+        }
+    }
+}

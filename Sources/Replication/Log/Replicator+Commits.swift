@@ -1,0 +1,136 @@
+import TorcModel
+import TorcWire
+
+/// What members have durably, and what that commits; with it writes are answered.
+extension Replicator {
+    func onDurablePosition(_ replica: Replica, generation: UInt32, version: Version) {
+        guard replica.generation == generation else { return }
+        // Where the others were faster all may have now what is committed.
+        let wasBehind = replica.log.durable < replica.log.commit
+        replica.log.markDurable(through: version)
+        if let leadership = replica.leadership {
+            // Mostly the others have not even been sent it.
+            guard wasBehind || leadership.mayCommit(beyond: replica.log.commit) else { return }
+            updateCommit(of: replica)
+        } else if replica.isComplete, !isReader, !replica.isSealed || has(.followWhileSealed),
+            let primary = replica.configuration?.primary, primary != me
+        {
+            acknowledge(replica, to: primary.node)
+            if isBeyondMemory { applyDeferredCommit(of: replica) }
+        }
+    }
+
+    /// What each of them makes of its slot is seen when the turn ends: by then other members may have said the same.
+    func onAcknowledgements(_ list: [SlotPosition], from member: Member) {
+        forEachAhead(list, isBrief: true) { onAcknowledgement($0, from: member) }
+    }
+
+    private func onAcknowledgement(_ acknowledgement: SlotPosition, from member: Member) {
+        let replica = replica(acknowledgement.slot)
+        guard replica.epoch == acknowledgement.epoch, let leadership = replica.leadership,
+            let flow = leadership.flow(to: member), flow.isDeclared
+        else { return }
+        flow.acknowledged = max(flow.acknowledged, min(acknowledgement.position, replica.log.position))
+        if case .closing = leadership.phase { attend(replica) }
+        acknowledged.insert(replica.slot)
+    }
+
+    /// Looks at the slots of which members have acknowledged something.
+    package func commitAcknowledged() {
+        guard !acknowledged.isEmpty else { return }
+        forEachAhead(acknowledged.take()) { updateCommit(of: replica($0.slot)) }
+    }
+
+    /// Commits what a majority of the complete members has, and answers who waited for it.
+    package func updateCommit(of replica: Replica) {
+        guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, replica.isComplete
+        else { return }
+        if isAlone(replica) { return commitAlone(replica, leadership) }
+        let reached = reached(replica, leadership)
+        if let committed = reached.majority, committed > replica.log.commit {
+            advanceCommit(of: replica, to: applicable(of: replica, committed: committed))
+            untold.insertCommit(of: replica.slot)
+        }
+        if reached.least >= replica.log.commit, untold.hasCommit(of: replica.slot) || leadership.isAnyLeftUnsettled {
+            tellWhatIsSettled(of: replica, leadership)
+        }
+        delegate?.onCommit(in: replica, leadership, everywhere: reached.all ?? .zero)
+        if case .closing = leadership.phase { attend(replica) }
+    }
+
+    /// As `updateCommit`, where this node has nobody to wait for, and nobody to tell.
+    private func commitAlone(_ replica: Replica, _ leadership: Leadership) {
+        let durable = replica.log.durable
+        advanceCommit(of: replica, to: durable)
+        delegate?.onCommit(in: replica, leadership, everywhere: durable)
+        leadership.stable = max(leadership.stable, min(replica.log.commit, durable))
+        trim(replica, through: leadership.stable)
+        if case .closing = leadership.phase { attend(replica) }
+    }
+
+    /// How far a majority of the members has the log durably, how far all of them, and how far those that are complete;
+    /// only these count.
+    private func reached(
+        _ replica: Replica, _ leadership: Leadership
+    ) -> (majority: Version?, all: Version?, least: Version) {
+        withUnsafeTemporaryAllocation(of: Version.self, capacity: leadership.flows.count + 1) { positions in
+            // The furthest first.
+            positions.initializeElement(at: 0, to: replica.log.durable)
+            var count = 1
+            for flow in leadership.flows where flow.isDeclared && (flow.isMember || has(.countLearners)) {
+                var place = count
+                while place > 0, positions[place - 1] < flow.acknowledged {
+                    positions.initializeElement(at: place, to: positions[place - 1])
+                    place -= 1
+                }
+                positions.initializeElement(at: place, to: flow.acknowledged)
+                count += 1
+            }
+            let majority = replica.memberCount / 2 + 1
+            return (
+                count >= majority ? positions[has(.commitOnOne) ? 0 : majority - 1] : nil,
+                count == replica.memberCount ? positions[count - 1] : nil,
+                positions[count - 1]
+            )
+        }
+    }
+
+    func onMemberState(_ state: MemberState, from member: Member) {
+        let replica = replica(state.slot)
+        guard replica.epoch == state.epoch else {
+            if state.epoch > replica.epoch { replica.leadership?.flow(to: member)?.isAhead = true }
+            return spreader.reconcile(replica, epoch: state.epoch, with: member.node)
+        }
+        guard let leadership = replica.leadership, let flow = leadership.flow(to: member),
+            let base = replica.configuration?.base
+        else { return }
+        attend(replica)
+        flow.isDeclared = state.isComplete && !state.isSealed
+        replica.unsettle()
+        let wasAssumed = flow.isAssumed
+        flow.isAssumed = false
+        if state.isSealed {
+            leadership.heardSealed = leadership.heardSealed ?? now
+            return
+        }
+        guard state.isComplete else {
+            flow.sent = nil
+            return
+        }
+        flow.wasComplete = true
+        supplier.releasePin(of: replica, for: member.node, at: state.position)
+        // It is where it was taken to be, and gets all that was sent since.
+        if wasAssumed, state.position == flow.acknowledged { return }
+        // Up to the base both have the same, where this node has still to fetch it too: the member says it only once.
+        flow.acknowledged = min(state.position, max(replica.log.position, base))
+        // From where it stands, whatever was sent before: it skips what it has, and may have dropped what
+        // came while it was not complete. Where the log no longer reaches, the gap that it sees makes it
+        // fetch the rest.
+        flow.sent =
+            replica.log.reaches(state.position) ? state.position : replica.log.position
+        flow.knows(base: base, isAllForgotten: replica.log.isEmpty)
+        untold.insert(replica.slot)
+        epochs.openIfPossible(replica)
+        updateCommit(of: replica)
+    }
+}

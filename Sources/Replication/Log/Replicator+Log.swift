@@ -1,0 +1,303 @@
+import TorcBase
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// Changing a slot's log and table: the only places that do.
+extension Replicator {
+    /// Appends at the end of the log; durable, and thereby acknowledged, at the end of the turn. Where nothing outlives
+    /// the process it is at once what it can be.
+    func append(_ entries: some Collection<LogEntry>, to replica: Replica) {
+        guard !entries.isEmpty else { return }
+        replica.share()
+        for entry in entries { addToLog(entry, of: replica) }
+        awaitDurability(of: replica)
+    }
+
+    /// The store has it in its open batch. `awaitDurability` has to follow.
+    @inline(__always)
+    func addToLog(_ entry: LogEntry, of replica: Replica) {
+        replica.log.append(entry)
+        store.append(entry, to: replica.slot)
+        if entry.size >= SizeAllowance.bytesMin { onTransfer(of: entry.size) }
+        if replica.mustRemember(entry) { remember(entry.remembered, in: replica) }
+    }
+
+    /// Has the whole log made durable with the batch of this turn.
+    @inline(__always)
+    func awaitDurability(of replica: Replica) {
+        batch.noteChange()
+        if !isPersistent || has(.acknowledgeBeforeDurable) {
+            return onDurablePosition(replica, generation: replica.generation, version: replica.log.position)
+        }
+        batch.wait(position: replica.log.position, of: replica.slot, generation: replica.generation)
+    }
+
+    /// Enters it in the slot's table of requests, and has the store forget what that forgets.
+    func remember(_ request: RememberedRequest, in replica: Replica) {
+        let last = replica.requestsForgotten
+        var isAnyDropped = false
+        replica.remember(request, now: now) {
+            isAnyDropped = true
+            store.setMeta(.request(replica.slot, $0.version), to: nil)
+        }
+        if isAnyDropped || replica.requestsForgotten != last { markProgress(of: replica) }
+    }
+
+    /// The epoch ends: its primary may send again what it has not seen committed (`RequestID.isOfPrimary`). What this
+    /// node knows to be committed the primary had answered before it said so.
+    func rememberPending(of replica: Replica) {
+        // Else the copy begins anew, with what its source remembers.
+        guard replica.holding == .whole, !has(.forgetPendingRequests) else { return }
+        let pending = replica.log.entries(after: replica.log.commit)
+        guard pending.contains(where: { !replica.mustRemember($0) }) else { return }
+        // In the order of the log.
+        replica.requests?.undo(after: replica.log.commit)
+        for entry in pending { remember(entry.remembered, in: replica) }
+    }
+
+    /// Discards what lies beyond `version`: it never happened.
+    func truncate(_ replica: Replica, after version: Version) {
+        guard version < replica.log.position else { return }
+        check(replica.leadership?.isOpening != false || !replica.isHeld, "a serving leader never truncates its log")
+        for entry in replica.log.truncate(after: version) {
+            store.removeLogEntry(entry.version, of: replica.slot)
+        }
+        if !has(.keepRequestIDsOfUndoneWrites) { replica.requests?.undo(after: version) }
+        replica.generation &+= 1
+        batch.noteChange()
+    }
+
+    /// Takes everything up to `version` into the table.
+    /// - Parameter isSettled: all have it, and the log is about to be trimmed through `version`.
+    func advanceCommit(of replica: Replica, to version: Version, isSettled: Bool = false) {
+        var previous: Version = replica.log.commit
+        guard version > previous else { return }
+        let committed = replica.log.advanceCommit(to: version)
+        guard !committed.isEmpty else { return }
+        // Where nobody else has a part in the slot it is trimmed at once, too.
+        let isKept = !(isSettled || isAlone(replica)) || replica.keepsLog(at: now)
+        for index in committed {
+            if committed.count > 1, (index - committed.lowerBound).isMultiple(of: Self.aheadMax) {
+                prefetchFirstKeys(ofEntries: committed[index...].prefix(Self.aheadMax), in: replica)
+            }
+            let entry = replica.log[index]
+            if reportsEntries {
+                delegate?.willApply(entry, after: Swift.exchange(&previous, with: entry.version), in: replica)
+            }
+            apply(entry, to: replica)
+            if isKept { backlog.add(entry, of: replica.slot) }
+        }
+        markProgress(of: replica)
+        if isKept { boundBacklog() }
+    }
+
+    /// Whether this node leads the slot, and nobody else is or becomes a member.
+    func isAlone(_ replica: Replica) -> Bool {
+        replica.memberCount == 1 && replica.leadership?.flows.isEmpty == true
+    }
+
+    package func apply(_ entry: LogEntry, to replica: Replica) {
+        if !applyInPlace(entry, to: replica) { applyChanges(of: entry, to: replica) }
+        // In a long catch-up it may have been forgotten before it is applied.
+        guard isPersistent, replica.mustRemember(entry),
+            replica.requests?.keeps(entry.request.general, of: entry.version) == true
+        else { return }
+        setMeta(.request(replica.slot, entry.version)) { $0.write(entry.remembered) }
+    }
+
+    /// Encodes the value in a buffer that is used again and again.
+    @inline(__always)
+    func setMeta(_ key: MetaKey, _ encode: (inout ByteWriter) -> Void) {
+        metaBuffer.removeAll(keepingCapacity: true)
+        encode(&metaBuffer)
+        store.setMeta(key, to: metaBuffer.bytes)
+    }
+
+    /// As `applyChanges`, from where the changes lie.
+    /// - Returns: false if nothing was done.
+    private func applyInPlace(_ entry: LogEntry, to replica: Replica) -> Bool {
+        if entry.keyCount > 1 { prefetchKeys(of: entry, in: replica.slot) }
+        let (version, timestamp): (Version, Timestamp) = (entry.version, entry.timestamp)
+        return entry.forEachView { change in
+            if let value = change.value {
+                var plain: PlainEntry = PlainEntry(value: value, version: version, timestamp: timestamp)
+                (plain.expiry, plain.isCollection) = (change.expiry, change.isCollection)
+                if !putInPlace(plain, key: change.key, in: replica) {
+                    let content: Content = change.isCollection ? .collection(Array(value)) : .plain(Array(value))
+                    replace(
+                        Array(change.key), by: Entry(content, version: version, timestamp: timestamp, expiry: change.expiry),
+                        in: replica)
+                }
+            } else {
+                remove(key: Array(change.key), in: replica, by: version)
+            }
+            return !has(.applyHalfABatch)
+        }
+    }
+
+    private func applyChanges(of entry: LogEntry, to replica: Replica) {
+        var isFirst = true
+        entry.forEachChange { key, new in
+            defer { isFirst = false }
+            if !isFirst, has(.applyHalfABatch) { return }
+            if let new { put(new, key: key, in: replica) } else { remove(key: key, in: replica, by: entry.version) }
+        }
+    }
+
+    package func put(_ entry: Entry, key: [UInt8], in replica: Replica) {
+        if !putInPlace(entry, key: key, in: replica) { replace(key, by: entry, in: replica) }
+    }
+
+    /// Reads what is there first, from the disk if need be.
+    private func replace(_ key: [UInt8], by entry: Entry, in replica: Replica) {
+        let old = tableEntry(key, of: replica)
+        if let old { replica.tally.remove(old, key: key) }
+        replica.tally.add(entry, key: key)
+        replica.scrub?.replace(old, by: entry, key: key)
+        change(key, from: old, to: entry, in: replica)
+    }
+
+    /// As `put`, without a copy of what is there; nothing happens where the store needs one.
+    private func putInPlace(_ entry: Entry, key: [UInt8], in replica: Replica) -> Bool {
+        entry.withPlain {
+            var plain = $0
+            (plain.expiry, plain.isCollection) = (entry.expiry, entry.isCollection)
+            return key.withUnsafeBytes { putInPlace(plain, key: $0, in: replica) }
+        }
+    }
+
+    package func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
+        var expiry: Timestamp?
+        guard exchange(entry, key: key, in: replica, expiry: &expiry) else { return false }
+        noteExpiry(from: expiry, to: entry.expiry, in: replica)
+        batch.noteChange()
+        return true
+    }
+
+    /// Puts an entry and keeps the sums, where no disk has to be asked for what is there.
+    /// - Parameter expiry: of what was there.
+    /// - Returns: whether it was put.
+    package func exchange(
+        _ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica, expiry: inout Timestamp?
+    ) -> Bool {
+        guard replica.examination?.scrub?.followsWritesInPlace != false else { return false }
+        // A scrub takes minutes in a large slot: what it has counted already must follow the write.
+        var (tally, counted): (Tally, Tally?) = (replica.tally, replica.examination?.scrub?.tally(ifCounted: key))
+        let isPut: Bool = store.exchange(
+            entry, key: key, in: replica.slot,
+            before: { old in
+                tally.remove(old)
+                counted?.remove(old)
+                expiry = old.expiry
+            },
+            after: { new, hash in
+                tally.add(new, hash: hash)
+                counted?.add(new, hash: hash)
+            })
+        guard isPut else { return false }
+        replica.tally = tally
+        if let counted { replica.examination?.scrub?.tally = counted }
+        if reportsChanges { delegate?.onPut(key, by: entry.version, in: replica) }
+        return true
+    }
+
+    func remove(key: [UInt8], in replica: Replica) { remove(key: key, in: replica, by: .zero) }
+
+    /// - Parameter version: of the write that removes it.
+    package func remove(key: [UInt8], in replica: Replica, by version: Version) {
+        guard let old = tableEntry(key, of: replica) else { return }
+        if !has(.digestWithoutDeletions) { replica.tally.remove(old, key: key) }
+        replica.scrub?.replace(old, by: nil, key: key)
+        delegate?.willRemove(key, old, in: replica.slot)
+        change(key, from: old, to: nil, in: replica, by: version)
+    }
+
+    /// Changes the table, and nothing that is counted of it.
+    func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in replica: Replica) {
+        change(key, from: old, to: new, in: replica, by: .zero)
+    }
+
+    private func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in replica: Replica, by version: Version) {
+        noteExpiry(from: old?.expiry, to: new?.expiry, in: replica)
+        if let new {
+            store.put(new, key: key, in: replica.slot)
+        } else {
+            store.remove(key: key, in: replica.slot)
+        }
+        if reportsChanges { delegate?.onChange(of: key, from: old, to: new, by: version, in: replica) }
+        batch.noteChange()
+    }
+
+    func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry? { tableEntry(key, in: replica.slot) }
+
+    package func tableEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
+        do {
+            return try store.entry(in: slot, key: key)
+        } catch {
+            fail(error)
+            return nil
+        }
+    }
+
+    /// Forgets committed log entries up to `version`, unless a copy will need them.
+    /// - Parameter isFull: the backlog has no room for them: then only a copy within the ring counts.
+    func trim(_ replica: Replica, through version: Version, isFull: Bool = false) {
+        guard version > replica.log.start else { return }
+        let version = replica.keepsLog(at: now) ? supplier.unpinned(of: replica, through: version, isFull: isFull) : version
+        let slot = replica.slot
+        replica.log.trim(through: version) { old in
+            store.removeLogEntry(old, of: slot)
+            batch.noteChange()
+        }
+    }
+
+    /// With each commit: what is checked between two turns holds, too.
+    func boundBacklog() {
+        guard backlog.bytes > settings.backlogBytesMax else { return }
+        backlog.shrink(to: settings.backlogBytesMax, prefetch: prefetchLog) { trim(replica($0), through: $1, isFull: true) }
+    }
+
+    /// Takes every trace of the slot's data away; what was decided and promised stays.
+    func drop(_ replica: Replica) {
+        check(!replica.isMember(me), "a member never drops its copy")
+        replica.invitedEpoch = 0
+        copier.endPull(of: replica)
+        store.removeAll(in: replica.slot)
+        for request in replica.requests?.kept ?? [] {
+            store.setMeta(.request(replica.slot, request.version), to: nil)
+        }
+        store.setMeta(.progress(replica.slot), to: nil)
+        replica.holding = .nothing
+        replica.heldEpoch = 0
+        replica.log = SlotLog()
+        replica.requests = nil
+        replica.tally = Tally(of: replica.slot)
+        replica.soonestExpiry = Timestamp(milliseconds: 0)
+        census.expiries[replica.slot] = nil
+        delegate?.onDrop(of: replica)
+        integrity.forgetScrub(of: replica)
+        replica.generation &+= 1
+        saveRecord(of: replica)
+    }
+
+    /// The expiry of a record changes.
+    package func noteExpiry(from old: Timestamp?, to new: Timestamp?, in replica: Replica) {
+        guard old != new else { return }
+        census.expiries.change(replica.slot, by: (new == nil ? 0 : 1) - (old == nil ? 0 : 1))
+        guard let new, new < replica.soonestExpiry else { return }
+        replica.soonestExpiry = new
+        delegate?.onSoonerExpiry(in: replica)
+    }
+}
+
+extension Entry {
+    fileprivate func withPlain<R>(_ body: (PlainEntry) -> R) -> R {
+        switch content {
+        case .plain(let value), .collection(let value):
+            value.withUnsafeBytes { body(PlainEntry(value: $0, version: version, timestamp: timestamp)) }
+        case .digested(let large):
+            withExtendedLifetime(large) { body(PlainEntry(large: large, version: version, timestamp: timestamp)) }
+        }
+    }
+}

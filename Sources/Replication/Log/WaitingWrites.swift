@@ -1,0 +1,69 @@
+import TorcBase
+import TorcModel
+
+/// Writes of one slot that are in the log and wait to be answered.
+///
+/// Those at `quorum` are kept by version, so that what a commit answers is taken from the front, however many wait.
+package struct WaitingWrites: ~Copyable {
+    /// Ascending.
+    private var quorum = Deque<WaitingWrite>()
+    /// At `one` and `all`: each waits for something else.
+    private var others: [WaitingWrite] = []
+
+    /// Since when the first at `quorum` waits.
+    package var oldestSince: Instant? { quorum.isEmpty ? nil : quorum[0].since }
+    package var hasOthers: Bool { !others.isEmpty }
+
+    package var isEmpty: Bool { quorum.isEmpty && others.isEmpty }
+
+    /// Has the next one fetched from memory (`Replicator.forEachAhead`).
+    @inline(__always)
+    func prefetch() { quorum.prefetch(0) }
+
+    package mutating func insert(_ write: WaitingWrite) {
+        guard write.consistency == .quorum else { return others.append(write) }
+        // A write that came again waits beside its first coming.
+        var later: [WaitingWrite] = []
+        while !quorum.isEmpty, quorum[quorum.count - 1].version > write.version, let last = quorum.popLast() {
+            later.append(last)
+        }
+        quorum.append(write)
+        for write in later.reversed() { quorum.append(write) }
+    }
+
+    /// Takes those at `quorum` up to `version`.
+    package mutating func take(through version: Version, _ each: (WaitingWrite) -> Void) {
+        while !quorum.isEmpty, quorum[0].version <= version, let write = quorum.popFirst() { each(write) }
+        quorum.shrinkIfEmpty()
+    }
+
+    /// Takes those at other levels.
+    package mutating func takeOthers(where isDone: (WaitingWrite) -> Bool) { others.removeAll(where: isDone) }
+
+    package mutating func removeAll(_ each: (WaitingWrite) -> Void) {
+        while let write = quorum.popFirst() { each(write) }
+        for write in others { each(write) }
+        self = WaitingWrites()
+    }
+}
+
+/// A write in the log that has not been answered.
+package struct WaitingWrite {
+    package let version: Version
+    package let timestamp: Timestamp
+    package let answer: BriefAnswer
+    package let number: UInt64
+    package let consistency: Consistency
+    /// Whether its coordinator takes a short reply in a `ResponseRun`.
+    package let isOfCommandView: Bool
+    package let origin: Origin
+    package let since: Instant
+
+    package init(
+        version: Version, timestamp: Timestamp, answer: BriefAnswer, number: UInt64, consistency: Consistency,
+        isOfCommandView: Bool = false, origin: Origin, since: Instant
+    ) {
+        (self.version, self.timestamp, self.answer, self.number) = (version, timestamp, answer, number)
+        (self.consistency, self.isOfCommandView, self.origin, self.since) = (consistency, isOfCommandView, origin, since)
+    }
+}

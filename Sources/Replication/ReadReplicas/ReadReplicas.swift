@@ -1,0 +1,108 @@
+import TorcBase
+import TorcMembership
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// Both ends of a read replica: a node that has a copy of every shard and no vote.
+///
+/// It is a permanent learner. It follows each leader's stream and fetches what it misses; no write or read waits for it, and no log is
+/// kept for it. It learns the age of its copies by asking the leaders (`CopyAges`), so their clocks do not matter.
+///
+/// Invariant: a leader names a shard in its answer only if a majority has confirmed it since the question came, and if all that was
+/// committed until then has already left on the same connection.
+package final class ReadReplicas: ReplicationPart {
+    /// Nil: this is no reader.
+    private var copyAges: CopyAges?
+    private var readerQuestions = ReaderQuestions()
+
+    init(_ settings: ReplicatorSettings) { copyAges = settings.readerLagMax.map { _ in CopyAges() } }
+
+    var hasQuestions: Bool { !readerQuestions.isEmpty }
+    func onFollow(_ slot: Slot) { copyAges?.follow(slot, since: now) }
+
+    func onTick() {
+        askForFreshness()
+        if readerQuestions.isAnyOverdue(now: now) { delegate?.onConfirmationsChanged() }
+    }
+
+    func onFreshnessQuestion(_ askedAt: UInt64, from node: NodeID) {
+        readerQuestions.add(.init(node: node, askedAt: askedAt, round: confirmations.nextRound, since: now))
+        confirmations.wantForReadReplica()
+    }
+
+    /// Before the streams of the turn are sent.
+    func answerReaders() {
+        let confirmed = replicator.peers.all.reduce(confirmations.askedRound) { least, peer in
+            peer.isConnected && !peer.isReader ? min(least, peer.confirmedRound) : least
+        }
+        for question in readerQuestions.take(through: confirmed, now: now) {
+            guard let reader = replicator.peers[question.node], reader.isConnected, let member = reader.member else { continue }
+            var followed = SlotSet()
+            replicator.forEachAhead(replicator.configurations.led.slots(of: me).map(AcknowledgedSlots.Item.init), isBrief: true) {
+                item in
+                if follows(member, replica(item.slot), question.round) { followed.insert(item.slot) }
+            }
+            readerQuestions.answer(question.node, Freshness(askedAt: question.askedAt, slots: followed.words))
+        }
+    }
+
+    /// Whether the reader has, with the streams of this turn, all that is committed. What it has not been told leaves with them.
+    private func follows(_ reader: Member, _ replica: Replica, _ round: UInt64) -> Bool {
+        guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed,
+            let flow = leadership.flow(to: reader), flow.isDeclared, flow.sent != nil,
+            has(.freshenUnconfirmed) || confirmations.isConfirmed(round, replica, leadership)
+        else { return false }
+        if flow.commitSent < replica.log.commit { replicator.untold.insert(replica.slot) }
+        return true
+    }
+
+    func sendAnswersToReaders() {
+        for (node, word) in readerQuestions.takeAnswers() { send(.freshness(word), to: node) }
+    }
+
+    package func isYoung(_ replica: Replica) -> Bool {
+        guard let lagMax = settings.readerLagMax, let lag = lag(of: replica.slot) else { return false }
+        return lag <= lagMax
+    }
+
+    /// How far a reader may be behind in that slot; nil: that is not known yet, or this is none.
+    package func lag(of slot: Slot) -> Duration? { copyAges?.age(of: slot, now: now) }
+
+    /// The same of the slot in which it is most behind.
+    package var lag: Duration? { copyAges?.oldest(of: replicator.configurations.slots, now: now) }
+
+    package var lagWarnings: [String] {
+        guard let lagMax = settings.readerLagMax, let lag, lag > lagMax else { return [] }
+        return ["\(lagWords(lag, lagMax)): it asks others for what is read here at one"]
+    }
+
+    /// Why the copy of that slot is not shown, where that is its age; nil: it is another reason.
+    package func lagReason(in slot: Slot) -> String? {
+        guard let lagMax = settings.readerLagMax, replica(slot).isTrusted else { return nil }
+        guard let lag = lag(of: slot) else { return "this reader does not know yet how old its copy is" }
+        return lag > lagMax ? lagWords(lag, lagMax) : nil
+    }
+
+    private func lagWords(_ lag: Duration, _ lagMax: Duration) -> String {
+        "this reader is \(lag.wholeMilliseconds / 1_000) s behind, more than its -max-lag of \(lagMax.wholeMilliseconds / 1_000) s"
+    }
+
+    /// Every tick.
+    private func askForFreshness() {
+        guard copyAges?.mustAsk(now: now) == true else { return }
+        for node in replicator.connectedPeers where replicator.features(node).contains(.readers) {
+            send(.freshnessQuestion(askedAt: now.microseconds), to: node)
+        }
+    }
+
+    func onFreshness(_ word: Freshness, from member: Member) {
+        let askedAt = Instant(microseconds: word.askedAt)
+        guard copyAges != nil, askedAt <= now, let followed = SlotSet(words: word.slots) else { return }
+        for slot in replicator.configurations.led.slots(of: member) where followed.contains(slot) {
+            let replica = replica(slot)
+            guard replica.isComplete, !replica.hasGap, replica.pull == nil else { continue }
+            copyAges?.freshen(slot, askedAt: askedAt)
+        }
+    }
+}

@@ -1,0 +1,223 @@
+import TorcBase
+import TorcMembership
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// What brings each slot from its configuration to what the ring records wish for.
+package final class Reconfigurer: ReplicationPart {
+    private(set) var closings: Closings
+    private(set) var use: ClientUse
+    /// That of `sweep`.
+    private var sweepRound = SlotRound()
+
+    init(_ settings: ReplicatorSettings, now: Instant) {
+        use = ClientUse(now: now)
+        closings = Closings(countMax: settings.closingMax, rate: settings.changeRate)
+    }
+
+    /// The shards that may close now.
+    func takeWaiting() -> [Slot] { closings.takeWaiting(now: now) }
+    func endClosing() { closings.end() }
+    func endTurn() { closings.endTurn() }
+    func onConfirmation() { for slot in closings.takeUnheard() { replicator.agenda.attend(slot) } }
+
+    /// The ring records changed.
+    package func onTargets(_ targets: Targets) {
+        self.replicator.targets = targets
+        replicator.peers.note(targets.readers)
+        replicator.census.unsettled.formUnion(replicator.configurations.slots)
+        for replica in replicator.configuredReplicas
+        where replica.leadership != nil || replica.holding != .nothing || replica.invitedEpoch == replica.epoch {
+            replicator.agenda.review(replica.slot)
+        }
+    }
+
+    /// Looks at a few slots that this node leads, all of them within `sweepInterval`: whether somebody is
+    /// alive and ready changes with time, without any event.
+    func sweep() {
+        let ticks = max(1, Int(settings.sweepInterval.wholeMicroseconds / 50_000))
+        for slot in sweepRound.next(Slot.count / ticks + 1, of: replicator.configurations.slots) {
+            let replica = replica(slot)
+            if let leadership = replica.leadership, !isUneventful(replica, leadership) { attend(replica) }
+            if replica.pinnedUntil != .zero, now >= replica.pinnedUntil {
+                replica.pinnedUntil = .zero
+                replica.logPins = []
+            }
+            if replica.keptUntil != .zero, now >= replica.keptUntil { replica.keptUntil = .zero }
+        }
+    }
+
+    /// True if a step would find nothing to do: the slot is where it belongs, all its members follow, and no comparison is due.
+    private func isUneventful(_ replica: Replica, _ leadership: Leadership) -> Bool {
+        !replicator.census.unsettled.contains(replica.slot) && now < replica.nextVouchAt && !replicator.isStopping
+            && replicator.targets.readers.isEmpty
+            && replica.sparse == nil && leadership.sparse == nil && leadership.flows.allSatisfy { $0.isMember && $0.isDeclared }
+            && !isEpochSpent(in: replica) && delegate?.isIdle(replica) != false
+    }
+
+    /// True if this node leads the slot and should start a new epoch, even with the same members.
+    package func isEpochSpent(in replica: Replica) -> Bool {
+        replica.leadership?.budget.isSpent(
+            in: replica.epoch, position: replica.log.position, ticketCount: delegate?.ticketCount ?? 0) ?? false
+    }
+
+    func step(_ replica: Replica, _ leadership: Leadership) {
+        delegate?.onLeaderStep(of: replica)
+        switch leadership.phase {
+        case .opening:
+            watch(replica)
+            epochs.openIfPossible(replica)
+        case .open:
+            guard !replica.isSealed, replica.isComplete else { return }
+            hurryVouch(of: replica, leadership)
+            integrity.stepVouch(replica)
+            inviteLearners(for: replica, leadership)
+            plan(replica, leadership)
+        case .closing(let next, let since):
+            stepClosing(replica, leadership, next: next, since: since)
+        }
+    }
+
+    // MARK: Learners
+
+    private func inviteLearners(for replica: Replica, _ leadership: Leadership) {
+        let wanted = replicator.targets[replica.slot] + replicator.targets.readers
+        leadership.flows.removeAll { flow in
+            !flow.isMember
+                && !(wanted.contains(flow.member) && capacity.hasRoom(flow.member)
+                    && flow.isReader == replicator.targets.readers.contains(flow.member))
+        }
+        for member in wanted where member != me && leadership.flow(to: member) == nil && capacity.hasRoom(member) {
+            leadership.flows.append(replicator.flow(to: member, isMember: false))
+            replica.share()
+        }
+        guard let configuration = replica.configuration else { return }
+        for flow in leadership.flows where !flow.isMember && !flow.isInvited && isReachable(flow.member) {
+            flow.isInvited = true
+            send(
+                .learn(SlotConfiguration(slot: replica.slot, configuration: configuration)),
+                to: flow.member.node)
+        }
+    }
+
+    // MARK: The next configuration
+
+    private func plan(_ replica: Replica, _ leadership: Leadership) {
+        // The last epoch has no successor, so closing it would only stop its writes.
+        guard let present = replica.configuration?.members, replica.epoch < EpochBudget.lastEpoch else { return }
+        // A renewal goes first, since a change of members can wait for a slow node indefinitely.
+        let renewal: [Member]? = isEpochSpent(in: replica) && !has(.neverRenewEpochs) ? present : nil
+        guard let next = renewal ?? planner(for: replica).successors(of: present, { standing(of: $0, in: replica, leadership) })
+        else { return }
+        // A slot must not lose a copy because this node has yet to hear of a member. New targets bring it here again.
+        guard next.count >= present.count || present.allSatisfy({ next.contains($0) || replicator.areTargetsCurrent($0) }) else {
+            return
+        }
+        // The next primary would have to run it from the start.
+        if !replicator.isStopping, delegate?.delaysTransfer(of: replica) == true { return }
+        guard now >= leadership.nextPlanAt else {
+            watch(replica)
+            return
+        }
+        // Looked at again when a place becomes free: thousands that wait must not cost every tick.
+        guard closings.begin(replica.slot) else { return }
+        leadership.phase = .closing(next: next, since: now)
+        if next.count < replica.memberCount {
+            for member in next where member != me { confirmations.wantAnswer(from: member.node) }
+        }
+        stepClosing(replica, leadership, next: next, since: now)
+    }
+
+    private func planner(for replica: Replica) -> Planner {
+        Planner(me: me, isStopping: replicator.isStopping || givesWay(in: replica), wanted: replicator.targets[replica.slot])
+    }
+
+    private func standing(of member: Member, in replica: Replica, _ leadership: Leadership) -> Planner.Standing {
+        guard isAlive(member) else { return [] }
+        // Who has just left the ring may still answer.
+        guard !replicator.isLost(member) else { return .isAlive }
+        var standing: Planner.Standing = capacity.hasRoom(member) ? [.isAlive, .mayCome] : .isAlive
+        guard let flow = leadership.flow(to: member), flow.isDeclared else { return standing }
+        if flow.acknowledged == replica.log.position { standing.insert(.hasEverything) }
+        if isClose(flow.acknowledged, in: replica) {
+            standing.insert(.isReady)
+            if replicator.peers[member.node]?.isStopping != true, !awaitsDigest(of: member, in: replica) {
+                standing.insert(.mayLead)
+            }
+        } else {
+            // Nothing else tells when it has caught up.
+            watch(replica)
+        }
+        return standing
+    }
+
+    /// Whose copy lacks fewer writes has them before clients notice that the slot is closed.
+    private static let lagMax = 64
+
+    /// Under thousands of writes a second more than `lagMax` are always on their way: then it counts how old the first of them is.
+    private func isClose(_ position: Version, in replica: Replica) -> Bool {
+        let lag = replica.log.count(after: position)
+        guard position < replica.log.commit, lag >= Self.lagMax else { return true }
+        let written = replica.log[replica.log.count - lag].timestamp
+        return replica.log.reaches(position) && written <= replicator.wallTime
+            && .milliseconds(replicator.wallTime.milliseconds - written.milliseconds) < settings.closingTimeout / 5
+    }
+
+    private func stepClosing(
+        _ replica: Replica, _ leadership: Leadership, next: [Member], since: Instant
+    ) {
+        watch(replica)
+        guard replica.proposer.proposal == nil, !replica.isSealed else { return }
+        if next.count < replica.memberCount, !haveSpoken(next, since: since) {
+            closings.waitForWord(replica.slot)
+        } else if isSettled(next, replica, leadership) {
+            return paxos.proposeAsPrimary(next, for: replica, leadership)
+        }
+        guard now.since(since) > settings.closingTimeout else { return }
+        closings.end()
+        leadership.phase = .open
+        leadership.nextPlanAt = now + settings.closingTimeout
+        delegate?.onResume(of: replica)
+    }
+
+    private func isSettled(_ next: [Member], _ replica: Replica, _ leadership: Leadership) -> Bool {
+        if has(.takeInLaggingLearners) { return true }
+        guard replica.log.commit == replica.log.position, let present = replica.configuration?.members else { return false }
+        return planner(for: replica).mayFollow(next, present) { standing(of: $0, in: replica, leadership) }
+    }
+
+    /// Fewer members bear fewer losses, so where a slot shrinks those that stay must have been heard from since:
+    /// one whose machine is gone is only missed after a while. `plan` has asked them for a word.
+    private func haveSpoken(_ members: [Member], since: Instant) -> Bool {
+        members.allSatisfy { $0 == me || !isAlive($0) || replicator.knownPeer($0.node).lastWord > since }
+    }
+
+    // MARK: Stopping
+    //
+    // A node that stops transfers its leaderships in batches, without a pause. A shard is closed for as long as its batch takes, so
+    // batches are large only while no client is waiting.
+
+    /// After so long without a write or a read nobody is held up.
+    private static let quiet = Duration.seconds(1)
+
+    package func onStopping() {
+        replicator.isStopping = true
+        let isQuiet = use.isQuiet(for: Self.quiet, now: now)
+        closings.hurry(
+            countMax: isQuiet ? max(settings.closingMax, settings.closingMaxAtQuietStop) : settings.closingMax)
+        for node in replicator.connectedPeers { send(.stopping, to: node) }
+        giveLeadsAway()
+    }
+
+    /// In every tick. Writes make batches, reads at `quorum` and above rounds of confirmations.
+    func noteUse() { use.note(store.durable &+ confirmations.roundsForReads, now: now) }
+
+    /// Whether a slot is on its way to another primary.
+    package var isGivingAway: Bool { closings.areAny }
+
+    /// Looks at all that this node still leads: somebody may be ready for it now.
+    package func giveLeadsAway() {
+        for replica in replicator.configuredReplicas where replica.leadership != nil { closings.wait(replica.slot) }
+    }
+}

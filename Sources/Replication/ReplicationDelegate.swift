@@ -1,0 +1,55 @@
+import TorcModel
+import TorcWire
+
+/// All that replication tells, or asks of, the layer that proposes entries. Calls come in the middle of a turn.
+package protocol ReplicationDelegate: AnyObject {
+    // MARK: At the leader
+
+    /// The log may be committed further. Every member has it up to `everywhere`.
+    func onCommit(in replica: Replica, _ leadership: Leadership, everywhere: Version)
+    /// A confirmation has arrived, or a copy can no longer be read.
+    func onConfirmationsChanged()
+    /// The shard has opened, a planned change was put off, or its copy is sound again.
+    func onResume(of replica: Replica)
+    /// The copy is corrupt, or differs from the others.
+    func onSuspend(of replica: Replica)
+    /// The entry that was being computed has met a corrupt record. Its version will go to another entry.
+    func onEntryDiscarded(in replica: Replica)
+    func onStepDown(from leadership: Leadership, for next: Configuration)
+    /// Return true to put off a planned change, and call `Replicator.step` when it may go ahead.
+    func delaysTransfer(of replica: Replica) -> Bool
+    /// False if anything waits for the shard or holds it, so that it must be stepped now and then.
+    func isIdle(_ replica: Replica) -> Bool
+    /// How many versions this node has issued outside its logs (`EpochBudget`).
+    var ticketCount: UInt64 { get }
+
+    // MARK: At any member
+
+    func onStep(of replica: Replica)
+    func onLeaderStep(of replica: Replica)
+    /// This node is about to begin or cease to lead some shard.
+    func onLeaderChange()
+    func onNewEpoch(of replica: Replica)
+    /// This node is about to tell the shard's leader where it stands.
+    func onFollow(_ replica: Replica)
+
+    // MARK: Records
+
+    /// Only while `Replicator.reportsEntries` is set.
+    /// - Parameter previous: the version that the table has.
+    func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica)
+    /// These two only while `Replicator.reportsChanges` is set.
+    func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in replica: Replica)
+    func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in replica: Replica)
+    func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot)
+    /// `Replica.soonestExpiry` has moved forward.
+    func onSoonerExpiry(in replica: Replica)
+    func onDrop(of replica: Replica)
+
+    // MARK: Peers
+
+    func onSessionOpened(with node: NodeID)
+    func onSessionClosed(with node: NodeID)
+    /// A message that is not replication's own.
+    func onMessage(_ message: PeerMessage, from node: NodeID)
+}

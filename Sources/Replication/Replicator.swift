@@ -1,0 +1,269 @@
+import TorcBase
+import TorcMembership
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// Keeps the log of each shard, sends it to the other members, and applies what is committed. Entries hold effects, so it runs no command.
+/// Its parts decide who leads, bring members up to date and repair corrupt copies.
+///
+/// It does no I/O. A driver feeds it messages and the time, and ends each turn as `Replicator+Turn` describes. It acts through the store,
+/// the outbox and its `ReplicationDelegate`.
+///
+/// Invariants:
+/// - An acknowledgement, promise, acceptance or declaration is sent only once it and the data that it vouches for are durable.
+/// - The leader is told of a seal on every connection before the promise is sent.
+package final class Replicator {
+    package let me: Member
+    package let settings: ReplicatorSettings
+    package let store: any Store
+    let isPersistent: Bool
+    let outbox: any Outbox
+    package var random: Random
+    /// Says what an operator should know.
+    package var notice: (Notice) -> Void = { _ in }
+    /// Whether the ring holds that member for lost: its disk is out of the ring, or another is in its place.
+    package var isLost: (Member) -> Bool = { _ in false }
+    /// False if the targets leave that member out only because its ring record had not arrived when they were computed.
+    package var areTargetsCurrent: (Member) -> Bool = { _ in true }
+    /// For `setMeta`.
+    var metaBuffer: ByteWriter = ByteWriter()
+    /// Nil if the store keeps everything in memory.
+    package let coldStore: (any ColdStore)?
+    /// The store's `isBeyondMemory` as of the last tick. Until it is set, cold entries cost a request one branch.
+    package internal(set) var isBeyondMemory: Bool = false
+    /// Commit positions that are not applied yet (`applicable`).
+    var deferredCommits: [Slot: Version] = [:]
+    /// It owns the replicator, and so outlives it.
+    package unowned(unsafe) var delegate: (any ReplicationDelegate)?
+    /// Whether the delegate hears of each entry before it is applied, and of each record that changes.
+    package var reportsEntries: Bool = false
+    package var reportsChanges: Bool = false
+
+    let paxos: Paxos
+    package let failover: Failover = Failover()
+    package let epochs: Epochs = Epochs()
+    package let reconfigurer: Reconfigurer
+    package let forced: ForcedReconfiguration = ForcedReconfiguration()
+    let spreader: ConfigurationSpreader
+    package let confirmations: Confirmations
+    let copier: Copier
+    let supplier: Supplier
+    package let surplusCopies: SurplusCopies = SurplusCopies()
+    package let capacity: Capacity = Capacity()
+    package let integrity: Integrity
+    package let readReplicas: ReadReplicas
+    package let bootstrap: Bootstrap = Bootstrap()
+    package let reporter: StatusReporter = StatusReporter()
+
+    /// What another node understands.
+    package var features: (NodeID) -> PeerFeatures = { _ in .own }
+
+    /// By slot; made when something is first heard or asked of it.
+    package private(set) var replicasBySlot: [Replica?] = Array(repeating: nil, count: Slot.count)
+    private var slotsWithReplicas: SlotSet = SlotSet()
+    /// What all of them add up to.
+    package let census = SlotCensus()
+    package internal(set) var configurations = ConfigurationIndex()
+    package internal(set) var targets: Targets
+    package internal(set) var peers = Peers()
+    var outgoing = Outgoing()
+    /// From when a write leaves for the members to when a majority has it.
+    var rounds = SampledTimes<SlotWrite>()
+
+    package internal(set) var now = Instant.zero
+    /// The ring's time of day, as far as it is known here.
+    package private(set) var wallTime = Timestamp(milliseconds: 0)
+    /// Until then no slot is opened: what has expired is judged by the primary.
+    package var isTimeKnown = true
+    /// The silence of a peer that was never heard counts from here.
+    var startedAt: Instant
+    var lastTick: Instant
+    /// The time against which this node's own requests expire in the current tick (`noticeOwnStall`).
+    package internal(set) var timeoutClock: Instant = .zero
+    package internal(set) var sizeAllowance: SizeAllowance = SizeAllowance()
+
+    var agenda: SlotAgenda
+    var acknowledged = AcknowledgedSlots()
+    var untold = UntoldSlots()
+    var unsaved = UnsavedSlots()
+    var unsent: UnsentWrites = UnsentWrites()
+    private var fetchNumber: UInt64 = 0
+
+    var batch = TurnBatch()
+    var passed = PassedWrites()
+    /// Messages to this node. They are handled before the turn ends, and never inside another input.
+    var ownMessages: [PeerMessage] = []
+    var backlog = Backlog()
+    package let sync: SyncReport = SyncReport()
+    /// Set once the store failed: nothing is acknowledged any more.
+    package private(set) var failure: StoreError?
+    /// Whether writes may go the short way: nothing has failed, and nobody lacks room.
+    package internal(set) var takesAtOnce = true
+    /// A primary that is about to stop gives its role away.
+    package internal(set) var isStopping = false
+    /// The disk may be older than what the node has said (`RingNode+Trial`): nothing is decided, not even alone.
+    package var isOnTrial = false
+    /// A gateway holds no slot, and only follows who leads each.
+    package var isGateway: Bool = false
+
+    package init(
+        member: Member, store: any Store, outbox: any Outbox, settings: ReplicatorSettings,
+        seed: UInt64, now: Instant
+    ) {
+        me = member
+        self.store = store
+        isPersistent = store.isPersistent
+        coldStore = store as? any ColdStore
+        self.outbox = outbox
+        self.settings = settings
+        random = Random(seed: seed)
+        targets = Targets(ring: Ring(), replicas: 1)
+        self.now = now
+        startedAt = now
+        lastTick = now
+        agenda = SlotAgenda(reviewsPerTurnMax: settings.reviewsPerTurnMax)
+        paxos = Paxos(settings)
+        reconfigurer = Reconfigurer(settings, now: now)
+        spreader = ConfigurationSpreader(now: now)
+        confirmations = Confirmations(settings)
+        copier = Copier(settings)
+        supplier = Supplier(settings, now: now)
+        integrity = Integrity(settings, now: now)
+        readReplicas = ReadReplicas(settings)
+        let parts: [ReplicationPart] = [
+            paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
+            integrity, readReplicas, bootstrap, reporter,
+        ]
+        for part in parts { part.attach(to: self) }
+    }
+
+    package func replica(_ slot: Slot) -> Replica {
+        if let known = replicasBySlot[slot.index] { return known }
+        let new = Replica(slot: slot, node: census)
+        replicasBySlot[slot.index] = new
+        slotsWithReplicas.insert(slot)
+        return new
+    }
+
+    /// Of every slot of which anything was heard, in order.
+    package var replicas: some Sequence<Replica> { slotsWithReplicas.lazy.map { [self] in replica($0) } }
+
+    package var configuredReplicas: some Sequence<Replica> { configurations.slots.lazy.map { [self] in replica($0) } }
+
+    /// Whether this node has a complete copy of a slot that may be read.
+    package func isTrusted(_ slot: Slot) -> Bool { replica(slot).isTrusted }
+
+    package func configuration(of slot: Slot) -> Configuration? { replica(slot).configuration }
+
+    // MARK: Time
+
+    /// To be called before other inputs of a turn.
+    package func onTime(_ now: Instant, _ wallTime: Timestamp) {
+        self.now = max(self.now, now)
+        self.wallTime = wallTime
+    }
+
+    /// A message or write of this size is passing through this node.
+    package func onTransfer(of bytes: Int) { sizeAllowance.note(bytes: bytes, now: now, timeout: settings.requestTimeout) }
+
+    /// How long a peer may be silent. It copies a large value within one turn, in which it sends nothing.
+    package var silenceAllowed: Duration { settings.failoverAfter + sizeAllowance.span / 8 }
+
+    // MARK: Saying and saving
+
+    package func attend(_ replica: Replica) { agenda.attend(replica.slot) }
+
+    package func send(_ message: PeerMessage, to node: NodeID) {
+        if node == me.node { return ownMessages.append(message) }
+        if outgoing.mustSpeakOfSlots, let peer = peers[node] { speakOfSlots(to: peer, before: message) }
+        transmit(message, to: node)
+    }
+
+    /// Over the connection to another node, if there is one.
+    func transmit(_ message: PeerMessage, to node: NodeID) {
+        guard let session = session(with: node) else { return }
+        if passed.areNone { return outbox.send(message, to: node) }
+        passed.hold(message, to: node, session: session)
+    }
+
+    /// Sends `message` once all changes made so far are durable, on the present connection or not at all.
+    func sendDurably(_ message: PeerMessage, to node: NodeID) {
+        if has(.promiseBeforeDurable) { return send(message, to: node) }
+        batch.wait(.send(message, to: node, session: peers[node]?.session ?? 0))
+    }
+
+    /// Writes the slot's record, as it is at the end of the turn.
+    func saveRecord(of replica: Replica) {
+        batch.sync()
+        unsaved.addRecord(of: replica)
+    }
+
+    func deferHeld(_ replica: Replica) {
+        replica.isHeldDurably = false
+        if has(.declareBeforeDurable) {
+            return onHeldDurably(replica, generation: replica.generation, epoch: replica.epoch)
+        }
+        batch.wait(.position(replica.slot, generation: replica.generation, version: replica.log.position))
+        batch.wait(.held(replica.slot, generation: replica.generation, epoch: replica.epoch))
+    }
+
+    /// The store is no longer to be trusted: nothing that it has not confirmed is acknowledged.
+    package func fail(_ error: StoreError) {
+        guard failure == nil else { return }
+        failure = error
+        takesAtOnce = false
+        notice(.error(error.message))
+    }
+
+    package func watch(_ replica: Replica) { agenda.watch(replica.slot) }
+    func noteChange() { batch.noteChange() }
+    package func unsentBytes(to node: NodeID) -> Int { outbox.unsentBytes(to: node) }
+    var hasLeftRing: Bool { isLost(me) }
+    func isConfigured(_ slot: Slot) -> Bool { configurations.slots.contains(slot) }
+    func hurryStream(of replica: Replica) { untold.insert(replica.slot) }
+
+    func nextFetchNumber() -> UInt64 {
+        fetchNumber += 1
+        return fetchNumber
+    }
+
+    /// True if this node has never heard of another.
+    @inline(__always)
+    package var hasNoPeers: Bool { peers.isEmpty }
+
+    /// Whether any slot has got a new configuration since `takeReconfigured`.
+    @inline(__always)
+    package var isAnyReconfigured: Bool { !configurations.changed.isEmpty }
+
+    @inline(__always)
+    package func isReconfigured(_ slot: Slot) -> Bool { configurations.changed.contains(slot) }
+
+    package func takeReconfigured() -> SlotSet {
+        defer { configurations.forgetChanges() }
+        return configurations.changed
+    }
+
+    @inline(__always)
+    package func has(_ defect: Defect) -> Bool { settings.has(defect) }
+
+    /// Whether the slot takes more data, and this node may write.
+    @inline(__always)
+    package func takesData(_ replica: Replica) -> Bool {
+        takesAtOnce || failure == nil && capacity.firstShortage(in: replica) { _ in true } == nil
+    }
+
+    package var isReader: Bool { settings.readerLagMax != nil }
+
+    package var ledSlots: SlotSet { configurations.led.slots(of: me) }
+
+    /// Traps if an invariant is broken. Only builds with mutants check, and only while no mutant is switched on.
+    @inline(__always)
+    package func check(
+        _ invariant: @autoclosure () -> Bool, _ rule: StaticString, file: StaticString = #fileID, line: UInt = #line
+    ) {
+        #if DEFECTS
+            if !invariant(), settings.defect == nil { fatalError("broken invariant: \(rule)", file: file, line: line) }
+        #endif
+    }
+}

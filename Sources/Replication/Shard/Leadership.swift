@@ -1,0 +1,87 @@
+import CTorcProcessor
+import TorcBase
+import TorcModel
+import TorcWire
+
+/// What the primary of a slot keeps while it leads.
+package final class Leadership {
+    ///     opening ──▶ open ──▶ closing ──▶ (a new epoch)
+    ///                   ▲─────────┘ the change did not come about
+    package enum Phase: Equatable, Sendable {
+        /// Until a majority of the epoch's members is complete nothing is served.
+        case opening
+        case open
+        /// A change of members or primary is wanted: new writes wait, those under way finish.
+        case closing(next: [Member], since: Instant)
+    }
+
+    package internal(set) var phase = Phase.opening {
+        didSet { replica.phaseChanged(from: oldValue, to: phase) }
+    }
+    /// The streams to the other members, in their order, then to learners.
+    package internal(set) var flows: [Flow]
+    package var waiting = WaitingWrites()
+    /// The last version that every member was known to have durably.
+    var stable = Version.zero
+    var sparse: SparseLeadershipState?
+    package internal(set) var earlyWindow: EarlyWindow = EarlyWindow()
+    /// What the primary's own copy added up to when it opened, before any write of its epoch: other copies that stand
+    /// there must add up to the same.
+    var opened: Vouch?
+    /// Whether a copy that was to be given up was found to differ from this one.
+    var hasDoubted = false
+    /// Whether the copy here was found wrong while it led.
+    var becameUnsound = false
+    /// Whether the ballot that belongs to the primary of the epoch has been used.
+    var hasProposed = false
+    let budget: EpochBudget
+
+    /// Keeps this as its leadership.
+    package unowned let replica: Replica
+
+    init(of replica: Replica, flows: [Flow], ticketCount: UInt64) {
+        budget = EpochBudget(ticketCount: ticketCount)
+        self.replica = replica
+        self.flows = flows
+    }
+
+    package var isOpening: Bool { if case .opening = phase { true } else { false } }
+    package var isClosing: Bool { if case .closing = phase { true } else { false } }
+
+    /// Whether that member said on this connection that it is complete and unsealed.
+    func isDeclared(_ member: Member) -> Bool { flow(to: member)?.isDeclared ?? false }
+
+    /// Whether something may be committed or answered, now that the primary has more of its log durably.
+    func mayCommit(beyond commit: Version) -> Bool {
+        // Where there are learners only, nobody else has a say.
+        !flows.contains(where: \.isMember) || waiting.hasOthers || flows.contains { $0.acknowledged > commit }
+            || phase != .open
+    }
+
+    /// Whether some member still keeps log entries, since it heard of their commit before every member had them.
+    var isAnyLeftUnsettled: Bool { flows.contains { $0.stableSent < $0.commitSent } }
+
+    func flow(to member: Member) -> Flow? { flows.first { $0.member == member } }
+
+    // MARK: Fetching from memory, each step after the one before (`Replicator.forEachAhead`)
+
+    /// - Parameter leadership: where one begins.
+    @inline(__always)
+    static func prefetch(_ leadership: UnsafeRawPointer) {
+        Unmanaged<Leadership>.fromOpaque(leadership)._withUnsafeGuaranteedRef {
+            torc_prefetch(ObjectPlaces.place(in: &$0.flows))
+            $0.waiting.prefetch()
+        }
+    }
+
+    @inline(__always)
+    static func prefetchFlows(_ leadership: UnsafeRawPointer) {
+        Unmanaged<Leadership>.fromOpaque(leadership)._withUnsafeGuaranteedRef {
+            $0.flows.withObjectPlaces { places in
+                for index in 0..<places.count {
+                    if let flow = places[index] { ObjectPlaces.prefetch(flow, lines: 2) }
+                }
+            }
+        }
+    }
+}

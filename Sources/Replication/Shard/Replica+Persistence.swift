@@ -1,0 +1,116 @@
+import TorcBase
+import TorcModel
+import TorcStore
+import TorcWire
+
+extension Replica {
+    // On disk: do not change them.
+    private static let unsoundFlag: UInt8 = 1
+    private static let disputedFlag: UInt8 = 2
+
+    /// All that a change of hands must remember (docs/design/handover.md).
+    func encodeRecord() -> [UInt8] {
+        var writer = ByteWriter()
+        writer.write(configuration)
+        writer.write(previousMembers)
+        writer.write(bases)
+        writer.write(holding.rawValue)
+        writer.write(heldEpoch)
+        writer.write(acceptor.promised)
+        writer.write(acceptor.accepted)
+        writer.write(floor)
+        writer.write((isUnsound ? Self.unsoundFlag : 0) | (isDisputed ? Self.disputedFlag : 0))
+        writer.write(mendSource)
+        return writer.bytes
+    }
+
+    func restoreRecord(_ bytes: [UInt8]) throws(DecodeError) {
+        var reader = ByteReader(bytes)
+        configuration = try reader.readOptional()
+        previousMembers = try reader.readArray(elementBytesMin: 13)
+        bases = try reader.read()
+        guard let holding = Holding(rawValue: try reader.readUInt8()) else { throw .invalid("holding") }
+        self.holding = holding
+        heldEpoch = try reader.readUInt32()
+        acceptor = Acceptor(promised: try reader.readOptional(), accepted: try reader.readOptional())
+        floor = try reader.read()
+        // Records of earlier versions end here.
+        if !reader.isAtEnd {
+            let flags = try reader.readUInt8()
+            isUnsound = flags & Self.unsoundFlag != 0
+            isDisputed = flags & Self.disputedFlag != 0
+            mendSource = try reader.readOptional()
+        }
+        isHeldDurably = true
+    }
+
+    /// Keeps of what was restored the data alone, as a part of a copy: whose it is, and what it vouches for, is unknown.
+    func disown() {
+        configuration = nil
+        previousMembers = []
+        bases = BaseHistory()
+        if holding == .whole { holding = .partial }
+        heldEpoch = 0
+        isHeldDurably = false
+        forgetSuccession()
+        floor = .zero
+        isUnsound = false
+        isDisputed = false
+        mendSource = nil
+    }
+
+    /// What a store that holds these values has of `slot`, but for the log. For who looks at a disk from
+    /// outside; nil: it has nothing, or it cannot be read.
+    package static func asStored(_ slot: Slot, record: [UInt8]?, progress: [UInt8]?) -> Replica? {
+        let replica = Replica(slot: slot)
+        do {
+            if let record { try replica.restoreRecord(record) }
+            if let progress { try replica.restoreProgress(progress) }
+        } catch {
+            return nil
+        }
+        return record == nil ? nil : replica
+    }
+
+    /// How far the table is, and what it counts.
+    func encodeProgress(to writer: inout ByteWriter) {
+        writer.write(log.commit)
+        tally.write(to: &writer)
+        writer.write(requestsForgotten)
+        guard requestsForgotten != .zero || !tally.spaces.isEmpty else { return }
+        writer.write(requests?.unmarked ?? UnmarkedRequests(clients: .zero, coordinators: .zero))
+        if !tally.spaces.isEmpty { writer.write(tally.spaces) }
+    }
+
+    /// - Precondition: no log entry has been restored yet.
+    func restoreProgress(_ bytes: [UInt8]) throws(DecodeError) {
+        var reader = ByteReader(bytes)
+        log = SlotLog(at: try reader.read())
+        tally = try Tally(of: slot, from: &reader)
+        let forgotten: Version = try reader.read()
+        // Records of earlier programs end here.
+        forgetRequests(through: forgotten, unmarked: reader.isAtEnd ? nil : try reader.read())
+        if !reader.isAtEnd { tally.spaces = try reader.read() }
+    }
+
+    /// Takes log entries as they were on disk, ascending; those up to the table's state serve others that
+    /// lag behind.
+    func restoreLog(_ entries: [LogEntry]) {
+        let applied = log.commit
+        guard let first = entries.first, let last = entries.last, last.version >= applied else { return }
+        // The version before the first entry is known only within an epoch; else the entries that are
+        // applied already help nobody.
+        let start: Version
+        if first.version.sequence > 1 {
+            start = Version(rawValue: first.version.rawValue - 1)
+        } else if let base = bases[first.version.epoch] {
+            start = base
+        } else {
+            start = applied
+        }
+        log = SlotLog(at: Swift.min(start, applied))
+        for entry in entries where entry.version > log.position { log.append(entry) }
+        _ = log.advanceCommit(to: applied)
+        log.markDurable(through: log.position)
+    }
+}

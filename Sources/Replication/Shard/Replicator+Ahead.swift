@@ -1,0 +1,153 @@
+import TorcBase
+import TorcModel
+
+/// A message of a peer speaks of many slots, as do the requests of a client, and what is known of each of them lies anywhere
+/// in memory, mostly in none of the processor's caches. So it is fetched for several slots at once: each step fetches, for all
+/// of them, what the step before has brought the address of. Nothing here changes anything.
+extension Replicator {
+    /// As many as a processor fetches at a time, and somewhat more.
+    package static let aheadMax = 16
+
+    /// Calls `take` with each of `messages`, in their order.
+    /// - Parameter isBrief: it looks at no more than what is known of the slot's members.
+    func forEachAhead<Message: SlotMessage>(_ messages: [Message], isBrief: Bool = false, _ take: (Message) -> Void) {
+        for start in stride(from: 0, to: messages.count, by: Self.aheadMax) {
+            let some = messages[start..<min(start + Self.aheadMax, messages.count)]
+            if some.count > 1 { if isBrief { prefetchFlows(some) } else { prefetch(some) } }
+            for message in some { take(message) }
+        }
+    }
+
+    private func prefetchFlows(_ messages: ArraySlice<some SlotMessage>) {
+        withReplicas(of: messages) { replicas in
+            for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchLeadership() } }
+            for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchPartsOfLeadership() } }
+            for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchFlows() } }
+        }
+    }
+
+    private func prefetch(_ messages: ArraySlice<some SlotMessage>) {
+        withReplicas(of: messages) { replicas in
+            prefetchContents(of: replicas)
+            if messages.contains(where: \.isRemembered) { prefetchRequests(of: replicas) }
+            prefetchEntries(replicas)
+        }
+    }
+
+    /// What clients' requests will look at in a moment: of their slots, and of their keys in the store.
+    package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {
+        guard !peers.isEmpty else {
+            prefetchWrites(of: requests)
+            return store.prefetch(requests)
+        }
+        prefetchSlots(of: requests)
+        // What goes through the log changes the table when it is committed.
+        requests.filtered({ !$0.isSet || census.sole.contains($0.slot) }, { store.prefetch($0) })
+    }
+
+    /// A node without peers carries GETs out without a look at the slot.
+    private func prefetchWrites(of requests: UnsafeBufferPointer<RequestView>) {
+        replicasBySlot.withObjectPlaces { places in
+            for request in requests where request.isWrite {
+                _ = Self.prefetchReplica(of: request.slot, in: places, lines: Replica.linesOfWrites)
+            }
+        }
+    }
+
+    private func prefetchSlots(of requests: UnsafeBufferPointer<RequestView>) {
+        for start in stride(from: 0, to: requests.count, by: Self.aheadMax) {
+            let some = requests[start..<min(start + Self.aheadMax, requests.count)]
+            withReplicas(of: some) { replicas in
+                // A GET looks at the replica only.
+                if some.contains(where: \.isWrite) { prefetchContents(of: replicas) }
+            }
+        }
+    }
+
+    /// Fetches the replicas of the slots that `messages` speak of, those that are there.
+    private func withReplicas<Messages: Collection>(
+        of messages: Messages, _ body: (Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) -> Void
+    ) where Messages.Element: SlotMessage {
+        withUnsafeTemporaryAllocation(of: Unmanaged<Replica>.self, capacity: messages.count) { replicas in
+            var count = 0
+            replicasBySlot.withObjectPlaces { places in
+                for message in messages {
+                    guard let replica = Self.prefetchReplica(of: message.slot, in: places, lines: Replica.linesOfMessages)
+                    else { continue }
+                    replicas.initializeElement(at: count, to: Unmanaged.fromOpaque(replica))
+                    count += 1
+                }
+            }
+            body(replicas[..<count])
+        }
+    }
+
+    /// - Parameter places: of `replicasBySlot`.
+    @inline(__always)
+    private static func prefetchReplica(of slot: Slot, in places: ObjectPlaces, lines: Int) -> UnsafeRawPointer? {
+        guard let replica = places[slot.index] else { return nil }
+        ObjectPlaces.prefetch(replica, lines: lines)
+        return replica
+    }
+
+    /// How far its log is, no more.
+    func prefetchLog(of slot: Slot) {
+        replicasBySlot.withObjectPlaces { _ = Self.prefetchReplica(of: slot, in: $0, lines: 1) }
+    }
+
+    private func prefetchContents(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
+        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchParts() } }
+        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchTheirParts() } }
+        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchFlows() } }
+    }
+
+    private func prefetchRequests(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
+        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchRequests() } }
+        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchTheirEnds() } }
+    }
+
+    /// What the table has of the first keys of an entry that is about to be applied.
+    func prefetchKeys(of entry: LogEntry, in slot: Slot) {
+        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.aheadMax) { views in
+            var count: Int = 0
+            _ = entry.forEachView { change in
+                views.initializeElement(
+                    at: count, to: RequestView(.other(isWrite: true), slot: slot, key: change.key, consistency: .quorum))
+                count += 1
+                return count < views.count
+            }
+            store.prefetch(UnsafeBufferPointer(rebasing: views[..<count]))
+        }
+    }
+
+    /// The same of the first key of each of several entries, as many connections bring them for one database.
+    func prefetchFirstKeys(ofEntries indices: Range<Int>, in replica: Replica) {
+        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.aheadMax) { views in
+            var count: Int = 0
+            for index in indices {
+                guard let key = replica.log.firstKey(ofEntry: index) else { continue }
+                views.initializeElement(
+                    at: count, to: RequestView(.other(isWrite: true), slot: replica.slot, key: key, consistency: .quorum))
+                count += 1
+            }
+            store.prefetch(UnsafeBufferPointer(rebasing: views[..<count]))
+        }
+    }
+
+    /// What the table has of the keys that the next commit of each slot will change.
+    private func prefetchEntries(_ replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
+        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: replicas.count) { views in
+            var count = 0
+            for replica in replicas {
+                replica._withUnsafeGuaranteedRef { replica in
+                    guard let key = replica.log.nextCommitKey else { return }
+                    let none = UnsafeRawBufferPointer(start: nil, count: 0)
+                    views.initializeElement(
+                        at: count, to: RequestView(.set(none), slot: replica.slot, key: key, consistency: .quorum))
+                    count += 1
+                }
+            }
+            if count > 0 { store.prefetch(UnsafeBufferPointer(rebasing: views[..<count])) }
+        }
+    }
+}

@@ -1,0 +1,19 @@
+import TorcModel
+
+extension UnsafeBufferPointer<RequestView> {
+    /// Shows those that match, if there are any, one behind the other.
+    package func filtered(_ matches: (RequestView) -> Bool, _ body: (UnsafeBufferPointer<RequestView>) -> Void) {
+        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: count) { found in
+            var count = 0
+            for request in self where matches(request) {
+                found.initializeElement(at: count, to: request)
+                count += 1
+            }
+            if count > 0 { body(UnsafeBufferPointer(rebasing: found[..<count])) }
+        }
+    }
+}
+
+extension RequestView {
+    var isSet: Bool { if case .set = kind { true } else { false } }
+}

@@ -1,0 +1,108 @@
+import TorcModel
+import TorcStore
+
+/// Sums over all slots of a node, and sets of slots in a certain state. Every change of a slot brings them up to date, so that
+/// nobody has to look at 16,384 slots to know.
+///
+/// Invariants, which the simulator checks by counting anew:
+/// - `counts` are the sums over all replicas of the node;
+/// - a slot that is not in `unsettled` is at rest (`Replicator.isAtRest`), unless its primary has fallen silent;
+/// - a slot in `sole` is this node's alone (`Replicator.isSole`), one in `steady` is led steadily (`Replicator.isSteady`).
+package final class SlotCensus {
+    package struct Counts: Equatable, Sendable {
+        /// Slots of which there is data here, whole or in part.
+        package var held = 0
+        /// Slots that this node leads, and those of them that are open.
+        package var led = 0
+        package var open = 0
+        /// Slots that this node led before it started, not yet opened again.
+        package var toReopen = 0
+        package var keys: UInt64 = 0
+        package var keysLed: UInt64 = 0
+        /// Of keys and values.
+        package var bytes: UInt64 = 0
+        package var bytesLed: UInt64 = 0
+
+        /// How many slots, at the most, this node may have to open.
+        var mayOpen: Int { led - open + toReopen }
+
+        static func &+= (one: inout Counts, other: Counts) {
+            one.held += other.held
+            one.led += other.led
+            one.open += other.open
+            one.toReopen += other.toReopen
+            one.keys &+= other.keys
+            one.keysLed &+= other.keysLed
+            one.bytes &+= other.bytes
+            one.bytesLed &+= other.bytesLed
+        }
+    }
+
+    package internal(set) var counts = Counts()
+    /// Slots that have changed since they were last seen at rest: there may be something to do, or to wait for.
+    package internal(set) var unsettled = SlotSet()
+    /// Slots that were seen to be this node's alone and have not changed since: what a request looks at first.
+    package var sole = SlotSet()
+    /// Slots that were seen to be led steadily and have not changed since (`Replicator.isSteady`).
+    package var steady = SlotSet()
+    /// Slots whose tally `needsHousekeeping`.
+    package private(set) var housekept: SlotSet = SlotSet()
+
+    /// What slots took of `maxmemory` when this node began to lead them, summed since its start.
+    package private(set) var bytesTakenOver: UInt64 = 0
+
+    package var expiries = SlotExpiries()
+    /// Every slot with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
+    package var flushing: SlotSet = SlotSet()
+
+    init() {}
+
+    func note(_ old: Tally, _ new: Tally, of slot: Slot, isLed: Bool) {
+        if old.needsHousekeeping != new.needsHousekeeping {
+            if new.needsHousekeeping { housekept.insert(slot) } else { housekept.remove(slot) }
+        }
+        if new.spaces.flushMarkers > 0 { flushing.insert(slot) }
+        let keys = new.keys &- old.keys
+        counts.keys &+= keys
+        let bytes: UInt64 = new.bytes &- old.bytes
+        counts.bytes &+= bytes
+        if isLed { (counts.keysLed, counts.bytesLed) = (counts.keysLed &+ keys, counts.bytesLed &+ bytes) }
+    }
+
+    func note(_ old: Replica.Holding, _ new: Replica.Holding) {
+        counts.held += (new == .nothing ? 0 : 1) - (old == .nothing ? 0 : 1)
+    }
+
+    /// `keys` and `bytes` are those of the slot.
+    func note(_ old: Leadership?, _ new: Leadership?, keys: UInt64, bytes: UInt64) {
+        if old == nil, new != nil { bytesTakenOver &+= bytes &+ keys &* Tally.bytesPerKey }
+        if let old {
+            counts.led -= 1
+            counts.open -= old.phase == .open ? 1 : 0
+            counts.keysLed &-= keys
+            counts.bytesLed &-= bytes
+        }
+        if let new {
+            counts.led += 1
+            counts.open += new.phase == .open ? 1 : 0
+            counts.keysLed &+= keys
+            counts.bytesLed &+= bytes
+        }
+    }
+
+    func noteReopening(_ old: Bool, _ new: Bool) { counts.toReopen += (new ? 1 : 0) - (old ? 1 : 0) }
+
+    func note(_ old: Leadership.Phase, _ new: Leadership.Phase) {
+        counts.open += (new == .open ? 1 : 0) - (old == .open ? 1 : 0)
+    }
+}
+
+extension Replica {
+    /// What this slot adds to its node's census, counted anew.
+    var census: SlotCensus.Counts {
+        SlotCensus.Counts(
+            held: holding == .nothing ? 0 : 1, led: leadership == nil ? 0 : 1, open: leadership?.phase == .open ? 1 : 0,
+            toReopen: mustReopen ? 1 : 0, keys: keys, keysLed: leadership == nil ? 0 : keys, bytes: bytes,
+            bytesLed: leadership == nil ? 0 : bytes)
+    }
+}

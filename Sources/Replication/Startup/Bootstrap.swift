@@ -1,0 +1,129 @@
+import TorcBase
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// How a node comes to its slots: a new ring has all of them here, a start takes up what the store remembers.
+package final class Bootstrap: ReplicationPart {
+    /// Makes this the first node of a new ring: it leads every slot, at epoch 1.
+    /// - Parameter slots: fewer than all only where a test wants a small ring.
+    package func found(_ slots: some Sequence<Slot> = Slot.all) {
+        let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero)
+        for replica in slots.map(replica) {
+            replicator.configurations.set(configuration, of: replica)
+            replica.bases.add(.zero, of: configuration.epoch, after: 0)
+            replica.holding = .whole
+            replica.heldEpoch = configuration.epoch
+            replica.leadership = Leadership(of: replica, flows: [], ticketCount: delegate?.ticketCount ?? 0)
+            replicator.configurations.noteChange(of: replica.slot)
+            replicator.saveRecord(of: replica)
+            replicator.deferHeld(replica)
+        }
+    }
+
+    /// Gives each slot the first configuration of a ring that several nodes found together.
+    package func found(_ slots: some Sequence<Slot>, members: (Slot) -> [Member]) {
+        // The others are only now joining: the time that they spent waiting is no reason for a failover.
+        replicator.startedAt = now
+        for slot in slots { epochs.adopt(Configuration(epoch: 1, members: members(slot), base: .zero), of: replica(slot)) }
+    }
+
+    /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the slot has
+    /// never acknowledged or promised anything in it. It is as complete as a member that missed all writes.
+    func startEmptyIfFirst(_ configuration: Configuration, of replica: Replica) {
+        guard configuration.epoch == 1, replica.epoch == 0, configuration.members.contains(me),
+            replica.log.position == .zero, replica.bytes == 0
+        else { return }
+        replica.holding = .whole
+        replica.heldEpoch = configuration.epoch
+    }
+
+    /// Takes up what the store remembers.
+    package func restore() throws(StoreError) { try restore(asLeftovers: false) }
+
+    /// Takes up what another disk has left here, or an earlier state of one: data to be compared with the copies of others, and
+    /// nothing else. What it had promised, accepted or been decided is not this disk's word, and may not even be of this ring's
+    /// past, where its node went on alone.
+    package func restoreLeftovers() throws(StoreError) { try restore(asLeftovers: true) }
+
+    private func restore(asLeftovers areLeftovers: Bool) throws(StoreError) {
+        var requests: [[RememberedRequest]] = Array(repeating: [], count: Slot.count)
+        do {
+            try store.loadMeta { (key, value) throws(StoreError) in
+                try self.restoreMeta(key, value, requests: &requests)
+            }
+        }
+        if areLeftovers {
+            for replica in replicator.replicas {
+                replica.disown()
+                replicator.saveRecord(of: replica)
+            }
+        }
+        var logs: [[LogEntry]] = Array(repeating: [], count: Slot.count)
+        try store.loadLogs { (slot, entry) throws(StoreError) in logs[slot.index].append(entry) }
+        for slot in Slot.all where replicator.replicasBySlot[slot.index] != nil || !logs[slot.index].isEmpty {
+            restoreTail(of: replica(slot), log: logs[slot.index], requests: requests[slot.index])
+        }
+        replicator.boundBacklog()
+    }
+
+    private func restoreMeta(
+        _ key: MetaKey, _ value: [UInt8], requests: inout [[RememberedRequest]]
+    ) throws(StoreError) {
+        do throws(DecodeError) {
+            switch key {
+            case .slot(let slot): try replica(slot).restoreRecord(value)
+            case .progress(let slot): try replica(slot).restoreProgress(value)
+            case .request(let slot, _):
+                var reader = ByteReader(value)
+                requests[slot.index].append(try reader.read())
+            case .ring: break
+            }
+        } catch {
+            throw StoreError("the data folder is damaged at \(key): \(error); restore it from another member")
+        }
+    }
+
+    private func restoreTail(of replica: Replica, log: [LogEntry], requests: [RememberedRequest]) {
+        replicator.recount(replica)
+        replica.restoreLog(log)
+        for request in requests.sorted(by: { $0.version < $1.version }) {
+            replicator.remember(request, in: replica)
+        }
+        for entry in replica.log.entries(after: replica.log.commit) where replica.mustRemember(entry) {
+            replicator.remember(entry.remembered, in: replica)
+        }
+        guard let configuration = replica.configuration else { return }
+        replicator.configurations.set(configuration, of: replica)
+        replica.previousMembers = replicator.configurations.shared(replica.previousMembers)
+        replica.mustReopen = configuration.primary == me
+        if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
+        restoreDefectively(replica, configuration)
+        restoreDoubts(replica)
+        attend(replica)
+        for entry in replica.log.entries(after: replica.log.start)
+        where entry.version <= replica.log.commit {
+            replicator.backlog.add(entry, of: replica.slot)
+        }
+    }
+
+    /// A copy that was found wrong counts itself anew. If it is as it should be, because it was mended already, it is only in
+    /// doubt, and is compared: to mend it once more could bring rot into it, from a copy that has rotted since. Not so
+    /// where an operator has said whose copy is right.
+    private func restoreDoubts(_ replica: Replica) {
+        if replica.isUnsound, replica.mendSource == nil, integrity.counted(replica) == replica.tally {
+            integrity.mark(replica, isUnsound: false, isDisputed: true, source: nil)
+        }
+        if replica.isDisputed { integrity.hurryScrub(of: replica) }
+    }
+
+    /// What a restart does wrong.
+    @inline(__always)
+    private func restoreDefectively(_ replica: Replica, _ configuration: Configuration) {
+        if has(.forgetPromises) { replica.forgetSuccession() }
+        if has(.goOnInTheEpoch), configuration.primary == me {
+            replica.mustReopen = false
+            epochs.lead(replica, configuration)
+        }
+    }
+}

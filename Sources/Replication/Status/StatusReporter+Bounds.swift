@@ -1,0 +1,42 @@
+import TorcBase
+
+extension StatusReporter {
+    /// Every queue that has a limit, the fullest of its kind.
+    package var bounds: [Bound] {
+        let replicas = Array(replicator.configuredReplicas)
+        func fullest(_ count: (Replica) -> Int) -> Int { replicas.map(count).max() ?? 0 }
+        return [
+            Bound(what: "copies under way", count: copier.places.underWay.count, max: settings.pullsMax),
+            Bound(what: "proposals under way", count: paxos.proposals.underWay, max: settings.proposalsMax),
+            Bound(what: "slots that close", count: reconfigurer.closings.underWay, max: reconfigurer.closings.countMax),
+            Bound(what: "pending writes", count: fullest { $0.log.pendingCount }, max: Limits.pendingWritesPerSlotMax),
+            Bound(
+                what: "request ids", count: fullest { $0.requests?.count ?? 0 },
+                max: Limits.requestIDsPerSlotMax),
+            Bound(
+                what: "request marks", count: fullest { $0.requests?.markCount ?? 0 }, max: Limits.requestMarksPerSlotMax),
+            Bound(
+                what: "fetches that wait", count: supplier.waitingCount, max: settings.waitingFetchesMax),
+            Bound(what: "backlog bytes", count: replicator.backlog.bytes, max: settings.backlogBytesMax),
+            // The counts are kept beside what they count: they must agree.
+            Bound(
+                what: "miscounted copies", count: abs(replicas.count { $0.pull != nil } - copier.places.underWay.count), max: 0),
+            Bound(
+                what: "miscounted proposals",
+                count: abs(replicas.count { $0.proposer.proposal != nil } - paxos.proposals.underWay), max: 0),
+            Bound(
+                what: "miscounted closings",
+                count: abs(replicas.count { $0.leadership?.isClosing == true } - reconfigurer.closings.underWay), max: 0),
+            Bound(what: "miscounted slots", count: isCensusRight ? 0 : 1, max: 0),
+            Bound(
+                what: "slots wrongly listed or not listed for housekeeping",
+                count: replicas.count { replicator.census.housekept.contains($0.slot) != $0.tally.needsHousekeeping }, max: 0),
+            Bound(
+                what: "slots wrongly taken for settled",
+                count: replicas.count { !replicator.census.unsettled.contains($0.slot) && !isAtRest($0) }, max: 0),
+        ]
+    }
+    private var isCensusRight: Bool {
+        replicator.census.counts == replicator.replicas.reduce(into: SlotCensus.Counts()) { $0 &+= $1.census }
+    }
+}

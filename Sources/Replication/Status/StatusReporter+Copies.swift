@@ -1,0 +1,80 @@
+import TorcBase
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// What this node's copies are, for others who ask.
+extension StatusReporter {
+    /// How much those of `slots` hold of which there is a complete copy here.
+    package func sizes(of slots: [Slot]) -> [SlotSize] {
+        slots.map(replica).filter(\.isTrusted).map { SlotSize(slot: $0.slot, keys: $0.keys, bytes: $0.bytes) }
+    }
+
+    /// Who holds each slot, as far as it is known here.
+    package var slotConfigurations: [SlotConfiguration] {
+        replicator.configuredReplicas.compactMap { replica in
+            replica.configuration.map { SlotConfiguration(slot: replica.slot, configuration: $0) }
+        }
+    }
+
+    /// How long a node takes at least to begin copies of so many slots.
+    package func learningTime(of count: Int) -> Duration { copier.places.time(forLessons: count) }
+
+    /// Slots of which there is data here, or should be.
+    package var copiedSlots: SlotSet {
+        replicator.configuredReplicas.reduce(into: SlotSet()) {
+            if $1.holding != .nothing || $1.isMember(me) { $0.insert($1.slot) }
+        }
+    }
+
+    /// Who has these slots now, those with most of them first.
+    package func whereabouts(of slots: SlotSet) -> [DepartureProof.Group] {
+        struct Fate: Hashable {
+            let members: [Member]
+            let isCompared: Bool
+        }
+        let groups = Dictionary(grouping: slots) { slot in
+            Fate(
+                members: (replicator.configuration(of: slot)?.members ?? []).sorted(), isCompared: sync.provenDrops.contains(slot)
+            )
+        }
+        return groups.map { DepartureProof.Group(members: $0.members.map(\.node), slots: $1, isCompared: $0.isCompared) }
+            .sorted { ($1.slots.count, $0.slots[0]) < ($0.slots.count, $1.slots[0]) }
+    }
+
+    /// A line for each group, but for those with the fewest slots where there are many.
+    package func lines(of proof: DepartureProof) -> [String] {
+        let linesMax = 20
+        let lines = proof.groups.prefix(linesMax).map { group in
+            let copies = group.isCompared ? "" : ", of which there was no copy here yet,"
+            return "\(words(group.slots))\(copies) to \(group.members.map(\.text).joined(separator: ", "))"
+        }
+        let others = proof.groups.dropFirst(linesMax)
+        guard !others.isEmpty else { return lines }
+        return lines + ["\(others.reduce(0) { $0 + $1.slots.count }) slots to \(others.count) other groups of nodes"]
+    }
+
+    package var syncCounters: SyncCounters { sync.counters }
+    /// Slots that are being copied to this node.
+    package var copiesUnderWay: Int { copier.places.underWay.count }
+    /// Committed writes that are kept for members that lack them.
+    package var backlogBytes: Int { replicator.backlog.bytes }
+
+    /// Says what sync has brought, once it is through.
+    func reportSync() {
+        guard copier.places.isIdle, let words = sync.takeWords() else { return }
+        notice(.info("sync: \(words)"))
+    }
+
+    /// The first slot that this node knows to be led by that one.
+    package func slotLed(by node: NodeID) -> Slot? {
+        replicator.configurations.led.primaries.first { $0.node == node }.flatMap {
+            replicator.configurations.led.slots(of: $0).first { _ in true }
+        }
+    }
+
+    /// The slots to ask, so that every leader known here answers once.
+    package var slotOfEachLeader: [Slot] {
+        replicator.configurations.led.primaries.compactMap { replicator.configurations.led.slots(of: $0).first { _ in true } }
+    }
+}

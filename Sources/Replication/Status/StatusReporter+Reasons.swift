@@ -1,0 +1,111 @@
+import TorcModel
+
+/// Why a slot is not yet as it should be: for everything that is pending here, what it is and whom it waits for.
+///
+/// Invariant: whatever has not made progress for a while has a reason that names the nodes that have to do something,
+/// or the operator. The simulator holds every node to it (`StuckWatch`).
+extension StatusReporter {
+    /// What waits here of that slot, and for whom; nil: nothing does.
+    package func waiting(for replica: Replica) -> (what: String, why: String)? {
+        guard let configuration = replica.configuration else { return nil }
+        if let pull = replica.pull { return ("copy", "data from \(pull.source.node)") }
+        if replica.isUnsound { return ("mending", "an intact copy from \(names(integrity.mendSources(of: replica)))") }
+        if copier.wantsPull(replica) { return ("copy", pullReason(replica, configuration)) }
+        if surplusCopies.isSuperfluous(replica) { return ("drop", dropReason(replica, configuration)) }
+        guard replica.isMember(me) else {
+            guard !replicator.isReader || !replica.isComplete else { return nil }
+            return replicator.targets.wantCopy(of: replica.slot, at: me)
+                ? ("copy", "\(reachWords(configuration.primary)) to start the copy") : nil
+        }
+        if forced.hasLostMajority(configuration) { return ("repair", repairReason(replica, configuration)) }
+        if replica.isSealed || replica.mustReopen {
+            return has(.hideDecisions) ? nil : ("new epoch", majorityReason(configuration))
+        }
+        guard let leadership = replica.leadership else { return backupReason(replica, configuration) }
+        switch leadership.phase {
+        case .opening: return ("opening", "\(majorityReason(configuration)) to catch up")
+        case .closing(let next, _): return ("hand-over", "\(names(next)) to have every write")
+        case .open: return openReason(replica, configuration, leadership)
+        }
+    }
+
+    private func backupReason(_ replica: Replica, _ configuration: Configuration) -> (what: String, why: String)? {
+        if failover.suspects(configuration.primary) {
+            return ("takeover", "\(majorityReason(configuration)) to replace \(configuration.primary.node) as leader")
+        }
+        guard !replica.isComplete else { return nil }
+        return ("completion", "the disk of \(me.node)")
+    }
+
+    private func openReason(
+        _ replica: Replica, _ configuration: Configuration, _ leadership: Leadership
+    ) -> (what: String, why: String)? {
+        if replica.isDisputed {
+            return ("agreement", "an operator, or another copy to be repaired: \(integrity.votesWords(replica)); see REPAIR")
+        }
+        if leadership.heardSealed != nil { return ("new epoch", majorityReason(configuration)) }
+        let wanted = replicator.targets[replica.slot]
+        let missing = wanted.filter { !replica.isMember($0) }
+        if !missing.isEmpty {
+            return ("growth", "\(missing.map(reachWords).joined(separator: ", ")) to have a copy")
+        }
+        guard !wanted.isEmpty, configuration.primary != wanted[0] || configuration.members.count != wanted.count else {
+            return nil
+        }
+        let late = wanted.filter { $0 != me && !leadership.isDeclared($0) }
+        return ("hand-over", "\(names(late.isEmpty ? wanted : late)) to be up and have all data")
+    }
+
+    private func repairReason(_ replica: Replica, _ configuration: Configuration) -> String {
+        let lost = names(forced.repairs.lostMembers(of: configuration))
+        guard forced.mayRepair(replica) else { return "an operator; permanently lost: \(lost)" }
+        let left = configuration.members.filter { !replicator.isLost($0) }
+        return left.isEmpty ? "\(me.node) to decide" : "\(names(left)) to agree on going on without \(lost)"
+    }
+
+    /// In the words of who has to do something.
+    private func dropReason(_ replica: Replica, _ configuration: Configuration) -> String {
+        let primary = configuration.primary.node
+        guard let delay = replica.dropDelay else {
+            return "\(reachWords(configuration.primary)) to confirm that the new copies are complete"
+        }
+        let nodes = delay.nodes.map(\.text).joined(separator: ", ")
+        let why =
+            switch delay.obstacle {
+            case .changing: "\(primary) to open the slot"
+            case .wanted: "\(primary), which still needs this copy"
+            case .incomplete: "\(nodes) to finish copying"
+            case .uncompared: "\(nodes) to report their checksums"
+            case .differing: "the copies of \(nodes) to be repaired: their checksums differ"
+            case .unlike: "\(primary): its copy differs from the one here, and it is not known which is right"
+            }
+        return isReachable(configuration.primary) ? why : "\(why); \(primary) is unreachable"
+    }
+
+    private func majorityReason(_ configuration: Configuration) -> String {
+        let absent = configuration.members.filter { !isReachable($0) }
+        let words = "a majority of \(names(configuration.members))"
+        return absent.isEmpty ? words : "\(words) (unreachable: \(absent.map(absenceWords).joined(separator: ", ")))"
+    }
+
+    private func pullReason(_ replica: Replica, _ configuration: Configuration) -> String {
+        guard !capacity.isPutOff(replica.slot) else { return "room for more data at \(me.node)" }
+        if copier.places.isFull {
+            let sources = Set(copier.places.underWay.compactMap { self.replica($0).pull?.source.node })
+            return "other copies to finish, from \(sources.map { $0.text }.sorted().joined(separator: ", "))"
+        }
+        let others = configuration.members.filter { $0 != me }
+        let isNobodyThere = !(others + replica.previousMembers).contains { $0 != me && isReachable($0) }
+        let whom = others.isEmpty ? names(replica.previousMembers.filter { $0 != me }) : names(others)
+        return "a node that has the data: \(whom)" + (isNobodyThere ? " (all unreachable)" : "")
+    }
+
+    private func reachWords(_ member: Member) -> String {
+        guard isReachable(member) else { return "\(member.node) (unreachable)" }
+        return capacity.hasRoom(member) ? member.node.text : "\(member.node) (no room for more data)"
+    }
+
+    private func absenceWords(_ member: Member) -> String {
+        replicator.isLost(member) ? "\(member.node), permanently lost" : member.node.text
+    }
+}

@@ -1,0 +1,96 @@
+import TorcBase
+import TorcModel
+
+/// The other nodes, as replication sees them: each has one connection or none.
+///
+/// Invariant: no two connections have the same number, so what belongs to an earlier one is told from what is of the present one.
+package struct Peers {
+    private var table = NodeTable<PeerConnection>()
+    /// By place. A node of the ring keeps its place for ever; a gateway's goes to the next gateway.
+    private var connections: [PeerConnection] = []
+    private var freePlaces: [Int] = []
+    /// The nodes of the ring, in no order to rely on. Gateways are in none of the lists and counts of nodes.
+    package private(set) var all: [PeerConnection] = []
+    /// Sorted. All are connected.
+    private(set) var gateways: [NodeID] = []
+    /// In a fixed order, for every decision that walks over them.
+    private(set) var order: [NodeID] = []
+    package private(set) var connectedCount = 0
+    /// Those of them that may be asked for a confirmation.
+    private(set) var confirmingCount = 0
+    private var lastSession: UInt64 = 0
+
+    package var isEmpty: Bool { table.isEmpty }
+    package var known: [NodeID] { table.sortedNodes }
+    var connected: [NodeID] { order.filter { table[$0]?.isConnected == true } }
+
+    package subscript(node: NodeID) -> PeerConnection? { table[node] }
+
+    /// Who asked over the connection of that number; nil: it has ended, or that was this node.
+    package subscript(origin: Origin) -> PeerConnection? {
+        let place = Int(origin.session & (1 << Self.placeBits - 1))
+        guard origin != .coordinator, connections[place].session == origin.session else { return nil }
+        return connections[place]
+    }
+
+    /// Of a connection's number: the place of its peer, below the count of connections.
+    private static let placeBits: UInt64 = 16
+
+    mutating func add(_ peer: PeerConnection, as node: NodeID) {
+        peer.place = connections.count
+        connections.append(peer)
+        all.append(peer)
+        table[node] = peer
+        order.append(node)
+        order.sort()
+    }
+
+    /// There is a connection to `member` now.
+    mutating func connect(_ peer: PeerConnection, to member: Member, now: Instant) {
+        lastSession += 1
+        connectedCount += 1
+        confirmingCount += peer.isReader ? 0 : 1
+        peer.openSession(lastSession << Self.placeBits | UInt64(peer.place), with: member, now: now)
+    }
+
+    mutating func connect(_ peer: PeerConnection, toGateway member: Member, now: Instant) {
+        peer.place = freePlaces.popLast() ?? connections.count
+        if peer.place < connections.count { connections[peer.place] = peer } else { connections.append(peer) }
+        table[member.node] = peer
+        gateways.insert(member.node, at: gateways.firstIndex { member.node < $0 } ?? gateways.endIndex)
+        lastSession += 1
+        peer.isGateway = true
+        peer.openSession(lastSession << Self.placeBits | UInt64(peer.place), with: member, now: now)
+    }
+
+    mutating func removeGateway(_ node: NodeID) {
+        guard let peer = table[node], peer.isGateway else { return }
+        peer.closeSession()
+        table[node] = nil
+        gateways.removeAll { $0 == node }
+        freePlaces.append(peer.place)
+    }
+
+    mutating func disconnect(_ peer: PeerConnection) {
+        peer.closeSession()
+        connectedCount -= 1
+        confirmingCount -= peer.isReader ? 0 : 1
+    }
+
+    /// Who of them is a reader has changed.
+    mutating func note(_ readers: [Member]) {
+        for peer in all { peer.isReader = peer.member.map(readers.contains) ?? false }
+        confirmingCount = all.count { $0.isConnected && !$0.isReader }
+    }
+}
+
+/// Where the answer to a request goes. Every write keeps one until it is answered: so it is one word.
+package struct Origin: Equatable, Sendable {
+    /// The coordinator of this node.
+    package static let coordinator = Origin(session: 0)
+
+    /// The number of the connection to the node whose coordinator asked.
+    package let session: UInt64
+
+    package init(session: UInt64) { self.session = session }
+}

@@ -1,0 +1,121 @@
+import TorcModel
+import TorcWire
+
+/// A member or learner that follows the stream of a slot's primary.
+extension Replicator {
+    /// - Parameter led: the slots that it leads: most of what is known of a slot need not be fetched from memory for that.
+    func onAppend(_ append: Append, from member: Member, leading led: SlotSet) {
+        let replica = replica(append.slot)
+        guard replica.epoch == append.epoch, replica.memberCount > 0 else {
+            return spreader.reconcile(replica, epoch: append.epoch, with: member.node)
+        }
+        guard led.contains(append.slot) else { return }
+        guard replica.isHeld else {
+            attend(replica)
+            return
+        }
+        guard !replica.isSealed || has(.followWhileSealed) else { return spreader.declare(replica.slot) }
+        guard append.previous <= replica.log.position || has(.acceptGap) else {
+            replica.hasGap = true
+            attend(replica)
+            return
+        }
+        if let entry = append.entry {
+            guard follows(CollectionOfOne(entry), append.previous, in: append.epoch) else { return }
+            if entry.version > replica.log.position { self.append(CollectionOfOne(entry), to: replica) }
+        }
+        if append.commit > replica.log.commit {
+            advanceCommit(
+                of: replica, to: applicable(of: replica, committed: append.commit), isSettled: append.stable >= append.commit)
+        }
+        if append.stable > replica.log.start { trim(replica, through: append.stable) }
+    }
+
+    /// Every member has the log up to there, and it is committed: the entries need not be kept. Where the epochs differ nothing is
+    /// said: the stream itself leads to that (`onAppend`).
+    func onSettled(_ settled: SlotPosition, from member: Member, leading led: SlotSet) {
+        let replica = replica(settled.slot)
+        guard replica.epoch == settled.epoch, replica.isHeld, !replica.isSealed || has(.followWhileSealed),
+            led.contains(settled.slot)
+        else { return }
+        // Readers are not waited for: what was trimmed before they came has to be fetched.
+        guard settled.position <= replica.log.position else {
+            replica.hasGap = true
+            return attend(replica)
+        }
+        advanceCommit(of: replica, to: settled.position, isSettled: true)
+        trim(replica, through: settled.position)
+    }
+
+    /// Whether these are writes in their order beyond `previous`, none of a later epoch.
+    func follows(_ entries: some Collection<LogEntry>, _ previous: Version, in epoch: Epoch) -> Bool {
+        var last = previous
+        for entry in entries {
+            guard entry.version == last.next(in: entry.version.epoch), entry.version.epoch <= epoch else {
+                notice(.contradiction("a peer sent writes out of order: \(entry.version) after \(last)"))
+                return false
+            }
+            last = entry.version
+        }
+        return true
+    }
+
+    /// Tells the primary where this member stands.
+    func declare(_ replica: Replica) {
+        guard let primary = replica.configuration?.primary, primary != me else { return }
+        readReplicas.onFollow(replica.slot)
+        if !isReader { delegate?.onFollow(replica) }
+        send(
+            .memberState(
+                MemberState(
+                    slot: replica.slot, epoch: replica.epoch, isComplete: replica.isComplete,
+                    isSealed: replica.isSealed, position: replica.log.durable)),
+            to: primary.node)
+    }
+
+    /// The slot's record is durable: this node is complete.
+    func onHeldDurably(_ replica: Replica, generation: UInt32, epoch: Epoch) {
+        guard replica.generation == generation, replica.epoch == epoch, replica.isHeld, !replica.isHeldDurably
+        else { return }
+        replica.isHeldDurably = true
+        attend(replica)
+        if replica.leadership != nil {
+            epochs.openIfPossible(replica)
+        } else {
+            declare(replica)
+        }
+        paxos.retryParkedAccept(of: replica)
+    }
+
+    // MARK: Acknowledgements
+
+    func acknowledge(_ replica: Replica, to node: NodeID) {
+        check(replica.isComplete && !replica.isSealed, "only a complete, unsealed member acknowledges")
+        guard let peer = peers[node], peer.isConnected else { return }
+        outgoing.acknowledge(SlotPosition(slot: replica.slot, epoch: replica.epoch, position: replica.log.durable), to: peer)
+    }
+
+    /// Sends what was acknowledged in the turn, one message to each primary.
+    package func sendAcknowledgements() {
+        guard !outgoing.acknowledging.isEmpty else { return }
+        for peer in outgoing.acknowledging { sendAcknowledgements(to: peer) }
+        outgoing.endAcknowledging()
+    }
+
+    private func sendAcknowledgements(to peer: PeerConnection) {
+        guard !peer.acknowledgements.isEmpty, let node = peer.member?.node else { return }
+        transmit(.acknowledge(peer.acknowledgements), to: node)
+        peer.acknowledgements.removeAll(keepingCapacity: true)
+    }
+
+    /// Acknowledgements and news of commits wait for the end of a turn. They leave now, so that they arrive before `message`, which
+    /// may say something later of the same slot.
+    func speakOfSlots(to peer: PeerConnection, before message: PeerMessage) {
+        switch message {
+        case .append, .settled, .request, .response, .requests, .responses: break
+        default:
+            sendAcknowledgements(to: peer)
+            sendSettled(to: peer)
+        }
+    }
+}

@@ -1,0 +1,198 @@
+import TorcBase
+import TorcMembership
+import TorcModel
+import TorcWire
+
+/// Connections to other nodes, and what is exchanged when one opens.
+extension Replicator {
+    /// A connection to `member` is ready for messages. One that was open before is closed by that.
+    package func onSessionOpened(with member: Member, now: Instant) {
+        self.now = max(self.now, now)
+        if peers[member.node]?.isConnected == true { onSessionClosed(with: member.node, now: now) }
+        let peer = knownPeer(member.node)
+        peer.isReader = targets.readers.contains(member)
+        peers.connect(peer, to: member, now: self.now)
+        peer.takesRuns = features(member.node).contains(.requestRuns)
+        peer.takesCommandsInRuns = features(member.node).contains(.commandRuns)
+        peer.takesLanes = features(member.node).contains(.largeJobsAndCaches)
+        if !has(.countEarlierConnections) { peer.confirmedRound = 0 }
+        failover.onSessionOpened(with: member)
+        if isStopping { send(.stopping, to: member.node) }
+        capacity.onSessionOpened(with: member.node)
+        delegate?.onSessionOpened(with: member.node)
+        spreader.sendDigests(to: member.node)
+        forced.repeatOperatorsWord(to: member.node)
+        for replica in configuredReplicas where concerns(replica, member) {
+            agenda.review(replica.slot, isIntroduction: replica.configuration?.primary == member)
+            if replica.isSealed || replica.mustReopen || replica.pull != nil { attend(replica) }
+        }
+    }
+
+    /// The connection to `node` broke. Whether the node is gone is another question: `onRefused`.
+    package func onSessionClosed(with node: NodeID, now: Instant) {
+        self.now = max(self.now, now)
+        guard let peer = peers[node], peer.isConnected else { return }
+        peers.disconnect(peer)
+        capacity.note(nil, of: node)
+        supplier.onSessionClosed(with: node)
+        delegate?.onSessionClosed(with: node)
+        for replica in configuredReplicas {
+            if let leadership = replica.leadership {
+                for flow in leadership.flows where flow.member.node == node {
+                    if !has(.countEarlierConnections) { flow.reset() }
+                    replica.unsettle()
+                }
+                if leadership.phase == .open { agenda.review(replica.slot) } else { attend(replica) }
+            }
+            if let pull = replica.pull, pull.source.node == node { copier.endPull(of: replica) }
+        }
+    }
+
+    /// The node cannot be reached: nobody accepts a connection there.
+    package func onRefused(_ node: NodeID, now: Instant) {
+        self.now = max(self.now, now)
+        let peer = knownPeer(node)
+        guard !peer.isConnected, peer.refusedSince == nil else { return }
+        peer.refusedSince = self.now
+        failover.onRefused()
+    }
+
+    /// The number of the open connection to `node`; nil: there is none.
+    package func session(with node: NodeID) -> UInt64? {
+        guard let peer = peers[node], peer.isConnected else { return nil }
+        return peer.session
+    }
+
+    /// How long the other end of the open connection to `node` has said nothing; nil: there is none.
+    package func silence(of node: NodeID) -> Duration? {
+        peers[node].flatMap { $0.isConnected ? now.since($0.lastWord) : nil }
+    }
+
+    package func isReachable(_ member: Member) -> Bool {
+        if member == me { return true }
+        guard let peer = peers[member.node] else { return false }
+        return peer.isConnected && peer.member == member
+    }
+
+    /// The connection to who leads the slot; nil: there is none, or this node does.
+    package func connectionToPrimary(of replica: Replica) -> PeerConnection? {
+        guard let primary = replica.primary, let peer = peers[primary.node], peer.isConnected, peer.member == primary
+        else { return nil }
+        return peer
+    }
+
+    /// Reachable and heard of within `silenceAllowed`.
+    package func isAlive(_ member: Member) -> Bool {
+        if member == me { return true }
+        guard isReachable(member), let peer = peers[member.node] else { return false }
+        return now.since(peer.lastHeard) < silenceAllowed
+    }
+
+    /// The slot's other members that are alive.
+    func livingCopies(of replica: Replica) -> Int {
+        replica.configuration?.members.count { $0 != me && isAlive($0) } ?? 0
+    }
+
+    func flow(to member: Member, isMember: Bool) -> Flow {
+        Flow(to: member, knownPeer(member.node), isMember: isMember, isReader: targets.readers.contains(member))
+    }
+
+    package func knownPeer(_ node: NodeID) -> PeerConnection {
+        if let peer = peers[node] { return peer }
+        // Somebody else may have a part in the slots from now on.
+        unsaved.hurryAll()
+        let peer = PeerConnection(lastHeard: startedAt)
+        peers.add(peer, as: node)
+        return peer
+    }
+
+    package var connectedPeers: [NodeID] { peers.connected }
+
+    func randomConnectedPeer() -> NodeID? { connectedPeers.randomElement(using: &random) }
+
+    private func concerns(_ replica: Replica, _ member: Member) -> Bool {
+        replica.leadership != nil || replica.mustReopen || replica.pull != nil || replica.isSealed
+            || replica.configuration?.members.contains(member) == true
+    }
+
+    // MARK: Messages
+
+    /// A message from the node at the other end of its connection.
+    package func onMessage(_ message: PeerMessage, from node: NodeID, now: Instant) {
+        self.now = max(self.now, now)
+        guard let peer = peers[node], peer.isConnected, let member = peer.member else { return }
+        peer.hear(now: self.now)
+        handle(message, from: node, member: member)
+    }
+
+    /// Something that is no message was heard on the connection to `node`.
+    package func onSignOfLife(from node: NodeID, now: Instant) {
+        self.now = max(self.now, now)
+        guard let peer = peers[node], peer.isConnected else { return }
+        peer.hear(now: self.now)
+    }
+
+    func handle(_ message: PeerMessage, from node: NodeID, member: Member) {
+        switch message {
+        case .configurationDigests(let digests): spreader.onDigests(digests, from: node)
+        case .configurations(let list): spreader.onConfigurations(list, from: node)
+        case .append(let list):
+            let led = configurations.led.slots(of: member)
+            forEachAhead(list) { onAppend($0, from: member, leading: led) }
+        case .settled(let list):
+            let led = configurations.led.slots(of: member)
+            forEachAhead(list) { onSettled($0, from: member, leading: led) }
+        case .memberState(let state): onMemberState(state, from: member)
+        case .stopping: peers[node]?.isStopping = true
+        case .shortage(let shortage): capacity.note(shortage, of: node)
+        case .acknowledge(let list): onAcknowledgements(list, from: member)
+        case .confirmRequest(let round): send(.confirmation(round: round), to: node)
+        case .leaseRequest(let round): confirmations.onLeaseRequest(round, from: node)
+        case .confirmation(let round): confirmations.onConfirmation(round, from: node)
+        case .freshnessQuestion(let askedAt): readReplicas.onFreshnessQuestion(askedAt, from: node)
+        case .freshness(let word): readReplicas.onFreshness(word, from: member)
+        case .poll(let suspect): failover.onPoll(about: suspect, from: node)
+        case .pollAnswer(let suspect, let heard): failover.onPollAnswer(suspect, heard: heard, from: node)
+        case .awaited(let slots): failover.onAwaited(slots)
+        case .prepare(let prepare): paxos.onPrepare(prepare, from: node)
+        case .promise(let promise): paxos.onPromise(promise, from: member)
+        case .accept(let accept): paxos.onAccept(accept, from: node)
+        case .accepted(let accepted): paxos.onAccepted(accepted, from: member)
+        case .rejected(let rejection): paxos.onRejection(rejection)
+        case .learn(let invitation): copier.onLearn(invitation, from: node)
+        case .fetch(let fetch): supplier.onFetch(fetch, from: member)
+        case .supply(let supply): if !integrity.onMendSupply(supply, from: member) { copier.onSupply(supply, from: member) }
+        case .vouch(let vouch): integrity.onVouch(vouch, from: member)
+        case .verdict(let vouch): integrity.onVerdict(vouch, from: member)
+        case .doubt(let slot): integrity.onDoubt(slot)
+        case .mend(let item): integrity.onMend(item.slot, epoch: item.epoch, from: member)
+        case .dropQuery(let query): surplusCopies.onDropQuery(query, from: member)
+        case .dropGranted(let item): surplusCopies.onDropGranted(item, from: member)
+        case .dropDelayed(let delay): surplusCopies.onDropDelayed(delay, from: member)
+        case .request, .requests, .waiter, .cache, .cuts: delegate?.onMessage(message, from: node)
+        case .repair(let orders): forced.onRepair(orders)
+        case .keepAlive, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question, .answer,
+            .repairQuery, .repairReport, .foundingPlan, .relay, .gateway,
+            .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .channels, .users:
+            break
+        }
+    }
+
+    package func onSessionOpened(withGateway member: Member) {
+        // A lone node may have put off writing its progress (`markProgressLate`).
+        if peers.isEmpty { unsaved.hurryAll() }
+        let peer: PeerConnection = PeerConnection(lastHeard: now)
+        (peer.takesRuns, peer.takesCommandsInRuns) = (true, true)
+        peers.connect(peer, toGateway: member, now: now)
+    }
+
+    package func onSessionClosed(withGateway node: NodeID) {
+        guard peers[node] != nil else { return }
+        if !has(.rememberGateways) { peers.removeGateway(node) }
+        delegate?.onSessionClosed(with: node)
+    }
+
+    package func reachesMajority(of configuration: Configuration) -> Bool {
+        configuration.members.count(where: isReachable) >= configuration.majority
+    }
+}

@@ -1,0 +1,162 @@
+import TorcBase
+import TorcModel
+import TorcWire
+
+/// The streams of writes from primaries to their members and learners.
+///
+/// A write goes into the streams as it is entered in the log (`stream`). Members hear that it is committed when all of them have
+/// it, and forget its log entry with that (`tellWhatIsSettled`). So most writes take two messages to each member. Members that are
+/// behind, or wait for one that does not answer, are sent what they lack when a turn ends (`emitStreams`).
+///
+/// All that a turn has for a peer, of whatever slots, is one message. News of commits travels with the next such message, or by
+/// itself after a moment (`Outgoing`).
+extension Replicator {
+    /// To be called with each write that this primary has entered in the log.
+    /// - Parameter previous: the position before it.
+    func stream(_ entry: LogEntry, after previous: Version, of replica: Replica, _ leadership: Leadership) {
+        guard !leadership.flows.isEmpty else { return }
+        let append = Append(
+            slot: replica.slot, epoch: replica.epoch, previous: previous, entry: entry, commit: replica.log.commit,
+            stable: leadership.stable)
+        for flow in leadership.flows {
+            guard flow.sent == previous, flow.peer.isConnected else {
+                // A reader that has no place in the stream yet gets one when it is complete.
+                if !flow.isReader || flow.sent != nil { untold.insert(replica.slot) }
+                continue
+            }
+            flow.note(append, through: entry.version)
+            outgoing.add(append, for: flow.peer)
+        }
+    }
+
+    /// Tells members of a commit where all have the write; where not, the end of the turn does.
+    func tellWhatIsSettled(of replica: Replica, _ leadership: Leadership) {
+        let commit = replica.log.commit
+        guard stablePosition(of: replica, leadership) == commit else { return untold.insert(replica.slot) }
+        untold.removeCommit(of: replica.slot)
+        leadership.stable = commit
+        for flow in leadership.flows where flow.sent != nil && flow.peer.isConnected {
+            (flow.commitSent, flow.stableSent) = (commit, commit)
+            outgoing.settle(SlotPosition(slot: replica.slot, epoch: replica.epoch, position: commit), for: flow.peer)
+        }
+        outgoing.settleSoon(now: now)
+        trim(replica, through: commit)
+    }
+
+    /// What every member and every learner on the stream has durably; readers are waited for by nobody.
+    private func stablePosition(of replica: Replica, _ leadership: Leadership) -> Version {
+        var stable = min(replica.log.commit, replica.log.durable)
+        for flow in leadership.flows where flow.isMember || (flow.sent != nil && !flow.isReader) {
+            stable = min(stable, flow.isDeclared ? flow.acknowledged : leadership.stable)
+        }
+        return max(stable, leadership.stable)
+    }
+
+    // MARK: At the end of the turn
+
+    /// What members of slots that something happened to have not been sent yet.
+    func emitStreams() {
+        if untold.isAnyDue {
+            for slot in untold.takeDue() {
+                untold.removeCommit(of: slot)
+                let replica = replica(slot)
+                guard let leadership = replica.leadership, !replica.isSealed else { continue }
+                leadership.stable = stablePosition(of: replica, leadership)
+                for flow in leadership.flows { emit(to: flow, of: replica, stable: leadership.stable) }
+                integrity.emitVouch(of: replica, leadership)
+                trim(replica, through: leadership.stable)
+            }
+        }
+        sendStreams()
+    }
+
+    private func emit(to flow: Flow, of replica: Replica, stable: Version) {
+        // Where something can be sent, the member has said so on the present connection.
+        guard let sent = flow.sent, flow.peer.isConnected else { return }
+        // What has been trimmed meanwhile leaves a gap that the member sees, never one that it does not.
+        var previous = max(sent, replica.log.start)
+        if previous >= replica.log.position, flow.commitSent == replica.log.commit, flow.stableSent >= stable { return }
+        var rest = replica.log.entries(after: previous)
+        repeat {
+            let entry = rest.popFirst()
+            let append = Append(
+                slot: replica.slot, epoch: replica.epoch, previous: previous, entry: entry, commit: replica.log.commit,
+                stable: stable)
+            previous = entry?.version ?? previous
+            flow.note(append, through: previous)
+            outgoing.add(append, for: flow.peer)
+        } while !rest.isEmpty
+    }
+
+    /// Sends what was gathered of all streams.
+    private func sendStreams() {
+        if outgoing.isSettledDue(now: now) { sendSettled() }
+        guard !outgoing.streaming.isEmpty else { return }
+        if rounds.isDue { timeRound(of: outgoing.streaming[0].appends) }
+        for peer in outgoing.streaming {
+            guard !peer.appends.isEmpty, let node = peer.member?.node else { continue }
+            sendAppends(of: peer, to: node)
+            peer.appends.removeAll(keepingCapacity: true)
+            peer.appendBytes = 0
+            sendSettled(to: peer)
+        }
+        outgoing.endStreaming()
+    }
+
+    /// Also the news of commits, which could wait.
+    func sendStreamsWhole() {
+        sendStreams()
+        sendSettled()
+    }
+
+    private func sendSettled() {
+        guard outgoing.settledDueAt != nil else { return }
+        outgoing.endSettling()
+        for node in peers.order { if let peer = peers[node] { sendSettled(to: peer) } }
+    }
+
+    func sendSettled(to peer: PeerConnection) {
+        guard !peer.settled.isEmpty, let node = peer.member?.node else { return }
+        transmit(.settled(peer.settled), to: node)
+        peer.settled.removeAll(keepingCapacity: true)
+    }
+
+    /// Mostly one message has room for all. None leaves earlier in the turn, since what has been decided in it goes out
+    /// first.
+    private func sendAppends(of peer: PeerConnection, to node: NodeID) {
+        guard peer.appendBytes > settings.appendBytesMax else { return send(.append(peer.appends), to: node) }
+        var (piece, bytes) = ([Append](), 0)
+        for append in peer.appends {
+            let size = append.entry?.size ?? 0
+            if bytes + size > settings.appendBytesMax, !piece.isEmpty {
+                send(.append(piece), to: node)
+                (piece, bytes) = ([], 0)
+            }
+            piece.append(append)
+            bytes += size
+        }
+        send(.append(piece), to: node)
+    }
+
+    package var roundTimes: DurationHistogram { rounds.histogram }
+
+    /// Writes leave for other nodes.
+    private func timeRound(of appends: [Append]) {
+        guard let append = appends.last(where: { $0.entry != nil }), let entry = append.entry else { return }
+        rounds.begin(SlotWrite(slot: append.slot, version: entry.version), at: now)
+    }
+
+    /// Every turn in which one is being timed.
+    func endRoundIfCommitted() {
+        guard let write = rounds.subject else { return }
+        let replica = replica(write.slot)
+        // Where another one leads now it is not known when.
+        guard replica.epoch == write.version.epoch, replica.leadership != nil else { return rounds.drop() }
+        if replica.log.commit >= write.version { rounds.end(at: now) }
+    }
+
+    struct SlotWrite {
+        let slot: Slot
+        let version: Version
+    }
+}

@@ -1,0 +1,32 @@
+import TorcBase
+
+/// The extra time that a node grants while large messages or writes pass through it.
+///
+/// It applies to all requests of the node, not only to the large one: small requests wait behind it on the same links, and a small
+/// request may have a large answer. It is proportional to the largest recent transfer, so a lost majority is still reported soon.
+package struct SizeAllowance {
+    /// Smaller transfers fit into the usual timeouts.
+    static let bytesMin: Int = 4 << 20
+    /// What a transfer is assumed to achieve at least, over all its hops and disks: 16 MiB a second.
+    private static let microsecondsPerKiB: Int = 61
+    private static let spanMax: Duration = .seconds(60)
+
+    /// Each has a shorter span and a later end than the one before it.
+    private var grants: [(span: Duration, end: Instant)] = []
+
+    package var span: Duration { grants.first?.span ?? .zero }
+
+    /// A transfer of `bytes` has begun, or is still going on.
+    /// - Parameter timeout: that of a request.
+    mutating func note(bytes: Int, now: Instant, timeout: Duration) {
+        guard bytes >= Self.bytesMin else { return }
+        let span: Duration = min(.microseconds(bytes / 1_024 * Self.microsecondsPerKiB), Self.spanMax)
+        let end: Instant = now + span + timeout
+        grants.removeAll { $0.span <= span }
+        if grants.last.map({ $0.end < end }) ?? true { grants.append((span, end)) }
+    }
+
+    mutating func expire(now: Instant) {
+        while let first = grants.first, first.end <= now { grants.removeFirst() }
+    }
+}

@@ -1,0 +1,46 @@
+import TorcBase
+
+/// What depends on time alone. The driver calls `beginTick` and `endTick` about every 50 ms, with its own timers between them.
+extension Replicator {
+    package func beginTick() {
+        noticeOwnPause()
+        noticeOwnStall()
+        reconfigurer.noteUse()
+        rounds.onTick()
+        for slot in agenda.takeWatched() { step(replica(slot)) }
+        untold.hurryCommits()
+        store.onTick()
+        isBeyondMemory = coldStore?.isBeyondMemory ?? false
+        surplusCopies.askForDrops()
+        reconfigurer.sweep()
+    }
+
+    package func endTick() {
+        unsaved.hurrySome()
+        integrity.scrubSome(after: now.since(lastTick))
+        reporter.reportSync()
+        epochs.reportHandOvers(quietFor: .seconds(1))
+        readReplicas.onTick()
+        supplier.tellWaiting()
+        warnOfStall()
+        failover.watchPrimaries()
+        spreader.onTick()
+        lastTick = now
+    }
+
+    /// After a local pause, resets the peer timers: the silence was ours.
+    private func noticeOwnPause() {
+        guard now.since(lastTick) * 2 > settings.failoverAfter else { return }
+        for node in peers.order + peers.gateways where peers[node]?.isConnected == true { peers[node]?.lastHeard = now }
+        failover.onOwnPause()
+    }
+
+    /// After a stall the tick comes before the answers that arrived meanwhile are read, so requests get one more tick. After a very
+    /// long stall they get none: their slots may soon forget their ids.
+    private func noticeOwnStall() {
+        let gap: Duration = now.since(lastTick)
+        let clock: Instant = gap * 2 > settings.requestTimeout && gap * 2 < RequestTable.age ? lastTick : now
+        sizeAllowance.expire(now: now)
+        timeoutClock = Instant(microseconds: clock.microseconds - min(sizeAllowance.span.wholeMicroseconds, clock.microseconds))
+    }
+}

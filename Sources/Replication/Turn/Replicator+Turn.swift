@@ -1,0 +1,172 @@
+import TorcBase
+import TorcModel
+import TorcStore
+import TorcWire
+
+/// The end of a turn, at which all that it has produced leaves together: one batch to the store, one message to each peer.
+///
+/// The driver calls these steps in this order, and may do its own work between them:
+///
+///     runTimers()
+///     beginFlush()
+///     repeat {
+///         commitAcknowledged(); handleOwnMessages(); stepShards()
+///         if confirmations.isRoundDue { confirmations.ask() }
+///         flush(); releaseDurable(); sendAcknowledgements()
+///     } while hasWork
+///     endFlush()
+///
+/// Whatever vouches for data waits in the batch, and only `releaseDurable` lets it out. So no driver can send before it has persisted.
+extension Replicator {
+    /// True if there is nothing to do but to wait for the store.
+    package var isQuiet: Bool {
+        !hasWork && !agenda.isReviewing && !spreader.spreading.isAnyLagging && supplier.isIdle && !isAnyChangeWaiting
+            && failover.isIdle && !outgoing.isSettledDue(now: now)
+    }
+
+    package var isAwaitingStore: Bool { !batch.isSettled || !passed.areNone }
+
+    package var hasWork: Bool {
+        !acknowledged.isEmpty || !ownMessages.isEmpty || agenda.isAnyDue || untold.isAnyDue || !outgoing.streaming.isEmpty
+            || confirmations.isRoundDue || !batch.isEmpty || !unsaved.areNone || spreader.spreading.isDue
+    }
+
+    /// When a turn is needed even if nothing happens.
+    package var nextTurnAt: Instant? {
+        if agenda.isReviewing || spreader.spreading.isAnyLagging { return now }
+        return confirmations.nextVoteAt.orEarlier(reconfigurer.closings.nextAt).orEarlier(copier.places.nextAt)
+            .orEarlier(outgoing.settledDueAt).orEarlier(unsent.dueAt)
+    }
+
+    package func runTimers() {
+        if rounds.subject != nil { endRoundIfCommitted() }
+        if let time = confirmations.nextVoteAt, time <= now { confirmations.releaseHeldAccepts() }
+        sendUnsentWritesIfDue()
+    }
+
+    /// Starts the work that has a budget for each turn.
+    package func beginFlush() {
+        paxos.beginTurn()
+        if failover.suspicions.isLookDue { failover.watchPrimaries() }
+        supplier.supplyWaiting()
+        if !copier.places.parked.isEmpty { copier.takeParked() }
+        spreader.tellOfConfigurations()
+    }
+
+    package func handleOwnMessages() {
+        while !ownMessages.isEmpty {
+            for message in Swift.exchange(&ownMessages, with: []) { handle(message, from: me.node, member: me) }
+        }
+    }
+
+    /// Steps the shards to which something has happened, and those whose turn has come.
+    package func stepShards() {
+        if agenda.isReviewing || isAnyChangeWaiting { scheduleWaiting() }
+        if agenda.isAnyDue { for slot in agenda.takeDue() { step(replica(slot)) } }
+        if spreader.spreading.isDue { spreader.sendDue() }
+    }
+
+    /// Sends new entries to the members, and hands the batch to the store.
+    package func flush() {
+        if readReplicas.hasQuestions { readReplicas.answerReaders() }
+        sendUnsentWritesIfDue()
+        emitStreams()
+        if readReplicas.hasQuestions { readReplicas.sendAnswersToReaders() }
+        if !unsaved.areNone { flushUnsaved() }
+        if failover.awaited.isAnyUntold { failover.sendAwaited() }
+        commitBatch()
+    }
+
+    /// Also to be called, with `sendAcknowledgements`, whenever the store has synced.
+    package func releaseDurable() {
+        if failure == nil, let failed = store.failure { fail(failed) }
+        guard failure == nil else { return }
+        settle()
+        guard !batch.isSettled else { return }
+        let durable: Ticket = store.durable
+        while let effects = batch.takeOldest(through: durable) {
+            forEachAhead(effects, isBrief: true) { release($0) }
+            batch.recycle(effects)
+        }
+    }
+
+    package func endFlush() {
+        agenda.endTurn()
+        reconfigurer.endTurn()
+        copier.endTurn()
+    }
+
+    /// Takes the next step of whatever is under way in the shard. A part that has to wait has it stepped again.
+    package func step(_ replica: Replica) {
+        delegate?.onStep(of: replica)
+        guard replica.configuration != nil else { return }
+        copier.step(replica)
+        integrity.stepMend(replica)
+        paxos.step(replica)
+        forced.step(replica)
+        if let leadership = replica.leadership { reconfigurer.step(replica, leadership) }
+        if has(.dropEarly), replica.leadership == nil, !targets[replica.slot].contains(me), replica.holding == .whole {
+            drop(replica)
+        }
+        surplusCopies.step(replica)
+        reporter.noteRest(of: replica)
+    }
+
+    private var isAnyChangeWaiting: Bool {
+        !paxos.proposals.waiting.isEmpty || !reconfigurer.closings.isIdle || !copier.places.isQuiet
+    }
+
+    private func scheduleWaiting() {
+        while let (slot, isIntroduction) = agenda.nextReview() {
+            if isIntroduction, replica(slot).isComplete { declare(replica(slot)) }
+        }
+        for slot in paxos.takeWaiting() { agenda.attend(slot) }
+        for slot in copier.takeWaiting() { agenda.attend(slot) }
+        // After a ring change, reviews keep all nodes busy for a tenth of a second. No shard should be closed for that long.
+        guard !agenda.isReviewing else { return }
+        for slot in reconfigurer.takeWaiting() { agenda.attend(slot) }
+    }
+
+    // MARK: The batch
+
+    /// The node ends in the midst of a turn: what clients were told in it is kept, whole as every batch.
+    package func endTurnEarly() {
+        guard failure == nil else { return }
+        sendUnsentWrites()
+        unsaved.hurryAll()
+        flushUnsaved()
+        commitBatch()
+    }
+
+    private func commitBatch() {
+        guard failure == nil else { return batch.discard() }
+        guard !batch.isEmpty else { return }
+        let ticket: Ticket = batch.isAwaited || !passed.areNone ? store.commit(mustSync: batch.mustSync) : store.commitUnawaited()
+        passed.commit(ticket)
+        batch.commit(as: ticket)
+    }
+
+    private func release(_ effect: Deferred) {
+        switch effect {
+        case .position(let slot, let generation, let version):
+            onDurablePosition(replica(slot), generation: generation, version: version)
+        case .held(let slot, let generation, let epoch):
+            onHeldDurably(replica(slot), generation: generation, epoch: epoch)
+        case .accepted(let slot, let generation, let acceptance):
+            paxos.onAcceptedDurably(replica(slot), generation: generation, acceptance)
+        case .send(let message, let node, let session):
+            if node == me.node || peers[node]?.session == session { send(message, to: node) }
+        }
+    }
+
+    private func flushUnsaved() {
+        unsaved.writeRecords { replica in
+            store.setMeta(.slot(replica.slot), to: replica.encodeRecord())
+            batch.noteChange()
+        }
+        unsaved.writeProgress { replica in
+            setMeta(.progress(replica.slot), replica.encodeProgress)
+            batch.noteChange()
+        }
+    }
+}

@@ -1,0 +1,76 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Which requests wait for a shard's locks, and how that is explained.
+extension Admission {
+    private static let warnedSlotsMax: Int = 3
+
+    /// Whether the request has to wait although the shard is serving.
+    func isBlocked(_ request: ForwardedRequest, in replica: Replica, by found: Obstacles) -> Bool {
+        if has(.servePastLongCommands), case .write = request.operation, !found.contains(.storedLock) { return false }
+        if has(.servePastReservations), case .procedure = request.operation, !found.includeAny(.storedLock + .longCommand) {
+            return false
+        }
+        if found.includeAny(.locks), !has(.servePastLocks) { return !passesLock(request, replica) }
+        switch request.operation {
+        // A new reservation yields to the requests that waited for the last one, and to overdue upkeep.
+        case .crossSlot(.fetch(let fetch)):
+            return fetch.ticket == nil && (found.contains(.waiters) || reservations.mustPause(in: replica))
+        // Without a majority, clients that retry would have their work done again and again, for replies that nobody gets.
+        case .procedure(let procedure): return procedure.isWrite && isStuck(replica) || executor.isTurnLong()
+        default: return false
+        }
+    }
+
+    /// Whether it waits neither for a lock nor for those who do.
+    func passesLock(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
+        if case .crossSlot(let step) = request.operation { return passesLock(step, replica) }
+        guard case .relocation(let step) = request.operation, lockTable.longCommand(in: replica) == nil else { return false }
+        guard case .lock(let relocation, let home) = step else { return true }
+        // It counts as older than any transaction, which may be waiting for a slot that it has locked.
+        if lockTable.reservation(in: replica) != nil, !lockTable.hasStoredLock(replica) { return true }
+        // Two slots are locked in their order, all slots in any: who has one of two must not wait for who wants all.
+        return replica.requests?.find(request.request) != nil
+            || home != nil && !relocation.isWide && slotLocks.lock(of: replica)?.relocation?.isWide == true
+    }
+
+    /// Whether the step goes ahead although the slot is locked.
+    private func passesLock(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
+        guard case .fetch(let fetch) = step, fetch.ticket == nil else {
+            return !step.isWrite || lockTable.longCommand(in: replica) == nil
+        }
+        return !lockTable.hasStoredLock(replica) && lockTable.reservation(in: replica).map { fetch.owner <= $0.owner } == true
+    }
+
+    /// Nil: the slot has no lock.
+    func lockReason(_ replica: Replica) -> String? {
+        let lock: SlotLock? = slotLocks.lock(of: replica)
+        if let held = lockTable.reservation(in: replica), !held.isPrepared {
+            return "slot \(replica.slot) waits for a cross-slot transaction of \(held.coordinator)"
+        }
+        if let lock, lock.intent != nil {
+            return "slot \(replica.slot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
+        }
+        guard let lock, let relocation = lock.relocation else {
+            return lock == nil && lockTable.longCommand(in: replica) == nil
+                ? nil : "slot \(replica.slot) waits for a long command"
+        }
+        let work = lock.state == .open && lock.home != lock.id ? ", which slot \(lock.home.slot) has to decide" : ""
+        return "slot \(replica.slot) waits for the end of a \(relocation.commandName) between databases\(work)"
+    }
+
+    /// Says which requests wait for a transaction that has held its slot for more than a second.
+    package var lockWarnings: [String] {
+        let warnings: some Sequence<String> = blockedSlots.lazy.compactMap { [self] slot -> String? in
+            let waiting: [HeldRequest] = waiting(in: replica(slot))
+            guard let held = lockTable.reservation(in: replica(slot)), !waiting.isEmpty, now.since(held.since) > .seconds(1)
+            else { return nil }
+            let nodes: Set<String> = Set(waiting.map { (replicator.peers[$0.origin]?.member?.node ?? me.node).text })
+            return "\(waiting.count) requests from \(nodes.sorted().joined(separator: ", ")) wait in slot \(slot) for a "
+                + "cross-slot transaction of \(held.coordinator), which has held it for \(now.since(held.since).wholeMilliseconds) ms"
+        }
+        return Array(warnings.prefix(Self.warnedSlotsMax))
+    }
+}

@@ -1,0 +1,239 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// The gate in front of every shard. It decides whether work runs now, waits or goes elsewhere, always from the shard's `Obstacles`.
+///
+/// Invariants: a waiting request is passed by no later one from the same node, except for the steps that end a lock. A request never
+/// runs after its coordinator must have given it up.
+package final class Admission: ServingPart {
+    private enum Decision {
+        case run(Leadership)
+        /// A read at `one`, which any complete copy can answer.
+        case readCopy
+        /// The sender knows a later configuration, of which this node will hear in a moment.
+        case waitForEpoch
+        /// Replication says when the shard serves again.
+        case waitForShard
+        /// For a lock, a majority or a new turn. Such a request is tried again at every tick.
+        case waitForTurn
+        case redirect
+        case refuse(String)
+    }
+
+    /// A write may wait this long for its majority before procedures are kept out.
+    private static let stuckAfter: Duration = .milliseconds(100)
+
+    private let queue: WaitQueue = WaitQueue()
+    private var early: [Slot: [HeldRequest]] = [:]
+    /// The slots in which a request waits for its turn.
+    private(set) var blockedSlots: SlotSet = SlotSet()
+    /// The last commit that was seen in slots whose writes have waited long.
+    private var commits: [Slot: (version: Version, seenAt: Instant)] = [:]
+
+    // MARK: Deciding
+
+    private func obstacles(in replica: Replica) -> Obstacles {
+        guard let leadership = replica.leadership else { return .notServing }
+        var found: Obstacles = lockTable.obstacles(in: replica)
+        if leadership.isOpening { found.formUnion(.notServing) }
+        if leadership.isClosing { found.formUnion(.closing) }
+        if replica.isSealed { found.formUnion(.sealed) }
+        if !replica.isComplete { found.formUnion(.incomplete) }
+        if replica.isUnsound { found.formUnion(.corrupt) }
+        if replica.isDisputed { found.formUnion(.disputed) }
+        if queue.hasAny(in: replica) { found.formUnion(.waiters) }
+        return found
+    }
+
+    /// Whether the shard has none of these obstacles.
+    func isClear(_ replica: Replica, _ relevant: Obstacles) -> Bool { !obstacles(in: replica).includeAny(relevant) }
+
+    private func decide(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Decision {
+        guard failure == nil else { return .refuse(responder.failureReason) }
+        let isWrite: Bool = request.operation.isWrite
+        if request.consistency == .one, !isWrite, mayShow(replica) { return .readCopy }
+        if request.epoch > replica.epoch { return .waitForEpoch }
+        guard let leadership = replica.leadership else { return .redirect }
+        // Every request of an older epoch goes back. A resend must be able to trust its first epoch, and none may overtake one that
+        // went back before.
+        if request.epoch < replica.epoch, !has(.readUnderAnOlderEpoch) || isWrite && !request.isResend { return .redirect }
+        let found: Obstacles = obstacles(in: replica)
+        if found.contains(.disputed), !found.includeAny(.corrupt + .sealed), let reason = integrity.stopReason(replica) {
+            return .refuse(reason)
+        }
+        if found.includeAny(isWrite ? .forWrite : .forRead) { return .waitForShard }
+        if found.contains(.waiters), !has(.readBeforeHeldWrites), queue[replica].contains(where: { $0.origin == origin }),
+            !passesLock(request, replica)
+        {
+            return .waitForShard
+        }
+        return isBlocked(request, in: replica, by: found) ? .waitForTurn : .run(leadership)
+    }
+
+    /// True if writes wait and nothing is committed. Distant members and slow disks make every write wait, but commits go on then.
+    func isStuck(_ replica: Replica) -> Bool {
+        guard let since = replica.leadership?.waiting.oldestSince, now.since(since) > Self.stuckAfter else { return false }
+        var last: (version: Version, seenAt: Instant) = commits[replica.slot] ?? (replica.log.commit, since)
+        if last.version != replica.log.commit { last = (replica.log.commit, now) }
+        commits[replica.slot] = last
+        return now.since(last.seenAt) > Self.stuckAfter
+    }
+
+    // MARK: Admitting
+
+    /// A request has arrived.
+    @inline(__always)
+    package func admit(_ request: ForwardedRequest, from origin: Origin) {
+        guard replicator.isBeyondMemory else { return dispatch(request, from: origin) }
+        parking.takeOrPark(HeldRequest(request: request, origin: origin, since: now))
+    }
+
+    /// - Parameter isAttempt: do nothing if it needs a cold key, and leave that with `ColdReads`.
+    func dispatch(_ request: ForwardedRequest, from origin: Origin, isAttempt: Bool = false) {
+        let replica: Replica = replica(request.slot)
+        switch decide(request, from: origin, replica) {
+        case .run(let leadership) where request.operation.isWrite:
+            writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
+        case .run: readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
+        case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
+        case .waitForEpoch: holdEarly(request, from: origin, replica)
+        case .waitForShard: hold(request, from: origin, replica)
+        case .waitForTurn:
+            slotLocks.noticeLock(in: replica)
+            if lockTable.reservation(in: replica) != nil { reservations.noteWait(in: request.slot) }
+            blockedSlots.insert(request.slot)
+            hold(request, from: origin, replica)
+        case .redirect: responder.respond(replica.configuration.map { .redirect($0) } ?? .again, to: request.number, at: origin)
+        case .refuse(let reason): responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
+        }
+    }
+
+    // MARK: Waiting
+
+    func waiting(in replica: Replica) -> [HeldRequest] { queue[replica] }
+    func isIdle(_ replica: Replica) -> Bool {
+        isClear(replica, .waiters + .longCommand + .reservation) && early[replica.slot] == nil
+    }
+
+    func hold(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
+        guard queue[replica].count < Limits.pendingWritesPerSlotMax else {
+            let reason: String = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
+            return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
+        }
+        queue.append(HeldRequest(request: request, origin: origin, since: now), to: replica)
+    }
+
+    /// Takes back a request that was admitted and has had no effect. It goes ahead of those that came after it.
+    func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
+        queue.prepend(HeldRequest(request: request, origin: origin, since: now), to: replica)
+        blockedSlots.insert(request.slot)
+    }
+
+    private func holdEarly(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
+        guard early[replica.slot]?.count ?? 0 < Limits.pendingWritesPerSlotMax else {
+            let reason: String = "too many requests wait for the configuration of slot \(request.slot)"
+            return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
+        }
+        early[replica.slot, default: []].append(HeldRequest(request: request, origin: origin, since: now))
+        replicator.attend(replica)
+    }
+
+    func resumeEarly(_ replica: Replica) {
+        for item in early.removeValue(forKey: replica.slot) ?? [] where now.since(item.since) < settings.requestTimeout {
+            dispatch(item.request, from: item.origin)
+        }
+    }
+
+    func expireEarly(in replica: Replica) {
+        guard let kept = early[replica.slot]?.filter({ now.since($0.since) < settings.requestTimeout }) else { return }
+        early[replica.slot] = kept.isEmpty ? nil : kept
+        replicator.watch(replica)
+    }
+
+    /// The shard's state has changed: decides again on all that wait for it.
+    func resume(_ replica: Replica) {
+        for item in queue.takeAll(of: replica)
+        where now.since(item.since) < settings.requestTimeout + replicator.sizeAllowance.span {
+            dispatch(item.request, from: item.origin)
+        }
+    }
+
+    /// At every tick, and when a lock is released. Requests that have to wait on keep their age.
+    func resumeBlocked() {
+        guard !blockedSlots.isEmpty else { return }
+        // The oldest comes first, since one slot may use up every turn.
+        let slots: [Slot] = blockedSlots.take().map { (queue[replica($0)].first?.since ?? now, $0) }.sorted(by: <).map(\.1)
+        for replica in slots.map(replica) where replica.leadership != nil {
+            refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 8 * 7 ? .busy(busyReason(replica)) : nil }
+            var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
+            while let item = held.first, !isBlocked(item.request, in: replica, by: obstacles(in: replica)) {
+                held.removeFirst()
+                dispatch(item.request, from: item.origin)
+            }
+            // A lock that was just taken may be one that some of them must not wait for.
+            for item in held {
+                if passesLock(item.request, replica) {
+                    dispatch(item.request, from: item.origin)
+                } else {
+                    queue.append(item, to: replica)
+                }
+            }
+            if !held.isEmpty { blockedSlots.insert(replica.slot) }
+        }
+    }
+
+    /// Nothing has been done with these requests, so their next sending may count as their first.
+    func redirectWaiting(in replica: Replica, to next: Configuration) {
+        for item in queue.takeAll(of: replica) { responder.respond(.redirect(next), to: item.request.number, at: item.origin) }
+    }
+
+    // MARK: Deadlines
+
+    /// How long a request has waited, without local stalls and the time allowed for large values.
+    func age(of held: HeldRequest) -> Duration {
+        held.origin == .coordinator
+            ? replicator.timeoutClock.since(held.since) : now.since(held.since + replicator.sizeAllowance.span)
+    }
+
+    /// Drops the requests that their coordinators have given up. If the copy awaits a repair, they are told so before that.
+    func expireWaiting(in replica: Replica) {
+        guard queue.hasAny(in: replica) else { return }
+        if let reason = integrity.stopReason(replica) {
+            refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 4 * 3 ? .unavailable(reason) : nil }
+        }
+        queue.removeAll(of: replica) { age(of: $0) >= settings.requestTimeout }
+    }
+
+    /// Restarts the timeout of each request whose coordinator `isTold` to wait on.
+    func renewWaiting(in replica: Replica, isTold: (HeldRequest) -> Bool) {
+        queue.renew(in: replica, at: now) { age(of: $0) < settings.requestTimeout && isTold($0) }
+    }
+
+    /// - Parameter refusal: returns nil for a request that waits on.
+    func refuseWaiting(in replica: Replica, with refusal: (HeldRequest) -> Outcome?) {
+        queue.removeAll(of: replica) { item in
+            guard let outcome = refusal(item) else { return false }
+            responder.respond(.outcome(outcome), to: item.request.number, at: item.origin)
+            return true
+        }
+    }
+
+    private func busyReason(_ replica: Replica) -> String {
+        if isStuck(replica) { return "writes of slot \(replica.slot) wait for their majority" }
+        return lockReason(replica) ?? "slow scripts, or keys that change their database, keep \(me.node) busy"
+    }
+
+    var bounds: [Bound] {
+        [
+            Bound(what: "held requests", count: queue.longestCount, max: Limits.pendingWritesPerSlotMax),
+            Bound(what: "early requests", count: early.values.map(\.count).max() ?? 0, max: Limits.pendingWritesPerSlotMax),
+            Bound(what: "parked requests", count: parking.parkedCount, max: Limits.requestsInFlightMax),
+            Bound(what: "slots wrongly taken for this node's alone", count: census.sole.count { !isSole(replica($0)) }, max: 0),
+            Bound(
+                what: "slots wrongly taken for steadily led",
+                count: census.steady.map(replica).count { !isFollowed($0, by: $0.memberCount - 1) }, max: 0),
+        ]
+    }
+}

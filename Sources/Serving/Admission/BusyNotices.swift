@@ -1,0 +1,67 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Keeps requests alive that wait for a long command, and answers `BUSY` once a script has taken too long for that.
+///
+/// Invariant: a held request counts as new only when its coordinator has been told to wait for it. So, as elsewhere, the primary
+/// does not carry out what was given up long ago, unless the notice was lost.
+package final class BusyNotices: ServingPart {
+    private var nextNoticeAt: Instant = .zero
+
+    /// After this long without a commit, a slot counts as stuck rather than busy.
+    private static let commitPatience: Duration = .seconds(10)
+    /// Added for each MiB that is uncommitted. A member whose RocksDB is far behind acknowledges only as fast as that catches up.
+    private static let commitPatiencePerMiB: Duration = .milliseconds(250)
+
+    /// Every tick.
+    func onTick() {
+        executor.clearOverrun()
+        for command in longCommands.commands where command.runsScript && command.runTime >= service.settings.busyAfter {
+            refuseHeld(behind: command)
+        }
+        guard now >= nextNoticeAt, !admission.blockedSlots.isEmpty || !longCommands.slots.isEmpty else { return }
+        nextNoticeAt = now + settings.requestTimeout / 8
+        var slots: SlotSet = admission.blockedSlots
+        for slot in longCommands.slots { slots.insert(slot) }
+        for replica in slots.map(replica) {
+            guard replica.leadership != nil, isBusy(replica) else { continue }
+            if let command = lockTable.longCommand(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
+            admission.renewWaiting(in: replica) { tellToWait(for: $0.request, at: $0.origin) }
+            executor.snapshots.renew(in: replica.slot, now: now)
+        }
+    }
+
+    /// True if the slot works on a long command or transaction, its own or one that an earlier primary has left, and is getting on with it.
+    private func isBusy(_ replica: Replica) -> Bool {
+        guard
+            lockTable.longCommand(in: replica) != nil
+                || reservations.isReservedActively(replica) && lockTable.reservation(in: replica)?.isBrief == false
+                || slotLocks.lock(of: replica).map({ $0.isOfLongCommand || $0.intent != nil && $0.state != .open }) == true,
+            admission.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true
+        else { return false }
+        guard let oldest = replica.log.entries(after: replica.log.commit).first else { return true }
+        let bytes: Int = replica.log.entries(after: replica.log.commit).reduce(0) { $0 + $1.size }
+        let patience: Duration = Self.commitPatience + Self.commitPatiencePerMiB * (bytes >> 20)
+        return oldest.timestamp.milliseconds &+ patience.wholeMilliseconds > wallTime.milliseconds
+    }
+
+    /// - Returns: whether the coordinator was told.
+    private func tellToWait(for request: ForwardedRequest, at origin: Origin) -> Bool {
+        // A relocation has locked other slots, which must not wait as long.
+        if case .relocation = request.operation { return false }
+        guard origin == .coordinator || replicator.peers[origin]?.isConnected == true, responder.hearsOfLongCommands(origin)
+        else { return false }
+        responder.respond(.running, to: request.number, at: origin)
+        return true
+    }
+
+    /// A second sending of the script's own request goes on waiting for its result.
+    private func refuseHeld(behind script: LongCommand) {
+        admission.refuseWaiting(in: replica(script.request.slot)) {
+            $0.request.request == script.request.request ? nil : .busy(Outcome.busyScript)
+        }
+    }
+}

@@ -1,0 +1,111 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Keeps cross-slot transactions whole in backups, without making either wait for the other (docs/design/backup.md).
+///
+/// Invariant: once a slot has been read at a cut, or is marked with it, every transaction that reserves the slot comes after that cut, and
+/// marks all its slots so.
+package final class BackupCuts: ServingPart {
+    var cuts: Cuts { didSet { replicator.reportsEntries = cuts.isAnyOpen } }
+
+    override init(_ replicator: Replicator) {
+        cuts = Cuts(now: replicator.now)
+        super.init(replicator)
+    }
+
+    func hasSnapshot(of slot: Slot) -> Bool { cuts.hasSnapshot(of: slot) }
+
+    private static let cutRenewalInterval: Duration = .seconds(1)
+    /// A higher number than the ring's time plus this is no cut of this ring, and would make later backups choose theirs above it.
+    private static let cutLeadMillisecondsMax: UInt64 = 24 * 3_600 * 1_000
+
+    // MARK: Knowing of cuts
+
+    /// A transaction that reserves a slot now comes after every cut up to this one. The node's start and the opening of a link
+    /// count as cuts, since this node or that peer may have forgotten any earlier one in a restart.
+    var latestCut: UInt64 {
+        if let since = cuts.uncountedSince.take(), !has(.forgetCutsAtRestart) {
+            cuts.latest = max(cuts.latest, wallTime.milliseconds.less(now.since(since).wholeMicroseconds / 1_000))
+        }
+        return cuts.latest
+    }
+
+    /// - Returns: the cut's number, or 0 in a ring that has no cross-slot transactions yet.
+    func openCut() -> UInt64 {
+        guard service.hasLevel(.five) else { return 0 }
+        let cut: Cut = Cut(number: max(wallTime.milliseconds, min(latestCut, .max - 1) + 1))
+        note(cut)
+        return cut.number
+    }
+
+    /// A backup asks this node. The peers hear of its cut before they confirm the read, so the slot's next leader knows of it too.
+    func note(_ cut: Cut) {
+        guard cut.number <= max(cuts.latest, wallTime.milliseconds + Self.cutLeadMillisecondsMax) else { return }
+        var cut: Cut = cut
+        // An unknown cut in mid-backup means that all peers have restarted. Transactions may have ignored it since, so close it.
+        if cut.slotsDone > 0, cuts[cut.number] == nil, !has(.reopenForgottenCuts) { cut.slotsDone = Slot.count }
+        let isNews: Bool = cuts.note(cut, now: now)
+        // A lease would confirm the read before any peer has heard.
+        if isNews, confirmations.usesLeases { for node in replicator.connectedPeers { confirmations.wantAnswer(from: node) } }
+        guard let known = cuts[cut.number], isNews || now.since(known.toldAt) >= Self.cutRenewalInterval else { return }
+        known.toldAt = now
+        tellPeers(of: [known.cut])
+    }
+
+    /// News is passed on at once, so it arrives everywhere before a transaction that knows it.
+    func onCuts(latest: UInt64, _ heard: [Cut]) {
+        cuts.latest = max(cuts.latest, latest)
+        let news: [Cut] = heard.filter { cuts.note($0, now: now) }
+        if !news.isEmpty { tellPeers(of: news) }
+    }
+
+    /// This node has met a mark with that number.
+    func raiseLatestCut(to number: UInt64) {
+        guard number > cuts.latest else { return }
+        cuts.latest = number
+        tellPeers(of: [])
+    }
+
+    func exchangeCuts(with node: NodeID) {
+        cuts.uncountedSince = now
+        if cuts.latest > 0 { tell(node, of: cuts.known.map(\.cut)) }
+    }
+
+    private func tellPeers(of list: [Cut]) { for node in replicator.connectedPeers { tell(node, of: list) } }
+
+    private func tell(_ node: NodeID, of list: [Cut]) {
+        guard !replicator.isGateway, replicator.features(node).contains(.largeJobsAndCaches), !has(.keepCutsSecret) else {
+            return
+        }
+        send(.cuts(latest: cuts.latest, list), to: node)
+    }
+
+    // MARK: Marks
+
+    /// Every later transaction in the slot comes after the mark too, since the leader and its peers learn of its number here.
+    func raise(_ mark: CutMark, in draft: Draft) {
+        guard mark.number > 0, case let name = CutMark.name(in: draft.slot),
+            CutMark(draft.entry(name).bytes)?.number ?? 0 < mark.number
+        else { return }
+        raiseLatestCut(to: mark.number)
+        draft.put(name, mark.write)
+    }
+
+    /// A relocation agrees on no number, so each slot marks itself, at the lock and again at the commit. A cut that one leader knows at the
+    /// lock is known to all at the commit, so the relocation comes after it. Of a cut that came in between, that cannot be said.
+    func markRelocation(in draft: Draft, isCommit: Bool) {
+        // A node that has restarted may not know the release of a member that is away, but only an upgraded ring opens cuts.
+        guard service.obstacle(.five) == nil || cuts.isAnyOpen else { return }
+        raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft)
+    }
+
+    /// Nil if it is corrupt.
+    func committedMark(of replica: Replica) -> UInt64? {
+        let name: [UInt8] = CutMark.name(in: replica.slot)
+        guard !integrity.verifiesData(of: replica) || integrity.verify(name, in: replica) else { return nil }
+        return keyspace.tableEntry(name, of: replica).flatMap { CutMark($0.value) }?.number ?? 0
+    }
+}

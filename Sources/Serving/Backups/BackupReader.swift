@@ -1,0 +1,158 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcStore
+
+/// What the primary gives of a slot to who takes a copy outside of the ring (`SlotPiece`).
+///
+/// A page has no more than `chunkBytesMax`, and one entry at least. The log since the first of several is kept while the backlog has
+/// room: what it says of the keys in it makes the pages the slot of one moment, however long they took.
+package final class BackupReader: ServingPart {
+    /// - Returns: nil: the store failed.
+    func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, of replica: Replica, _ state: SlotState) -> SlotAnswer? {
+        let version = state.version
+        let goesOn = known.map { $0 <= version && replica.goesOn(from: $0) } ?? false
+        if key == nil, goesOn, known == version {
+            return .piece(SlotPiece(slot: replica.slot, kind: .same, isLast: true, version: version))
+        }
+        // It began with what is known, and the slot has been set back since.
+        if key != nil, known != nil, !goesOn { return .piece(nil) }
+        do throws(StoreError) {
+            var piece: SlotPiece
+            if let known, goesOn {
+                let page = try newer(than: known, behind: key, of: replica, state)
+                piece = SlotPiece(
+                    slot: replica.slot, kind: key == nil ? .firstNewer : .nextNewer, isLast: page.isLast, version: version,
+                    entries: page.entries, kept: page.kept)
+            } else {
+                let (run, isLast) = try keys(behind: key, of: replica, state)
+                piece = SlotPiece(
+                    slot: replica.slot, kind: key == nil ? .first : .next, isLast: isLast, version: version, entries: run)
+            }
+            if !takesLarge, piece.entries.payloadBytes > Limits.piecePayloadMax {
+                piece = SlotPiece(slot: replica.slot, kind: .first, isLast: false, version: version)
+            }
+            if key != nil || !piece.isLast { keepLog(of: replica) }
+            return .piece(piece)
+        } catch {
+            replicator.fail(error)
+            return nil
+        }
+    }
+
+    private func run(behind key: [UInt8]?, in slot: Slot, _ state: SlotState) throws(StoreError) -> (EntryRun, isLast: Bool) {
+        func readTable(after name: [UInt8]?) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
+            try store.run(of: slot, after: name, bytesMax: settings.chunkBytesMax)
+        }
+        guard let snapshot = state.snapshot else { return try readTable(after: key) }
+        return try snapshot.run(after: key, bytesMax: settings.chunkBytesMax, readTable: readTable)
+    }
+
+    /// Behind which name to go on. Replies, ids of garbage and the keys of a flushed database may be many, and none is wanted.
+    private func end(of run: EntryRun, in slot: Slot, _ state: SlotState) -> [UInt8]? {
+        guard let name = run.lastKey, let space = Space(of: name, in: slot),
+            space == .replies || space == .garbage || space == .timers
+                || space == .database && state.snapshot == nil && keyspace.unflushedKeys(of: replica(slot)) == 0
+        else { return run.lastKey }
+        return space.end(in: slot)
+    }
+
+    private func keys(
+        behind key: [UInt8]?, of replica: Replica, _ state: SlotState
+    ) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
+        let marker: FlushMarker? = state.flush
+        var (after, flushedRuns): ([UInt8]?, Int) = (key, 0)
+        while true {
+            let (run, isLast) = try run(behind: after, in: replica.slot, state)
+            var (keys, others) = (EntryRun(), 0)
+            run.forEach { if !carries($0, in: replica.slot, under: marker) { others += 1 } }
+            guard others > 0 else { return (run, isLast) }
+            run.forEach { if carries($0, in: replica.slot, under: marker) { keys.append($0) } }
+            if isLast || !keys.isEmpty { return (keys, isLast) }
+            after = end(of: run, in: replica.slot, state)
+            guard let name = run.lastKey, after == name, Space(of: name, in: replica.slot) == .database else { continue }
+            flushedRuns += 1
+            guard flushedRuns == Self.looksMax else { continue }
+            // The next page begins behind the last entry of this one, so it needs one: a flushed key, as if it had expired.
+            let longAgo: Timestamp = Timestamp(milliseconds: 1)
+            let entry: Entry = Entry(value: [], version: .zero, timestamp: longAgo, expiry: longAgo)
+            return (EntryRun([KeyedEntry(key: name, entry: entry)]), false)
+        }
+    }
+
+    private func carries(_ entry: EntryView, in slot: Slot, under marker: FlushMarker?) -> Bool {
+        SlotPiece.carries(entry.key, in: slot) && marker?.hides(entry.key, entry.version, in: slot) != true
+    }
+
+    /// As many pages are looked through for one that leaves out what is known.
+    private static let looksMax = 4
+
+    /// What was written since `known`, and which of the other entries are still there.
+    private func newer(
+        than known: Version, behind key: [UInt8]?, of replica: Replica, _ state: SlotState
+    ) throws(StoreError) -> (entries: EntryRun, kept: KeptEntries, isLast: Bool) {
+        var entries = EntryRun()
+        var kept = KeptEntries(through: key)
+        var after = key
+        for _ in 0..<Self.looksMax {
+            let (run, isLast) = try run(behind: after, in: replica.slot, state)
+            run.forEach { entry in
+                guard carries(entry, in: replica.slot, under: state.flush) else { return }
+                if entry.version <= known { kept.append(entry) } else { entries.append(entry) }
+            }
+            after = end(of: run, in: replica.slot, state)
+            kept.through = after ?? kept.through
+            if isLast { return (entries, kept, true) }
+            if entries.bytes.count >= settings.chunkBytesMax { break }
+        }
+        return (entries, kept, false)
+    }
+
+    /// What a look at a write costs, beside its keys and values.
+    private static let stepBytes = 16
+
+    private func keepLog(of replica: Replica) {
+        replica.keptUntil = max(replica.keptUntil, now + Supplier.pin)
+        // Writes may go past the log no more.
+        replica.share()
+    }
+
+    /// What is now under the keys that were written since `version`, as many as go into a piece.
+    /// - Returns: nil: the store failed.
+    func changes(since version: Version, of replica: Replica, _ state: SlotState) -> SlotAnswer? {
+        // A snapshot may be older than the log.
+        if version == state.version {
+            return .piece(SlotPiece(slot: replica.slot, kind: .changes, isLast: true, version: version))
+        }
+        guard version < state.version, replica.log.reaches(version) else { return .piece(nil) }
+        // The log does not name the keys of a flush until they are removed.
+        guard state.flush?.version ?? .zero <= version else { return .piece(nil) }
+        var told = version
+        var keys = Set<[UInt8]>()
+        var removed: [[UInt8]] = []
+        var entries = EntryRun()
+        var bytes = 0
+        let end = replica.log.count - replica.log.count(after: state.version)
+        for index in (replica.log.count - replica.log.count(after: version))..<end {
+            guard bytes < settings.chunkBytesMax else { break }
+            let version = replica.log[index].version
+            bytes += Self.stepBytes
+            replica.log[index].forEachChange { key, _ in
+                guard key.withUnsafeBytes({ SlotPiece.carries($0, in: replica.slot) }), !keys.contains(key) else { return }
+                let current: () -> Entry? = { self.keyspace.tableEntry(key, of: replica) }
+                let entry: Entry? = if let snapshot = state.snapshot { snapshot.entry(key, orElse: current) } else { current() }
+                // What was written later comes with that: so a piece has little more than one write.
+                guard entry.map({ $0.version <= version }) ?? true else { return }
+                keys.insert(key)
+                if let entry { entries.append(KeyedEntry(key: key, entry: entry)) } else { removed.append(key) }
+                bytes += 32 + key.count + (entry?.value.count ?? 0)
+            }
+            told = replica.log[index].version
+        }
+        guard failure == nil else { return nil }
+        let isLast = told == state.version
+        if !isLast { keepLog(of: replica) }
+        return .piece(
+            SlotPiece(slot: replica.slot, kind: .changes, isLast: isLast, version: told, removed: removed, entries: entries))
+    }
+}

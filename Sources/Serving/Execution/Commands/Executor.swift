@@ -1,0 +1,183 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Procedures at the primary (docs/design/procedures.md).
+///
+/// Invariant: the effects of a procedure and its whole reply take effect with one entry of the log. A short reply is remembered with the request id. A
+/// long one is one more effect, an entry of `Space.replies`, until its coordinator deletes it or it expires. So whoever has the effects
+/// can give the reply. The exception is a large string that a lone GETSET or GETDEL replaced, which is not written a second time, and a reply that
+/// is longer than any value.
+package final class Executor: ServingPart {
+    /// Nil if this node runs no commands.
+    package var runner: (any ProcedureRunner)?
+    /// True once this turn has taken so long that peers must be heard before another procedure runs.
+    package var isTurnLong: () -> Bool = { false }
+    /// A node of the ring that could not store what procedures and databases leave in a slot.
+    package var olderNode: () -> NodeID? = { nil }
+    let snapshots: Snapshots = Snapshots()
+    /// A command of this slot has just used up its share of the turn, so its request need not be tried on the loop again.
+    private(set) var overrun: Slot?
+
+    /// Longer than a request id is sent again.
+    private static let replyLifetime = RequestTable.age * 3
+
+    /// Runs a procedure that writes.
+    /// - Returns: its log entry, and its whole answer.
+    func makeEntry(running procedure: Procedure, for request: ForwardedRequest, _ version: Version, _ replica: Replica) -> (
+        LogEntry, WriteAnswer
+    ) {
+        defer { writeSets.view.draft.end() }
+        let answer: WriteAnswer = run(procedure, as: request.request, version, replica)
+        guard case .written = answer else {
+            let entry: LogEntry = LogEntry(
+                version: version, request: request.request, timestamp: wallTime, key: request.key, change: .nothing,
+                answer: answer.remembered)
+            return (entry, answer)
+        }
+        writeSets.finish(of: replica)
+        return (
+            LogEntry(writeSets.view.draft, request: request.request, key: request.key, answer: BriefAnswer(answer.remembered)),
+            answer
+        )
+    }
+
+    /// Leaves its effects in the draft; they count only where the answer is `written`.
+    /// - Parameter isPlainRead: nothing but a client's reply depends on it, so entries are not verified.
+    func run(
+        _ procedure: Procedure, as request: RequestID?, _ version: Version, _ replica: Replica,
+        on snapshot: Snapshots.Snapshot? = nil, isPlainRead: Bool = false
+    ) -> WriteAnswer {
+        guard let runner = runner, !procedure.isInquiry else { return .refused(.interrupted) }
+        let view = writeSets.begin(version, of: replica)
+        view.snapshot = snapshot
+        // A long reply that began before a flush goes on.
+        if snapshot != nil { view.draft.flushVersion = .zero }
+        if isPlainRead { view.verifiesEntries = false }
+        if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure, replica) { return answer }
+        guard overrun != replica.slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
+        let reply: [UInt8]
+        do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
+        guard !procedure.isWrite else { return settle(reply, ofWrite: request) }
+        return .written(.reply(reply))
+    }
+
+    /// Adds a long reply to the draft's effects, and checks that they can be logged.
+    /// - Parameters:
+    ///   - digested: the reply, if its digest has been computed off the loop.
+    ///   - request: nil if the write cannot come again.
+    ///   - mayStage: whether the effects may take several log entries.
+    func settle(_ reply: [UInt8], digested: Content? = nil, ofWrite request: RequestID?, mayStage: Bool = false) -> WriteAnswer {
+        let isUnlogged: Bool =
+            writeSets.view.mayLeaveReplyUnlogged && reply.count >= Limits.largeValueBytes || reply.count > Limits.valueBytesMax
+        if let request, reply.count > Limits.rememberedReplyBytesMax, !isUnlogged {
+            keep(digested ?? Content(digesting: reply), to: request)
+        }
+        guard reply.count <= Limits.replyBytesMax, writeSets.mayLogDraft(answerBytes: reply.count) else {
+            return .refused(.procedureTooLarge)
+        }
+        guard
+            mayStage || writeSets.view.draft.changedBytes <= Limits.procedureEntryBytesMax
+                || !writeSets.view.draft.hasSeveralChanges
+        else {
+            if service.obstacle(.five) == nil { writeSets.view.noteOverrun() }
+            return .refused(.procedureTooLarge)
+        }
+        return .written(.reply(reply))
+    }
+
+    var expiryOfReplies: Timestamp { Timestamp(milliseconds: wallTime.milliseconds &+ Self.replyLifetime.wholeMilliseconds) }
+
+    func hasRoomForReplies(_ replica: Replica) -> Bool { replica.tally.spaces.replyBytes < service.settings.keptReplyBytesMax }
+
+    func keepIfLong(_ reply: [UInt8], to request: RequestID) {
+        if reply.count > Limits.rememberedReplyBytesMax { keep(Content(digesting: reply), to: request) }
+    }
+
+    private func keep(_ reply: Content, to request: RequestID) {
+        // A node of the first release could not store it.
+        guard olderNode() == nil, !has(.forgetLongReplies) else { return }
+        let draft: Draft = writeSets.view.draft
+        draft.put(
+            reply, expiry: expiryOfReplies, at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
+    }
+
+    private func unmetExpectation(of procedure: Procedure, _ replica: Replica) -> WriteAnswer? {
+        func hasOnlyQuietWrites(_ watch: KeyedWrite) -> Bool {
+            writeSets.view.draft.outdatedVersion(of: watch).map { !watchHistory.wasThere(watch.key, since: $0, in: replica) }
+                ?? false
+        }
+        if let answer = writeSets.view.batch.unmet(procedure.expectations, isExcused: hasOnlyQuietWrites) { return answer }
+        for (index, (item, since)) in zip(procedure.expectations, procedure.watchedAt).enumerated()
+        where item.write.condition == .absent && watchHistory.wasThere(item.key, since: since, in: replica) {
+            return .aborted(at: UInt32(index), .conflict(.nothing))
+        }
+        return nil
+    }
+
+    /// What one that only reads comes to, behind all writes in the log.
+    func read(_ procedure: Procedure, of replica: Replica) -> Outcome {
+        defer { writeSets.view.draft.end() }
+        var snapshot: Snapshots.Snapshot?
+        if case .piece(let rest) = procedure.manner {
+            snapshot = snapshots.use(rest.snapshot, of: replica, now: now)
+            guard snapshot != nil else {
+                return .busy(
+                    "the collection changed too much, or slot \(replica.slot) changed hands, while this long reply was made")
+            }
+        }
+        let answer = run(procedure, as: nil, replica.log.position, replica, on: snapshot, isPlainRead: true)
+        writeSets.view.snapshot = nil
+        guard failure == nil else { return .unavailable(responder.failureReason) }
+        if let snapshot, !cold.hasMissed, case .written(.reply(let reply?)) = answer, ProcedureReply(reply).sequel == nil {
+            snapshots.remove(snapshot)
+        }
+        return outcome(ofRead: answer, replica)
+    }
+
+    func outcome(ofRead answer: WriteAnswer, _ replica: Replica) -> Outcome {
+        guard case .written(.reply(let reply?)) = answer else {
+            return Outcome(answer, version: replica.log.position, timestamp: wallTime)
+        }
+        return reply.count <= Limits.replyBytesMax ? .answer(.reply(reply)) : .refused(.procedureTooLarge)
+    }
+
+    /// Runs a read at `one` on the committed writes of this node's copy.
+    /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the primary.
+    func readCopy(_ procedure: Procedure, of replica: Replica) -> Outcome {
+        guard let runner = runner, !procedure.isInquiry, !isTurnLong() else {
+            return .refused(.interrupted)
+        }
+        let view: ProcedureView = writeSets.begin(replica.log.commit, of: replica)
+        defer { view.draft.end() }
+        (view.isOfCopy, view.verifiesEntries) = (true, false)
+        view.draft.flushVersion = keyspace.committedFlush(in: replica.slot)?.version ?? .zero
+        let reply: [UInt8]? = try? runner.run(procedure, on: view)
+        guard failure == nil else { return .unavailable(responder.failureReason) }
+        // A table that was just copied or repaired may be ahead of the log in parts, and show pages that never belonged together.
+        let mayBeTorn: Bool = view.draft.latestVersion > replica.log.commit && view.draft.hasPages
+        guard let reply, reply.count <= Limits.procedureBytesMax, !mayBeTorn else { return .refused(.interrupted) }
+        return .answer(.reply(reply))
+    }
+
+    /// The same where nobody has to be asked; nil: somebody has.
+    package func readAtOnce(_ procedure: Procedure, in slot: Slot) -> Outcome? {
+        guard admission.mayReadAtOnce(slot, .quorum), procedure.isOf(slot), !isTurnLong() else { return nil }
+        guard let outcome = cold.attempt({ read(procedure, of: replica(slot)) }) else { return nil }
+        if case .refused = outcome, overrun == slot { return nil }
+        return outcome
+    }
+
+    func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool { snapshots.need(id, in: slot) }
+
+    /// Why scripts and databases are refused; nil if they are served.
+    package var obstacleToProcedures: String? {
+        olderNode().map { "scripts and databases need this release on all nodes, and \($0) may have an earlier one" }
+    }
+
+    func noteOverrun(in slot: Slot) { overrun = slot }
+    func clearOverrun() { overrun = nil }
+    func onTick() { snapshots.removeUnused(for: settings.requestTimeout, now: now) }
+}

@@ -1,0 +1,63 @@
+import TorcEngine
+import TorcModel
+import TorcReplication
+
+/// A slot at its primary, for one write after the other. Nothing but its draft is changed.
+final class ProcedureView: SlotView {
+    /// Not counted: the service keeps this view, and the thread of a long command must not keep the service.
+    private let owner: Unmanaged<ShardService>
+    let draft: Draft
+    var batch: Batch
+    /// Shown in the place of what the slot has now.
+    var snapshot: Snapshots.Snapshot?
+    /// Whether entries are compared with their checksums as they are read.
+    var verifiesEntries = false
+    var isOfCopy: Bool = false
+    var mayLeaveReplyUnlogged: Bool = false
+
+    /// - Parameter gate: through which the draft reads, if it is that of a long command.
+    init(at service: ShardService, behind gate: Gate? = nil) {
+        owner = Unmanaged.passUnretained(service)
+        let writeSets: Unmanaged<WriteSets> = Unmanaged.passUnretained(service.writeSets)
+        if let gate {
+            draft = Draft { entry, draft in gate.pass { writeSets.takeUnretainedValue().read(entry, into: draft) } }
+        } else {
+            draft = Draft { entry, draft in writeSets._withUnsafeGuaranteedRef { $0.read(entry, into: draft) } }
+        }
+        batch = Batch(draft: draft)
+        batch.names = { [unowned self] in allNames(withPrefix: $0) }
+    }
+
+    @inline(__always)
+    var service: ShardService { owner._withUnsafeGuaranteedRef { $0 } }
+    var replicator: Replicator { service.replicator }
+    var slot: Slot { draft.slot }
+    var replica: Replica { replicator.replica(slot) }
+
+    func draw() -> UInt64 { replicator.random.next() }
+    var isTurnLong: Bool { service.executor.isTurnLong() }
+    func noteOverrun() { if !isOfCopy { service.executor.noteOverrun(in: slot) } }
+    func obstacle(to level: FeatureLevel) -> String? { service.obstacle(level) }
+    var hasRoom: Bool { replicator.takesAtOnce && !service.memory.isAnyDatabaseFull }
+    func shortage(for write: Write) -> String? { hasRoom ? nil : service.memory.shortage(in: replica, for: .write(write)) }
+    func duplicate(_ head: Content) -> Content? {
+        batch.bytes = 0
+        return replicator.has(.copyHeadsAlone) ? head : batch.withOwnPages(head)
+    }
+
+    func allowUnloggedReply() { mayLeaveReplyUnlogged = true }
+    func undo(to mark: Draft.Mark) { if !replicator.has(.keepHalfAScript) { draft.undo(to: mark) } }
+
+    var waiters: ((Wait.Line) -> Int)? {
+        guard service.blockedClients.areAny(in: slot) else { return nil }
+        return { [unowned self] in service.blockedClients.count(in: $0, of: slot) }
+    }
+
+    func keep(_ head: DraftEntry) -> UInt64 {
+        let number = draw()
+        if let entry = draft.copy(of: head) {
+            service.executor.snapshots.add(number, of: entry, named: Array(head.name), in: replica, now: replicator.now)
+        }
+        return number
+    }
+}

@@ -1,0 +1,29 @@
+import CTorcXXHash
+import TorcModel
+
+/// The versions that keys had when they were removed lately: WATCH of a missing key has to notice one that came and went. Every
+/// member keeps them, so a takeover loses none.
+///
+/// Invariant: it errs only by forgetting. Libraries drop a job whose transaction is aborted, taking it for one that is there already.
+struct RemovedKeys {
+    private static let places = 1 << 16
+
+    /// Each key has one place, and takes it from the one before.
+    private var items: [(hash: UInt64, version: Version)] = []
+
+    private static func hash(_ name: [UInt8], in slot: Slot) -> UInt64 {
+        XXH3_64bits_withSeed(name, name.count, UInt64(slot.index))
+    }
+
+    mutating func note(_ name: [UInt8], of version: Version, in slot: Slot) {
+        if items.isEmpty { items = Array(repeating: (0, .zero), count: Self.places) }
+        let hash = Self.hash(name, in: slot)
+        items[Int(hash % UInt64(Self.places))] = (hash, version)
+    }
+
+    func version(of name: [UInt8], in slot: Slot) -> Version? {
+        let hash = Self.hash(name, in: slot)
+        guard !items.isEmpty, case let item = items[Int(hash % UInt64(Self.places))], item.hash == hash else { return nil }
+        return item.version
+    }
+}

@@ -1,0 +1,67 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+
+/// Collections as they were when a long reply began, at their primary: the head, and the earlier state of each page that has changed since.
+///
+/// Invariant: a snapshot over the slot shows the collection of that moment, or it is gone. It goes with its epoch, since what another
+/// primary wrote is not in it; when nobody asks for it; and, the oldest first, when they are too many or too large.
+final class Snapshots {
+    final class Snapshot {
+        fileprivate let number: UInt64
+        fileprivate let slot: Slot
+        fileprivate let epoch: Epoch
+        fileprivate let id: CollectionID?
+        fileprivate var usedAt: Instant
+        fileprivate var bytes = 0
+        fileprivate(set) var entries: [[UInt8]: Entry?] = [:]
+
+        fileprivate init(_ number: UInt64, of id: CollectionID?, in replica: Replica, now: Instant) {
+            (self.number, self.id, slot, epoch, usedAt) = (number, id, replica.slot, replica.epoch, now)
+        }
+    }
+
+    private static let countMax = 8_192
+    private static let bytesMax = 256 << 20
+
+    private var all: [Snapshot] = []
+
+    var isEmpty: Bool { all.isEmpty }
+
+    func add(_ number: UInt64, of head: Entry, named name: [UInt8], in replica: Replica, now: Instant) {
+        let snapshot = Snapshot(number, of: head.content.head?.id, in: replica, now: now)
+        snapshot.entries[name] = Entry(head.content, version: head.version, timestamp: head.timestamp, expiry: nil)
+        if all.count == Self.countMax { all.removeFirst() }
+        all.append(snapshot)
+    }
+
+    func use(_ number: UInt64, of replica: Replica, now: Instant) -> Snapshot? {
+        let snapshot = all.first { $0.number == number && $0.slot == replica.slot && $0.epoch == replica.epoch }
+        snapshot?.usedAt = now
+        return snapshot
+    }
+
+    /// Requests for their next pieces are being held.
+    func renew(in slot: Slot, now: Instant) { for snapshot in all where snapshot.slot == slot { snapshot.usedAt = now } }
+
+    func remove(_ snapshot: Snapshot) { all.removeAll { $0 === snapshot } }
+    func removeUnused(for patience: Duration, now: Instant) { all.removeAll { now.since($0.usedAt) > patience } }
+    func need(_ id: CollectionID, in slot: Slot) -> Bool { all.contains { $0.id == id && $0.slot == slot } }
+
+    func keepPages(changedBy draft: Draft, before: ([UInt8]) -> Entry?) {
+        draft.forEachChanged { page in
+            guard Space(of: page.name, in: draft.slot) == .pages, let id = CollectionID(ofName: page.name) else { return }
+            let name = Array(page.name)
+            let lacking = all.filter { $0.id == id && $0.slot == draft.slot && $0.entries[name] == nil }
+            guard !lacking.isEmpty else { return }
+            let earlier = before(name)
+            for snapshot in lacking {
+                snapshot.entries[name] = .some(earlier)
+                snapshot.bytes += 128 + (earlier?.value.count ?? 0)
+            }
+        }
+        var bytes = all.reduce(0) { $0 + $1.bytes }
+        while bytes > Self.bytesMax { bytes -= all.removeFirst().bytes }
+    }
+}

@@ -1,0 +1,34 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Remembers what a WATCH has to know and versions do not show: keys that came and went, and writes that changed no data.
+package final class WatchHistory: ServingPart {
+    private(set) var removed: RemovedKeys = RemovedKeys()
+    private var quiet: QuietWrites = QuietWrites()
+
+    /// Whether a write behind that version is known to have put something under the name. Quiet writes do not count.
+    func wasThere(_ name: [UInt8], since version: Version, in replica: Replica) -> Bool {
+        let committed = keyspace.tableEntry(name, of: replica)?.version ?? removed.version(of: name, in: replica.slot)
+        let latest: Version = replica.lastPending(of: name)?.version ?? committed ?? .zero
+        let lastChange: Version? = name.withUnsafeBytes { quiet.lastChange(of: $0, in: replica.slot, before: latest) }
+        if let lastChange { return lastChange > version }
+        if committed ?? .zero > version { return true }
+        return replica.lastPending(of: name)?.version ?? .zero > version
+            && replica.log.entries(after: max(version, replica.log.commit)).contains { $0.entry(of: name) != nil }
+    }
+
+    func noteRemoval(of name: [UInt8], _ version: Version, in slot: Slot) {
+        if Space(of: name, in: slot) ?? .database == .database { removed.note(name, of: version, in: slot) }
+    }
+
+    func noteQuietChanges(of draft: Draft) {
+        draft.forEachQuietChange { quiet.note($0, in: draft.slot, from: $1, to: draft.version) }
+    }
+
+    func isQuiet(_ name: UnsafeRawBufferPointer, in slot: Slot, at version: Version) -> Bool {
+        quiet.lastChange(of: name, in: slot, before: version) != nil
+    }
+}

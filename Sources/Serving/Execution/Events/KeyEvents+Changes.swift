@@ -1,0 +1,38 @@
+import TorcModel
+import TorcReplication
+
+/// What a leader gives the `ChangeListener`. A change is noted once the leader's reads show it, so a client that reads the key again finds
+/// the new value.
+extension KeyEvents {
+    /// The entry of that name has been written or removed. Must not be called while the store shows an entry.
+    @inline(never)
+    func noteChange(of name: UnsafeRawBufferPointer, by version: Version, in replica: Replica) {
+        guard let changes, replica.leadership != nil else { return }
+        let slot: Slot = replica.slot
+        guard let database = Database(of: name, in: slot) else {
+            // Later writes only update the marker's counts.
+            if Space(of: name, in: slot) == .flush, keyspace.committedFlush(in: slot)?.version == version { changes.noteFlush() }
+            return
+        }
+        guard !watchHistory.isQuiet(name, in: slot, at: version) else { return }
+        let key: UnsafeRawBufferPointer = UnsafeRawBufferPointer(
+            rebasing: name.dropFirst(database == .zero ? 0 : Space.prefixBytes))
+        changes.note(key, by: KeyChange.Write(slot: slot, version: version))
+    }
+
+    @inline(never)
+    func noteChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in replica: Replica) {
+        // The flush has told of the keys that it hides.
+        if new == nil, let old, keyspace.committedFlush(in: replica.slot)?.hides(name, old, in: replica.slot) == true { return }
+        name.withUnsafeBytes { noteChange(of: $0, by: new?.version ?? version, in: replica) }
+    }
+
+    /// Reads of an async database show a write before it is committed.
+    @inline(never)
+    func noteEarlyChanges(of entry: LogEntry, in replica: Replica) {
+        entry.forEachKey { noteChange(of: $0, by: entry.version, in: replica) }
+    }
+
+    /// A failover commits and undoes writes while the slot has no leader to tell of them.
+    func noteChangeOfLeader() { if !has(.keepCachesOverFailovers) { changes?.noteGap() } }
+}

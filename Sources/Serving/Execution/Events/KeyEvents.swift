@@ -1,0 +1,81 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// What writes did to keys, for who wants to hear it (`onKeyEvent`).
+///
+/// Invariant: an event is told by the primary that computed its write, at most once, in the slot's order, and only when the write is
+/// committed.
+package final class KeyEvents: ServingPart {
+    /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
+    package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
+    package private(set) var notesEvents = false
+    /// Nil while no client in the ring tracks keys.
+    package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
+    private var pendingEvents: [PendingEvents] = []
+    /// True if some of them are committed, and wait only for the next turn.
+    private(set) var hasUntoldEvents: Bool = false
+    var areAnyPending: Bool { !pendingEvents.isEmpty }
+
+    /// Of one write. The rest, and the slot's later events, follow in the next turns.
+    private static let eventsPerTurnMax: Int = 1_024
+
+    func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
+        guard let events, !events.isEmpty else { return }
+        pendingEvents.append(PendingEvents(replica: replica, version: version, events: events[...]))
+    }
+
+    /// The events of a bare SET that is about to be done.
+    func eventsOfSet(_ key: UnsafeRawBufferPointer, in replica: Replica) -> [NameEvent] {
+        let set: NameEvent = NameEvent(kind: .set, name: Array(key))
+        let new: NameEvent = NameEvent(kind: .new, name: set.name)
+        guard let old = keyspace.latestEntryOrExpired(set.name, of: replica),
+            keyspace.latestFlush(of: replica)?.hides(set.name, old, in: replica.slot) != true
+        else { return [new, set] }
+        return old.isExpired(at: wallTime) ? [NameEvent(kind: .expired, name: set.name), new, set] : [set]
+    }
+
+    func noteExpiry(of name: [UInt8], _ version: Version, in replica: Replica) {
+        if notesEvents { note([NameEvent(kind: .expired, name: name)], version, in: replica) }
+    }
+
+    func publish() {
+        let all = pendingEvents
+        var cutShort: SlotSet = SlotSet()
+        pendingEvents = []
+        defer { hasUntoldEvents = !cutShort.isEmpty }
+        for var item in all {
+            let replica = item.replica
+            guard !cutShort.contains(replica.slot) else {
+                pendingEvents.append(item)
+                continue
+            }
+            let isOver = replica.epoch > item.version.epoch
+            guard item.version <= (isOver ? replica.bases[item.version.epoch + 1] ?? .zero : replica.log.commit) else {
+                if !isOver { pendingEvents.append(item) }
+                continue
+            }
+            for event in item.events.prefix(Self.eventsPerTurnMax) {
+                guard let database = Database(of: event.name, in: replica.slot) else { continue }
+                onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
+            }
+            guard item.events.count > Self.eventsPerTurnMax else { continue }
+            item.events.removeFirst(Self.eventsPerTurnMax)
+            pendingEvents.append(item)
+            cutShort.insert(replica.slot)
+        }
+    }
+
+    func discardEvents(of replica: Replica) {
+        pendingEvents.removeAll { $0.replica === replica && $0.version > replica.log.position }
+    }
+}
+
+/// The events of a write in the log.
+struct PendingEvents {
+    let replica: Replica
+    let version: Version
+    var events: ArraySlice<NameEvent>
+}

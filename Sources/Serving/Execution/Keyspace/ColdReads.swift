@@ -1,0 +1,77 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// An *attempt* computes a request without waiting for the disk. A cold key reads as missing and is noted, and the computation goes on
+/// to find the other keys that it needs.
+///
+/// Invariant: nothing of an attempt that has missed a key is logged, applied or shown. A request changes nothing before `finishDraft`,
+/// so there is nothing to undo.
+package final class ColdReads: ServingPart {
+    /// True during an attempt: a cold key is then noted in `missedKeys` and reads as missing.
+    private(set) var isAttempting: Bool = false
+    /// The cold keys of the latest attempt. If there are any, its result is wrong.
+    private(set) var missedKeys: [[UInt8]] = []
+
+    /// Starts an attempt, if any entry may be cold. `endAttempt` must follow before the table is changed.
+    @inline(__always)
+    func beginAttempt() {
+        guard replicator.isBeyondMemory else { return }
+        isAttempting = true
+        if !missedKeys.isEmpty { missedKeys = [] }
+    }
+
+    /// - Returns: false if the attempt has missed a key, so that its result must be dropped.
+    @inline(__always)
+    func endAttempt() -> Bool {
+        guard isAttempting else { return true }
+        isAttempting = false
+        guard !missedKeys.isEmpty, !has(.takeColdForMissing) else { return true }
+        // The request is parked, so the slot's next procedure would become a long command in its place.
+        executor.clearOverrun()
+        return false
+    }
+
+    var hasMissed: Bool { isAttempting && !missedKeys.isEmpty }
+
+    /// - Returns: nil if `body` has missed a key.
+    @inline(__always)
+    func attempt<Result>(if isAllowed: Bool = true, _ body: () -> Result) -> Result? {
+        if isAllowed { beginAttempt() }
+        let result: Result = body()
+        return endAttempt() ? result : nil
+    }
+
+    /// During an attempt: notes the key if it is cold.
+    @inline(never)
+    func misses(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        guard isCold(key, in: slot) else { return false }
+        missedKeys.append(Array(key))
+        return true
+    }
+
+    func isCold(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool { !store.look(in: slot, at: key) { _ in } }
+
+    /// The last step of an attempt that writes. It also needs the entries that the draft replaces unread, where they may own
+    /// pages or have been flushed, or where the write goes into the table at once.
+    /// - Returns: true if no key was missed. The attempt is over then, and later reads wait for the disk.
+    @inline(never)
+    func completeAttempt(of draft: Draft, in replica: Replica) -> Bool {
+        let isApplied: Bool = lone.mayPassLog(in: replica.slot) && admission.isSole(replica.slot)
+        if isApplied || writeSets.mustSeeHeads(replica) || keyspace.mayBeFlushing(replica.slot) || draft.makesPages {
+            draft.forEachChanged { entry in
+                guard isApplied || Database(of: entry.name, in: replica.slot) != nil,
+                    replica.lastPending(of: entry.name) == nil
+                else { return }
+                _ = misses(entry.name, in: replica.slot)
+            }
+        }
+        guard missedKeys.isEmpty || has(.takeColdForMissing) else { return false }
+        isAttempting = false
+        return true
+    }
+
+    func takeMissedKeys() -> [[UInt8]] { exchange(&missedKeys, with: []) }
+}

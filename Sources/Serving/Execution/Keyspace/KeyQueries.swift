@@ -1,0 +1,94 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcStore
+import TorcWire
+
+/// Which keys there are. Pages of them come from the table in its order; what one turn reads for them is bounded.
+package final class KeyQueries: ServingPart {
+    let places = PlaceMemory()
+    private var slotDraw = SlotDraw()
+
+    private static let keyBytesMax = 1 << 20
+    private static let entriesMax = 10_000
+
+    /// - Parameter space: nil: keys of database 0.
+    /// - Returns: nil: the store failed.
+    func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, withExpired: Bool, of replica: Replica) -> SlotAnswer? {
+        let slot = replica.slot
+        let total = space == nil ? keysOfZero(in: replica) : space == .database ? keyspace.unflushedKeys(of: replica) : 0
+        let flushVersion: Version = space == .database ? keyspace.committedFlush(in: slot)?.version ?? .zero : .zero
+        guard flushVersion == .zero || total > 0 else { return failure == nil ? .keys([], after: nil, total: 0) : nil }
+        guard countMax > 0 else { return .keys([], after: after, total: total) }
+        if let after { places.pass(after, in: slot) }
+        var keys: [[UInt8]] = []
+        var bytesLeft = Self.keyBytesMax
+        var next = after
+        if let space, after.flatMap({ Space(of: $0, in: slot) }) != space { next = space.start(in: slot) }
+        var met = space
+        // A page ends where the cursor behind it can be told from others.
+        repeat {
+            met = space
+            // Flushed keys take no place in the page, or a scan would need thousands of calls to get past them.
+            let looks: Int = flushVersion == .zero ? min(countMax, Self.entriesMax) - keys.count : Self.entriesMax
+            next = keyspace.walkNames(in: slot, after: next, countMax: max(looks, 1)) { view in
+                met = Space(of: view.key, in: slot)
+                guard met == space else { return false }
+                guard view.version >= flushVersion else { return true }
+                bytesLeft -= view.key.count
+                guard space != nil || !OwnEntry.isName(view.key) else { return true }
+                if withExpired || !view.isExpired(at: wallTime) { keys.append(Array(view.key)) }
+                return bytesLeft > 0 && (flushVersion == .zero || keys.count < countMax)
+            }
+            // Keys of database 0 lie before the spaces and behind them.
+            if met != space { next = space == nil ? met?.end(in: slot) : nil }
+        } while next.map { met != space || !places.keep($0, in: slot) } ?? false
+        return failure == nil ? .keys(keys, after: next, total: total) : nil
+    }
+
+    /// Which key `mark` stands for: among the places that are known here, else in the slot, a piece of it each time.
+    func place(of mark: KeyMark, after: [UInt8]?, in replica: Replica) -> SlotAnswer? {
+        if after == nil, let key = places.key(of: mark, in: replica.slot) {
+            return .keys([key], after: nil, total: replica.keys)
+        }
+        var found: [UInt8]?
+        do throws(StoreError) {
+            let next = try store.forEach(in: replica.slot, after: after, countMax: Self.entriesMax) { view in
+                if KeyMark(of: view.key) == mark { found = Array(view.key) }
+                return found == nil
+            }
+            return .keys(found.map { [$0] } ?? [], after: found == nil ? next : nil, total: replica.keys)
+        } catch {
+            replicator.fail(error)
+            return nil
+        }
+    }
+
+    /// A key of the slots that this node leads, each as likely as any other; none where chance meets only what has
+    /// expired.
+    func randomKey() -> SlotAnswer? {
+        slotDraw.update(entriesOfZeroLed, at: now, replicator.configurations.led.slots(of: me)) { replica($0).tally.keysOfZero }
+        for _ in 0..<Self.drawsMax {
+            guard let slot = slotDraw.draw(using: &replicator.random) else { break }
+            guard let key = drawName(of: replica(slot)), Database(of: key, in: slot) == .zero,
+                keyspace.visibleEntry(key, in: slot) != nil
+            else { continue }
+            return .keys([key], after: nil, total: slotDraw.total)
+        }
+        return failure == nil ? .keys([], after: nil, total: slotDraw.total) : nil
+    }
+
+    /// Of any entry of the slot, those of the ring itself too.
+    func drawName(of replica: Replica) -> [UInt8]? {
+        let count = Int(clamping: replica.keys) + (replica.slot == RingHistory.slot ? 2 : 0)
+        do {
+            return try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &replicator.random) }
+        } catch {
+            replicator.fail(error)
+            return nil
+        }
+    }
+
+    static let drawsMax = 100
+}

@@ -1,0 +1,107 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Reads keys as clients see them: from the table or behind the pending writes, without what has expired or was flushed.
+package final class Keyspace: ServingPart {
+    func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry? { tableEntry(key, in: replica.slot) }
+
+    /// The committed entry, even if it has expired or was flushed. During an attempt a cold one reads as missing.
+    func tableEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
+        if cold.isAttempting, key.withUnsafeBytes({ cold.misses($0, in: slot) }) { return nil }
+        return replicator.tableEntry(key, in: slot)
+    }
+
+    /// Shows entries of the table in their order, expired ones too, but no flushed keys.
+    /// - Returns: the name of the last; nil: there are no more.
+    func walk(_ range: NameRange, after: [UInt8]?, of replica: Replica, _ budget: inout WalkBudget, _ see: (EntryView) -> Void)
+        -> [UInt8]?
+    {
+        let slot = replica.slot
+        var (next, prefix) = (after, [UInt8]())
+        switch range {
+        case .name(let name):
+            if let entry = tableEntry(name, of: replica) { EntryRun([KeyedEntry(key: name, entry: entry)]).forEach(see) }
+            return nil
+        case .space(nil): break
+        case .space(let space?): (next, prefix) = (after ?? space.start(in: slot), space.name(of: [], in: slot))
+        case .pages(let id):
+            prefix = id.name(in: .pages, of: slot)
+            next = after ?? prefix
+        }
+        let marker: FlushMarker? = range == .space(.database) && !has(.swapFlushedKeys) ? verifiedFlush(of: replica) : nil
+        if marker != nil, replica.log.pendingCount == 0, unflushedKeys(of: replica) == 0 { return nil }
+        repeat {
+            var (isBeyond, met) = (false, Space?.none)
+            next = walkNames(in: slot, after: next, countMax: budget.entries) { view in
+                (isBeyond, met) = (!view.key.starts(with: prefix), prefix.isEmpty ? Space(of: view.key, in: slot) : nil)
+                guard !isBeyond, met == nil else { return false }
+                // The ring's own records are no keys.
+                guard !prefix.isEmpty || !OwnEntry.isName(view.key) else { return true }
+                if marker?.hides(view.key, view.version, in: slot) == true {
+                    budget.skip()
+                } else {
+                    see(view)
+                    budget.take(view)
+                }
+                return !budget.isSpent
+            }
+            if isBeyond { return nil }
+            // Keys of database 0 lie before the spaces and behind them.
+            if let met { next = met.end(in: slot) }
+        } while next != nil && !budget.isSpent
+        return next
+    }
+
+    package func copy(of key: [UInt8], in slot: Slot) -> KeyCopy {
+        let replica = replica(slot)
+        let entry = replica.isTrusted ? visibleEntry(key, in: replica.slot) : nil
+        return KeyCopy(
+            version: entry?.version,
+            waiting: replicator.reporter.waiting(for: replica).map { NodeStatus.Waiting(what: $0.what, waitingFor: $0.why) })
+    }
+
+    /// As `Store.forEach`; where the store fails there is no more.
+    func walkNames(in slot: Slot, after: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool) -> [UInt8]? {
+        do {
+            return try store.forEach(in: slot, after: after, countMax: countMax, body)
+        } catch {
+            replicator.fail(error)
+            return nil
+        }
+    }
+
+    func visibleEntry(_ key: [UInt8], in slot: Slot) -> Entry? { visibleEntry(key, in: slot, at: wallTime) }
+
+    func visibleEntry(_ key: [UInt8], in slot: Slot, at time: Timestamp) -> Entry? {
+        guard let entry = tableEntry(key, in: slot), !entry.isExpired(at: time) else { return nil }
+        return committedFlush(in: slot)?.hides(key, entry, in: slot) == true ? nil : entry
+    }
+
+    /// As `latestEntry`, for a write or its answer. Nil also if the entry is corrupt: the caller must check `hasCorruptEntry`.
+    func verifiedEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
+        let isFromTable = replica.lastPending(of: key) == nil
+        return isFromTable && integrity.verifiesData(of: replica) && !integrity.verify(key, in: replica)
+            ? nil : latestEntry(key, of: replica)
+    }
+
+    /// What is under the key after all writes in the log, committed or not.
+    func latestEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
+        guard let entry = latestEntryOrExpired(key, of: replica), !entry.isExpired(at: wallTime) else { return nil }
+        return mayBeFlushing(replica.slot) && latestFlush(of: replica)?.hides(key, entry, in: replica.slot) == true ? nil : entry
+    }
+
+    /// Also what has expired or was flushed.
+    func latestEntryOrExpired(_ key: [UInt8], of replica: Replica) -> Entry? {
+        guard let pending = replica.lastPending(of: key) else { return tableEntry(key, of: replica) }
+        return pending.entry(of: key)
+    }
+
+    /// A corrupt value would reach every copy of the slots that the transaction writes.
+    func verifiedEntryOrExpired(_ name: [UInt8], of replica: Replica) -> Entry? {
+        let mustVerify: Bool = replica.lastPending(of: name) == nil && integrity.verifiesData(of: replica)
+        return mustVerify && !integrity.verify(name, in: replica) ? nil : latestEntryOrExpired(name, of: replica)
+    }
+}

@@ -1,0 +1,24 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+
+/// How much of a slot one step of a relocation goes through.
+struct WalkBudget {
+    private(set) var entries: Int
+    private var bytes = Limits.piecePayloadMax
+    /// How much of the budget an entry uses. Without it, each uses 1.
+    private var weight: ((EntryView) -> Int)?
+
+    init(_ settings: ServingSettings) { entries = settings.relocationEntriesMax }
+    init(entries: Int, weight: ((EntryView) -> Int)? = nil) { (self.entries, self.weight) = (entries, weight) }
+
+    var isSpent: Bool { entries <= 0 || bytes <= 0 }
+
+    /// A flushed key costs little, since nothing is done with it.
+    mutating func skip() { bytes -= Limits.piecePayloadMax / 16_384 }
+
+    mutating func take(_ view: EntryView) {
+        entries -= weight?(view) ?? 1
+        bytes -= view.key.count + view.value.count
+    }
+}

@@ -1,0 +1,215 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Runs procedures that have used up their share of a turn once more, from the start and in slices (docs/design/long-commands.md).
+///
+/// Invariant: from the start of a long command to its answer the primary takes up no other request of the slot (`isLocked`). From the
+/// first slice on it removes nothing by itself either. So all slices see one state of the slot, and the command is one step in its order.
+package final class LongCommands: ServingPart {
+    /// The slots with a long command, in the order of their next steps.
+    private(set) var slots: [Slot] = []
+    private(set) var nextStepAt: Instant?
+    private(set) var pauses: [Slot: HousekeepingPause] = [:]
+
+    /// Each has a thread, a draft and an interpreter.
+    private static let runningMax: Int = 16
+    /// How often the loop looks at a command that computes without the node, or waits for something.
+    private static let pollInterval: Duration = .milliseconds(1)
+    /// The coordinator of an earlier release gives a request up after `requestTimeout`, whatever it hears.
+    private static let timeLimitOfEarlierReleases: Duration = .seconds(1)
+    /// Expired keys may be this late without a pause for them.
+    private static let expiryLagMilliseconds: UInt64 = 500
+    /// SCRIPT KILL spares scripts that have only just begun.
+    package static let killableAfter: Duration = .milliseconds(100)
+
+    /// True if the attempt to run the request on the loop has just been given up.
+    func hasOverrun(_ request: ForwardedRequest) -> Bool {
+        guard executor.overrun == request.slot, case .procedure(let procedure) = request.operation else { return false }
+        return procedure.mayRunLong
+    }
+
+    func begin(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
+        guard case .procedure(let procedure) = request.operation else { return }
+        replicator.check(!lockTable.isLocked(replica), "a long command begins only in a free shard")
+        lockTable.set(longCommand: LongCommand(procedure, for: request, from: origin, now: now), in: replica)
+        pauses[request.slot, default: HousekeepingPause()].onCommandQueued(at: now)
+        executor.clearOverrun()
+        slots.append(request.slot)
+        nextStepAt = now
+    }
+
+    /// One step of one command in each turn; the commands take turns.
+    func step() {
+        if let command = commands.first(where: { $0.dueAt <= now }), case let replica = replica(command.request.slot),
+            let leadership = replica.leadership
+        {
+            slots.removeAll { $0 == replica.slot }
+            slots.append(replica.slot)
+            command.dueAt = now + Self.pollInterval
+            step(command, replica, leadership)
+        }
+        nextStepAt = commands.map(\.dueAt).min()
+    }
+
+    var commands: [LongCommand] { slots.compactMap { lockTable.longCommand(in: replica($0)) } }
+
+    private func step(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership) {
+        integrity.stopIfCorrupt(replica)
+        guard failure == nil, command.isDecided || replica.isTrusted && !replica.isSealed && !replica.isDisputed else {
+            return requeue(in: replica)
+        }
+        // It is not run again: its own staged effects may be what has filled the member.
+        if !command.isDecided, let write = command.roomNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
+            return end(command, replica, leadership) {
+                responder.respond(
+                    .outcome(responder.full(reason, for: command.origin)), to: command.request.number, at: command.origin)
+            }
+        }
+        switch command.phase {
+        case .queued where waitsForHousekeeping(command, replica): command.skipTime(until: now)
+        case .queued, .running:
+            command.countTime(until: now)
+            if command.runTime > timeLimit(for: command.origin) { return command.phase = .computed(.refused(.procedureTooSlow)) }
+            if command.isRunning { advance(command) } else { start(command, replica) }
+        case .computed(let answer) where !command.procedure.isWrite:
+            end(command, replica, leadership) {
+                readPath.awaitConfirmation(
+                    of: command.request, from: command.origin, replica, outcome: executor.outcome(ofRead: answer, replica))
+            }
+        case .computed(let answer): if leadership.phase == .open { enterEffects(of: command, answer, replica, leadership) }
+        case .staging(let answer, let lock):
+            if leadership.phase == .open { stage(command, answer, under: lock, replica, leadership) }
+        case .applying(let answer):
+            if !lockTable.hasStoredLock(replica) { self.answer(command, with: answer, replica, leadership) }
+        }
+    }
+
+    private func waitsForHousekeeping(_ command: LongCommand, _ replica: Replica) -> Bool {
+        guard command.allowsRemovals, responder.hearsOfLongCommands(command.origin) else { return false }
+        return pauses[replica.slot]?.holds(at: now, hasWork: hasOverdueHousekeeping(replica)) == true
+    }
+
+    func hasOverdueHousekeeping(_ replica: Replica) -> Bool {
+        replica.soonestExpiry.milliseconds < wallTime.milliseconds.less(Self.expiryLagMilliseconds)
+            || collector.hasWork(in: replica.slot) || census.flushing.contains(replica.slot)
+    }
+
+    private func timeLimit(for origin: Origin) -> Duration {
+        responder.hearsOfLongCommands(origin) ? scriptTimeLimit : min(scriptTimeLimit, Self.timeLimitOfEarlierReleases)
+    }
+
+    package var scriptTimeLimit: Duration { .milliseconds(service.parameters.scriptTimeLimitMilliseconds) }
+
+    // MARK: Running
+
+    func start(_ command: LongCommand, _ replica: Replica) {
+        if memory.hasMemoryLimits, command.allowsRemovals, evictor.catchUp(in: command.procedure.database) { return }
+        let (procedure, gate): (Procedure, Gate) = (command.procedure, Gate())
+        guard commands.count(where: \.isRunning) < Self.runningMax, let runner = executor.runner?.makeRunner(behind: gate)
+        else { return }
+        let own: ProcedureView = ProcedureView(at: service, behind: gate)
+        // The version names the collections that it makes. If its effects count, this version has been given to an entry.
+        let version: Version = procedure.isWrite ? replica.nextVersion ?? .zero : replica.log.position
+        writeSets.showing(own) { _ = writeSets.begin(version, of: replica) }
+        if !procedure.isWrite { own.verifiesEntries = false }
+        let (slot, request): (GatedView, RequestID) = (GatedView(own, behind: gate), command.request.request)
+        // This node may be gone before the thread ends, but not while the gate is open.
+        let node: Unmanaged<LongCommands> = Unmanaged.passUnretained(self)
+        let run: SlicedRun<LongResult>? = SlicedRun(behind: gate) {
+            let reply: [UInt8]
+            do throws(OperationFault) { reply = try runner.run(procedure, on: slot) } catch { return LongResult(.refused(error)) }
+            guard procedure.isWrite else { return LongResult(.written(.reply(reply))) }
+            if slot.draft.makesPages || gate.pass({ node.takeUnretainedValue().writeSets.mustSeeHeads(own.replica) }) == true {
+                slot.draft.updateTimers()
+                slot.draft.noteGarbage()
+            }
+            var changes: Int = 0
+            slot.draft.forEachChanged { _ in changes += 1 }
+            let content: Content = Content(digesting: reply)
+            guard
+                let (answer, countMax) = gate.pass({
+                    node.takeUnretainedValue().settleLong(content, to: request, changes: changes)
+                })
+            else { return LongResult(.refused(.interrupted)) }
+            guard case .written = answer else { return LongResult(answer) }
+            return LongResult(answer, changesOf: slot, countMax: countMax)
+        }
+        if let run { command.phase = .running(run, own) }
+    }
+
+    /// - Returns: the answer, and how many changes go into one log entry; nil if all do, because they are few or a member cannot stage them.
+    private func settleLong(_ reply: Content, to request: RequestID, changes: Int) -> (WriteAnswer, Int?) {
+        let fits: Bool =
+            changes < service.settings.stagedChangesMax
+            && writeSets.view.draft.changedBytes + reply.bytes.count <= Limits.piecePayloadMax
+        let mayStage: Bool = !fits && service.obstacle(.five) == nil
+        let answer: WriteAnswer = executor.settle(reply.bytes, digested: reply, ofWrite: request, mayStage: mayStage)
+        return (answer, mayStage ? service.settings.stagedChangesMax : nil)
+    }
+
+    func advance(_ command: LongCommand) {
+        guard case .running(let run, let own) = command.phase else { return }
+        switch writeSets.showing(own, { run.advance(by: service.settings.slice) }) {
+        case .reading: command.dueAt = now + service.settings.slicePause
+        case .computing: break
+        case .finished(let result):
+            (command.phase, command.effects, command.events) = (.computed(result.answer), result.effects, result.events[...])
+            (command.roomNeeded, command.dueAt) = (result.roomNeeded, now)
+        }
+    }
+
+    /// The long commands with a script that may still be running, and for how long.
+    package var runningScripts: [(procedure: Procedure, time: Duration)] {
+        commands.filter(\.runsScript).map { ($0.procedure, $0.runTime) }
+    }
+
+    /// SCRIPT KILL. Nothing of a script that still runs has been applied, so it can always be ended.
+    /// - Returns: how many were ended.
+    package func killScripts() -> Int {
+        let scripts: [LongCommand] = commands.filter { $0.runsScript && $0.runTime >= Self.killableAfter }
+        // A member of an earlier release could not read the new reason in the log.
+        for script in scripts { script.phase = .computed(.refused(service.obstacle(.five) == nil ? .killed : .procedureTooSlow)) }
+        return scripts.count
+    }
+
+    // MARK: Ending
+
+    /// Answers once all that is in the log is committed.
+    func answer(_ command: LongCommand, with answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
+        end(command, replica, leadership) {
+            writePath.wait(replica.log.position, wallTime, answer, command.request, from: command.origin, replica, leadership)
+        }
+    }
+
+    /// Frees the slot for the requests that have waited.
+    func end(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership, answering: () -> Void) {
+        removeLongCommand(in: replica)
+        answering()
+        // Before the next request, which may be long too.
+        if command.delaysHandover { replicator.step(replica) }
+        admission.resumeBlocked()
+    }
+
+    /// Drops the slot's long command. Its request is held again, ahead of those that came after it.
+    func requeue(in replica: Replica) {
+        guard let command = lockTable.longCommand(in: replica) else { return }
+        removeLongCommand(in: replica)
+        guard !command.isDecided else { return responder.respond(.again, to: command.request.number, at: command.origin) }
+        admission.holdFirst(command.request, from: command.origin, replica)
+    }
+
+    private func removeLongCommand(in replica: Replica) {
+        lockTable.set(longCommand: nil, in: replica)
+        pauses[replica.slot]?.onCommandEnded(at: now)
+        slots.removeAll { $0 == replica.slot }
+        slotLocks.noticeLock(in: replica)
+    }
+}
+
+extension Procedure {
+    /// A piece of a long reply is short, and needs its snapshot.
+    var mayRunLong: Bool { if case .piece = manner { false } else { !isInquiry } }
+}

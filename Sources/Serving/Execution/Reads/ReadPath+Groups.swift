@@ -1,0 +1,142 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+
+/// GETs that are read together (`ReadGroup`).
+extension ReadPath {
+    /// What takes longer to copy than to name goes the other way, where it is bounded.
+    private static let valueBytesMax = 4_096
+    /// Of one that waits for longer the members are asked again, and none of its reads waits for the others any more.
+    private static let patience = Duration.milliseconds(100)
+
+    /// A group that is empty.
+    package func makeReadGroup(for origin: Origin) -> ReadGroup {
+        ReadGroup(for: origin, round: confirmations.nextRound, since: now)
+    }
+
+    /// Reads for a GET as one of a group, where nothing has to be awaited but that a majority confirms.
+    /// - Parameters:
+    ///   - token: by which its client knows it; `number`: by which its coordinator does.
+    ///   - hear: is told what it found.
+    /// - Returns: what `hear` returned; nil: it was not called, and nothing has been done.
+    package func read(
+        _ request: RequestView, in group: ReadGroup, token: UInt64, number: UInt64, _ hear: (RequestView, Reception) -> Bool
+    ) -> Bool? {
+        guard reads.bytes < Limits.heldReadBytesMax, let replica = replicator.replicasBySlot[request.slot.index] else {
+            return nil
+        }
+        var takesMore = false
+        let isShown = show(request, of: replica) { view in
+            group.append(request.key, of: replica, token: token, number: number, bytes: view?.value.count ?? 0)
+            takesMore = hear(request, .unconfirmed(.value(view)))
+        }
+        guard isShown else { return nil }
+        confirmations.want(for: replica)
+        return takesMore
+    }
+
+    /// Shows what a GET finds where nothing has to be awaited but that a majority confirms that this node still leads.
+    /// - Returns: whether it was shown.
+    @inline(__always)
+    func show(_ request: RequestView, of replica: Replica, _ see: (EntryView?) -> Void) -> Bool {
+        guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed), admission.mayReadTogether(replica) else {
+            return false
+        }
+        return showCommitted(request, see)
+    }
+
+    /// Shows what the table has for a GET, unless that is large or on disk only.
+    @inline(__always)
+    func showCommitted(_ request: RequestView, _ see: (EntryView?) -> Void) -> Bool {
+        if keyspace.mayBeFlushing(request.slot), keyspace.isFlushed(request.key, in: request.slot) {
+            memory.noteRead(request.key, in: request.slot, found: nil)
+            see(nil)
+            return true
+        }
+        var isShown = false
+        _ = store.look(in: request.slot, at: request.key) { view in
+            let view = view.flatMap { $0.expiry.map { $0 <= wallTime } == true ? nil : $0 }
+            guard view?.value.count ?? 0 <= Self.valueBytesMax else { return }
+            memory.noteRead(request.key, in: request.slot, found: view)
+            see(view)
+            isShown = true
+        }
+        return isShown
+    }
+
+    /// Ends those that hold by now.
+    func settleReadGroups() {
+        guard !reads.groups.isEmpty else { return }
+        reads.groups.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { group in
+            guard group.round <= confirmations.askedRound else { return false }
+            let unheard = replicator.peers.all.count { $0.confirmedRound < group.round && !$0.isReader }
+            guard group.items.allSatisfy({ holds($0, group.round, unheard) }) else { return false }
+            responder.endSoon(group, .confirmed)
+            return true
+        }
+    }
+
+    /// A group with a slot that has changed hands since does not wait any more (`handBack`).
+    /// - Parameter unheard: how many nodes have not confirmed that round.
+    private func holds(_ item: ReadGroup.Item, _ round: UInt64, _ unheard: Int) -> Bool {
+        if unheard <= item.spare, census.steady.contains(item.slot) { return true }
+        guard item.replica.epoch == item.epoch, let leadership = item.replica.leadership else {
+            return false
+        }
+        return admission.isClear(item.replica, .forAnswer) && confirmations.isConfirmed(round, item.replica, leadership)
+    }
+
+    /// Nothing that was read of this slot holds; what another node had read with it does.
+    /// - Returns: the groups of which nothing holds.
+    func takeReadGroups(of replica: Replica) -> [ReadGroup] {
+        takeReadGroups { group in
+            group.items.contains { $0.replica === replica } && !reduce(group) { $0.replica !== replica }
+        }
+    }
+
+    /// As `expireReads`.
+    func expireReadGroups() {
+        guard !reads.groups.isEmpty else { return }
+        for group in takeReadGroups(where: { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }) {
+            responder.endSoon(group, .expired)
+        }
+        let heldUp = takeReadGroups { group in
+            now.since(group.since) > Self.patience && isHeldUp(group) && !reduce(group, to: confirmed(group))
+        }
+        for group in heldUp { responder.endSoon(group, .void) }
+        for group in reads.groups.filter({ now.since($0.since) > Self.patience }) {
+            for item in group.items { confirmations.want(for: item.replica) }
+        }
+        reads.hurry()
+    }
+
+    /// Whether it waits for some of its slots only, or for so long that there may be no majority: then each read goes on by
+    /// itself.
+    private func isHeldUp(_ group: ReadGroup) -> Bool {
+        group.items.contains(where: confirmed(group)) || now.since(group.since) >= settings.requestTimeout / 4
+    }
+
+    private func confirmed(_ group: ReadGroup) -> (ReadGroup.Item) -> Bool {
+        let unheard = replicator.peers.all.count { $0.confirmedRound < group.round && !$0.isReader }
+        return { [self] in holds($0, group.round, unheard) }
+    }
+
+    /// Hands the other reads of a group back.
+    /// - Returns: whether any is left. None can stay without the others in a group of this node's coordinator: a client's
+    ///   connection shows all of it or nothing.
+    private func reduce(_ group: ReadGroup, to stays: (ReadGroup.Item) -> Bool) -> Bool {
+        guard group.origin != .coordinator else { return false }
+        for item in group.removeAll(but: stays) { responder.respond(.again, to: item.number, at: group.origin) }
+        return group.count > 0
+    }
+
+    private func takeReadGroups(where matches: (ReadGroup) -> Bool) -> [ReadGroup] {
+        var found: [ReadGroup] = []
+        reads.groups.removeAll { group in
+            guard matches(group) else { return false }
+            found.append(group)
+            return true
+        }
+        return found
+    }
+}

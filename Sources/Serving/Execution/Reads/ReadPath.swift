@@ -1,0 +1,254 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Reads: at the primary after a majority has confirmed it, at `one` wherever there is a complete copy.
+package final class ReadPath: ServingPart {
+    var reads = WaitingReads()
+
+    /// Whether something that a read waits for may have happened.
+    var isDue: Bool { reads.areDue }
+    func hurry() { reads.hurry() }
+    func onCommit() { reads.noteCommit() }
+
+    /// Answers a read at `one` from the committed writes of this node's copy.
+    func readCopy(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
+        let outcome: Outcome? = cold.attempt(if: isAttempt) {
+            guard case .procedure(let procedure) = request.operation else { return read(request, of: replica) }
+            return executor.readCopy(procedure, of: replica)
+        }
+        if let outcome { responder.respond(.outcome(outcome), to: request.number, at: origin) }
+    }
+
+    /// What a read comes to where nobody has to be asked and nothing to be waited for: at `one` where the copy here is
+    /// complete, else where this node decides alone for the slot and has committed all that it has of it.
+    /// - Returns: nil: it is to be sent to the primary.
+    package func readAtOnce(_ key: [UInt8], in slot: Slot, _ consistency: Consistency) -> Outcome? {
+        admission.mayReadAtOnce(slot, consistency) ? cold.attempt { readEntry(key, in: slot) } : nil
+    }
+
+    func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
+        if case .procedure(let procedure) = request.operation { return executor.read(procedure, of: replica) }
+        if case .relocation(let step) = request.operation { return slotLocks.read(step, of: replica) }
+        // A validation whose copy had to be repaired meanwhile.
+        if case .crossSlot = request.operation { return .refused(.interrupted) }
+        guard case .query(let query) = request.operation else { return readEntry(request.key, in: replica.slot) }
+        if case .holders(let version) = query, earlyAnswers.isUndone(version, in: replica) { return .notFound }
+        let answer = answer(to: query, of: replica)
+        guard failure == nil else { return .unavailable(responder.failureReason) }
+        return answer.map { .answer($0) } ?? .refused(.batchTooLarge)
+    }
+
+    func readEntry(_ key: [UInt8], in slot: Slot) -> Outcome {
+        let entry = memory.noteRead(key, in: slot, found: keyspace.visibleEntry(key, in: slot))
+        guard failure == nil else { return .unavailable(responder.failureReason) }
+        return entry.map { .found($0) } ?? .notFound
+    }
+
+    /// What the keys of a read hold after all writes in the log, committed or not; nil: of a question that is answered
+    /// from the table.
+    private func snapshot(for request: ForwardedRequest, of replica: Replica) -> Outcome? {
+        guard !has(.readWhenConfirmed) else { return nil }
+        guard integrity.verifyRecord(request.key, in: replica.slot) else { return integrity.corruption(in: replica) }
+        let outcome: Outcome
+        switch request.operation {
+        case .get:
+            outcome =
+                memory.noteRead(request.key, in: replica.slot, found: keyspace.latestEntry(request.key, of: replica)).map {
+                    .found($0)
+                }
+                ?? .notFound
+        case .query(.entries(let keys)):
+            let found: [Entry?]? = entries(of: keys) {
+                has(.readKeysApart) && $0 == keys.first
+                    ? keyspace.visibleEntry($0, in: replica.slot) : keyspace.latestEntry($0, of: replica)
+            }
+            for (key, entry) in zip(keys, found ?? []) { _ = memory.noteRead(key, in: replica.slot, found: entry) }
+            outcome = found.map { .answer(.entries($0)) } ?? .refused(.batchTooLarge)
+        case .query(.entriesSince(let keys, _)):
+            outcome =
+                entries(of: keys) { keyspace.latestEntry($0, of: replica) }.map { .answer(.entriesAt($0, replica.log.position)) }
+                ?? .refused(.batchTooLarge)
+        case .procedure(let procedure): return executor.read(procedure, of: replica)
+        default: return nil
+        }
+        return failure == nil ? outcome : .unavailable(responder.failureReason)
+    }
+
+    /// - Returns: nil: it would be too large for a frame.
+    private func entries(of keys: [[UInt8]], _ entry: (_ key: [UInt8]) -> Entry?) -> [Entry?]? {
+        var entries: [Entry?] = []
+        var bytes = 0
+        for key in keys {
+            let entry = entry(key)
+            bytes += 64 + (entry?.value.count ?? 0)
+            guard bytes <= Limits.replyBytesMax else { return nil }
+            entries.append(entry)
+        }
+        return entries
+    }
+
+    /// - Returns: nil: it would be too large for a frame.
+    private func answer(to query: SlotQuery, of replica: Replica) -> SlotAnswer? {
+        switch query {
+        case .entries(let keys):
+            return entries(of: keys) { keyspace.visibleEntry($0, in: replica.slot) }.map { .entries($0) }
+        case .entriesSince(let keys, _):
+            // A table that is being mended or has just been copied may be ahead of the log.
+            return entries(of: keys) { keyspace.visibleEntry($0, in: replica.slot) }.map { entries in
+                .entriesAt(entries, entries.reduce(replica.log.commit) { max($0, $1?.version ?? .zero) })
+            }
+        case .keys(let after, let countMax, let withExpired):
+            return keyQueries.keys(after: after, countMax: Int(countMax), withExpired: withExpired, of: replica)
+        case .names(let space, let after, let countMax, let withExpired):
+            return keyQueries.keys(in: space, after: after, countMax: Int(countMax), withExpired: withExpired, of: replica)
+        case .holders(let version): return .count(UInt64(holders(of: version, in: replica)))
+        case .place(let mark, let after): return keyQueries.place(of: mark, after: after, in: replica)
+        case .randomKey: return keyQueries.randomKey()
+        // Without confirmations no slot is known to be empty.
+        case .emptySlots: return .slots(SlotSet().words)
+        case .page(let after, let known, let takesLarge, let cut):
+            guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
+            return backupReader.page(after: after, known: known, takesLarge: takesLarge, of: replica, state)
+        case .changes(let version, let cut):
+            guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
+            return backupReader.changes(since: version, of: replica, state)
+        case .openCut: return .count(backupCuts.openCut())
+        case .closeCut(let number): return .count(number)
+        }
+    }
+
+    /// Members beside this one, the primary, that have `version` durably; none where it has not.
+    private func holders(of version: Version, in replica: Replica) -> Int {
+        guard let leadership = replica.leadership, let configuration = replica.configuration else { return 0 }
+        // In an async database a member may have it first, and that one copy is no majority.
+        guard version <= max(replica.log.durable, replica.log.commit) else { return 0 }
+        return leadership.flows.count {
+            configuration.members.contains($0.member) && $0.isDeclared && $0.acknowledged >= version
+        }
+    }
+
+    /// The last pending write that the answer may depend on.
+    private func pendingWrite(beneath request: ForwardedRequest, of replica: Replica) -> Version {
+        switch request.operation {
+        case .query(.entries(let keys)):
+            keys.reduce(keyspace.pendingFlush(of: replica)) { max($0, replica.lastPending(of: $1)?.version ?? .zero) }
+        // Its answer names the position.
+        case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
+        // It may have read anything.
+        case .procedure, .relocation, .crossSlot: replica.log.position
+        case .query(.holders), .query(.place), .query(.randomKey), .query(.emptySlots), .query(.openCut), .query(.closeCut):
+            .zero
+        default: max(keyspace.pendingFlush(of: replica), replica.lastPending(of: request.key)?.version ?? .zero)
+        }
+    }
+
+    /// A linearizable read. It has its place in the slot's order here, behind all writes in the log, and shows what they
+    /// have left, whatever is written behind it: so a client finds what it wrote before, and nothing that it wrote
+    /// after. It is answered once those writes are committed, and once a majority has confirmed, since now, that no
+    /// later epoch can have begun.
+    func startRead(
+        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool = false
+    ) {
+        if case .crossSlot(let step) = request.operation {
+            return participant.serve(step, request, from: origin, replica, isAttempt: isAttempt)
+        }
+        // Not only when it is answered: a transaction may reserve the slot before then.
+        if case .query(let query) = request.operation, let cut = query.cut { backupCuts.note(cut) }
+        let isEarly: Bool = earlyAnswers.allows(request, in: replica)
+        guard reads.single.bytes < Limits.heldReadBytesMax else {
+            return responder.respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
+        }
+        guard let outcome = cold.attempt(if: isAttempt, { snapshot(for: request, of: replica) }) else { return }
+        if case .refused = outcome, longCommands.hasOverrun(request) { return longCommands.begin(request, from: origin, replica) }
+        if isEarly, let outcome { return responder.respond(.outcome(outcome), to: request.number, at: origin) }
+        awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
+    }
+
+    /// - Parameter outcome: nil if it is to be read from the table once it is confirmed.
+    func awaitConfirmation(
+        of request: ForwardedRequest, from origin: Origin, _ replica: Replica, outcome: Outcome?
+    ) {
+        replicator.hurryDelayed(in: replica)
+        let after = has(.readUncommitted) ? .zero : pendingWrite(beneath: request, of: replica)
+        reads.single.append(
+            WaitingRead(
+                request, from: origin, of: replica, after: after, round: confirmations.nextRound, since: now,
+                snapshot: outcome))
+        confirmations.want(for: replica)
+        if case .query(.emptySlots) = request.operation { confirmations.wantAllPeers() }
+    }
+
+    func answerReads() {
+        reads.beginLook()
+        settleReadGroups()
+        guard !reads.single.isEmpty else { return }
+        reads.single.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { read in
+            let replica = read.replica
+            guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, !replica.isDisputed
+            else { return false }
+            guard !replica.isUnsound else {
+                // Its table may have shown what was never written: once it is mended it is read again.
+                read.snapshot = nil
+                // A procedure would see what is pending by then.
+                if case .procedure = read.request.operation {
+                    responder.respond(.again, to: read.request.number, at: read.origin)
+                    return true
+                }
+                return false
+            }
+            guard read.after <= replica.log.commit, read.round <= confirmations.askedRound,
+                confirmations.isConfirmed(read.round, replica, leadership)
+            else { return false }
+            guard let outcome = read.snapshot ?? outcome(of: read) else { return false }
+            responder.respond(.outcome(outcome), to: read.request.number, at: read.origin)
+            return true
+        }
+    }
+
+    /// - Returns: nil if the read has to wait for more confirmations.
+    private func outcome(of read: WaitingRead) -> Outcome? {
+        if case .query(.emptySlots) = read.request.operation {
+            emptySlots(for: read)
+        } else {
+            self.read(read.request, of: read.replica)
+        }
+    }
+
+    /// A read whose majority never confirms is given up, as its coordinator has done; one that waits for
+    /// longer than a confirmation takes is asked for again, since members come and go: any later round confirms it as
+    /// well as its own.
+    func onTick() {
+        expireReadGroups()
+        guard !reads.single.isEmpty else { return }
+        if reads.single.hasOthers { reads.hurry() }
+        reads.single.removeAll { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }
+        for read in reads.single.filter({ now.since($0.since) > .milliseconds(100) }) {
+            if read.replica.leadership != nil { confirmations.want(for: read.replica) }
+        }
+    }
+
+    /// The group is complete, and waits for its round of confirmations.
+    @inline(__always)
+    package func awaitConfirmation(of group: ReadGroup) { reads.groups.append(group) }
+
+    /// The copy may no longer be shown, so the reads that await a confirmation go back to the gate.
+    func readmitReads(of replica: Replica) {
+        let waiting: [WaitingRead] = takeReads(of: replica)
+        for group in takeReadGroups(of: replica) { responder.end(group, .void) }
+        for read in waiting { admission.dispatch(read.request, from: read.origin) }
+    }
+
+    /// This node no longer leads the shard.
+    func handBackReads(of replica: Replica) {
+        for group in takeReadGroups(of: replica) { responder.endSoon(group, .void) }
+        for read in takeReads(of: replica) { responder.respond(.again, to: read.request.number, at: read.origin) }
+    }
+
+    private func takeReads(of replica: Replica) -> [WaitingRead] {
+        defer { reads.single.removeAll { $0.replica === replica } }
+        return reads.single.filter { $0.replica === replica }
+    }
+}

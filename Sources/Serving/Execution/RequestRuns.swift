@@ -1,0 +1,93 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Requests that came together from the coordinator of another node. Each comes as far as it can from where it lies, as those
+/// of this node's own clients do.
+package final class RequestRuns: ServingPart {
+    func onRequests(_ run: RequestRun, from node: NodeID) {
+        guard let peer = replicator.peers[node], peer.isConnected else { return }
+        let origin = Origin(session: peer.session)
+        var reads: ReadGroup?
+        run.forEach(upTo: Replicator.aheadMax) { requests, addresses in
+            if requests.count > 1 { replicator.prefetch(requests) }
+            for (request, address) in zip(requests, addresses) {
+                let id = RequestID(origin: run.origin, number: address.number)
+                if !begin(request, address, as: id, from: peer, origin, &reads) {
+                    admission.admit(ForwardedRequest(request, address, as: id), from: origin)
+                }
+            }
+        }
+        if let reads { readPath.awaitConfirmation(of: reads) }
+    }
+
+    /// Reads it, or enters it in the log, where nothing else has to be awaited first.
+    @inline(__always)
+    private func begin(
+        _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, from peer: PeerConnection, _ origin: Origin,
+        _ reads: inout ReadGroup?
+    ) -> Bool {
+        guard let replica = replicator.replicasBySlot[request.slot.index], replica.epoch == address.epoch,
+            replica.leadership != nil,
+            !parking.isBehindParked(address.lane, of: origin, in: request.slot)
+        else { return false }
+        guard !request.isWrite else {
+            // It may have been sent again meanwhile, by another way.
+            return replica.requests?.find(id) == nil
+                && writePath.enter(request, as: id, number: address.number, from: origin) != nil
+        }
+        if earlyAnswers.allows(request, in: replica) {
+            defer { responder.sendIfMany(responsesTo: peer) }
+            return earlyAnswers.showEarly(request, of: replica) { responder.answer($0, number: address.number, to: peer) }
+        }
+        if isConfirmed(by: peer, replica) { return answer(request, number: address.number, of: replica, to: peer) }
+        guard !request.isCommand else { return false }
+        let group = reads ?? readPath.makeReadGroup(for: origin)
+        let isRead = readPath.read(request, in: group, token: 0, number: address.number) { _, reception in
+            if case .unconfirmed(let answer) = reception { group.answers.append(answer, to: address.number) }
+            return true
+        }
+        guard isRead != nil else { return false }
+        reads = group
+        if group.size > Responder.answerBytesMax {
+            readPath.awaitConfirmation(of: group)
+            reads = nil
+        }
+        return true
+    }
+
+    /// Whether the word of this peer alone makes a majority with this node. A member that sends a read on says with it that it
+    /// still follows: had it promised anything about a later epoch, it would have said so before on this connection.
+    private func isConfirmed(by peer: PeerConnection, _ replica: Replica) -> Bool {
+        guard replica.memberCount <= 3 else { return false }
+        if has(.confirmByAnybody) { return true }
+        guard !peer.isGateway || has(.confirmByGateways) else { return false }
+        // Where there are no more nodes than members all others are members, and a slot that is led steadily has heard them all.
+        if replicator.peers.connectedCount == replica.memberCount - 1, census.steady.contains(replica.slot) { return true }
+        return replica.leadership?.flows.contains { $0.peer === peer && $0.isMember && $0.isDeclared } ?? false
+    }
+
+    /// Answers a read whose coordinator has confirmed it.
+    /// - Returns: whether it is answered; false: something else has to be awaited.
+    private func answer(_ request: RequestView, number: UInt64, of replica: Replica, to peer: PeerConnection) -> Bool {
+        let isShown: Bool =
+            if case .command(let command) = request.kind {
+                executor.show(command, of: replica) { responder.answer(.reply($0), number: number, to: peer) }
+            } else {
+                readPath.show(request, of: replica) { responder.answer(.value($0), number: number, to: peer) }
+            }
+        responder.sendIfMany(responsesTo: peer)
+        return isShown
+    }
+}
+
+extension ForwardedRequest {
+    /// A copy of one that was sent with others.
+    fileprivate init(_ request: RequestView, _ address: RequestRun.Address, as id: RequestID) {
+        self.init(
+            number: address.number, request: id, slot: request.slot, epoch: address.epoch, firstEpoch: address.epoch,
+            isResend: false, consistency: request.consistency, key: request.keyOfOperation, operation: request.operation,
+            lane: address.lane)
+    }
+}

@@ -1,0 +1,145 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Carries results back to the coordinator that asked. Short answers for one node leave together at the end of the turn.
+///
+/// This node's own coordinator gets its responses in `deliverLocal`, not while it is submitting a request.
+package final class Responder: ServingPart {
+    /// A message is sent once its values take this much.
+    static let answerBytesMax: Int = 1024 * 1024
+
+    /// It outlives every turn.
+    package unowned(unsafe) var coordinator: (any LocalCoordinator)?
+    private var localResponses: Deque<ForwardedResponse> = Deque()
+    private var localRun: ResponseRun = ResponseRun()
+    private var endedGroups: [(ReadGroup, ReadGroup.End)] = []
+    /// The peers that have gathered responses.
+    private var answering: [PeerConnection] = []
+
+    var hasWork: Bool { !localResponses.isEmpty || !localRun.isEmpty || !endedGroups.isEmpty || !answering.isEmpty }
+
+    func respond(_ result: ForwardedResponse.Result, to number: UInt64, at origin: Origin) {
+        guard origin != .coordinator else { return localResponses.append(ForwardedResponse(number: number, result: result)) }
+        guard let node = replicator.peers[origin]?.member?.node else { return }
+        send(.response(ForwardedResponse(number: number, result: self.result(result, for: node))), to: node)
+    }
+
+    func answer(_ write: WaitingWrite) {
+        if write.isOfCommandView,
+            write.showReply({ reply in gather(for: write.origin) { $0.append(.reply(reply), to: write.number) } })
+        {
+            return
+        }
+        guard let sum = write.answer.plain, gather(for: write.origin, { $0.append(write, sum: sum) }) else {
+            return respond(.outcome(write.outcome), to: write.number, at: write.origin)
+        }
+    }
+
+    /// Answers a read that ran in place. `sendIfMany` has to follow.
+    func answer(_ found: AnswerView, number: UInt64, to peer: PeerConnection) {
+        if peer.responses.isEmpty { answering.append(peer) }
+        peer.responses.append(found, to: number)
+    }
+
+    /// - Returns: false if the node is gone, or takes responses only one by one.
+    @discardableResult
+    @inline(__always)
+    private func gather(for origin: Origin, _ append: (inout ResponseRun) -> Void) -> Bool {
+        if origin == .coordinator {
+            append(&localRun)
+        } else {
+            guard let peer = replicator.peers[origin], peer.takesRuns else { return false }
+            if peer.responses.isEmpty { answering.append(peer) }
+            append(&peer.responses)
+        }
+        return true
+    }
+
+    /// Calls `end` before the turn is over.
+    func endSoon(_ group: ReadGroup, _ end: ReadGroup.End) { endedGroups.append((group, end)) }
+
+    /// Tells the coordinator whether the reads of the group hold.
+    func end(_ group: ReadGroup, _ end: ReadGroup.End) {
+        switch end {
+        case _ where group.origin == .coordinator: coordinator?.onEnd(of: group, end)
+        case .confirmed: if let node = replicator.peers[group.origin]?.member?.node { send(.responses(group.answers), to: node) }
+        case .void: for item in group.items { respond(.again, to: item.number, at: group.origin) }
+        // Its coordinator has given them up.
+        case .expired: break
+        }
+    }
+
+    // MARK: Sending
+
+    func deliverLocal() {
+        for _ in 0..<localResponses.count {
+            if let response = localResponses.popFirst() { coordinator?.onResponse(response, from: me.node) }
+        }
+        if !localRun.isEmpty { coordinator?.onResponses(exchange(&localRun, with: ResponseRun()), from: me.node) }
+        if !endedGroups.isEmpty { for (group, result) in exchange(&endedGroups, with: []) { end(group, result) } }
+    }
+
+    @inline(__always)
+    func sendIfMany(responsesTo peer: PeerConnection) { if peer.responses.size > Self.answerBytesMax { sendResponses(to: peer) } }
+
+    func sendResponses() {
+        guard !answering.isEmpty else { return }
+        for peer in answering where !peer.responses.isEmpty { sendResponses(to: peer) }
+        answering.removeAll(keepingCapacity: true)
+    }
+
+    private func sendResponses(to peer: PeerConnection) {
+        guard let node = peer.member?.node else { return }
+        send(.responses(peer.responses), to: node)
+        peer.responses.removeAll()
+    }
+
+    // MARK: Refusals, and what earlier releases understand
+
+    var failureReason: String {
+        "node \(me) no longer trusts its disk: \(failure?.message ?? "")"
+    }
+
+    func hearsOfLongCommands(_ origin: Origin) -> Bool {
+        origin == .coordinator
+            || replicator.peers[origin]?.member.map { replicator.features($0.node).contains(.largeJobsAndCaches) } ?? true
+    }
+
+    func full(_ reason: String, for origin: Origin) -> Outcome {
+        if let node = replicator.peers[origin]?.member?.node, !replicator.features(node).contains(.shortages) {
+            return .busy(reason)
+        }
+        return .full(reason)
+    }
+
+    /// The result in a form that the node can decode.
+    @inline(__always)
+    func result(_ result: ForwardedResponse.Result, for node: NodeID) -> ForwardedResponse.Result {
+        guard case .outcome(.answer(let answer)) = result, answer.exceedsFormerLimits,
+            !replicator.features(node).contains(.largeJobsAndCaches)
+        else { return result }
+        return .outcome(.refused(.procedureTooLarge))
+    }
+}
+
+/// The coordinator on this node, as serving sees it.
+package protocol LocalCoordinator: AnyObject {
+    func onResponse(_ response: ForwardedResponse, from node: NodeID)
+    func onResponses(_ run: ResponseRun, from node: NodeID)
+    func onEnd(of group: ReadGroup, _ end: ReadGroup.End)
+    /// The blocking command with that number could be served now.
+    func onWake(_ number: UInt64)
+}
+
+extension SlotAnswer {
+    fileprivate var exceedsFormerLimits: Bool {
+        switch self {
+        case .reply(let bytes): bytes.count > Limits.formerValueBytesMax
+        case .entries(let entries), .entriesAt(let entries, _):
+            entries.reduce(0) { $0 + 64 + ($1?.value.count ?? 0) } > Limits.formerValueBytesMax + Limits.chunkBytesMax
+        case .keys, .count, .piece, .slots, .fetched: false
+        }
+    }
+}

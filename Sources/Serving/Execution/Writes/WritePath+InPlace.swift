@@ -1,0 +1,72 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+
+/// Writes that go into the log from where they lie.
+extension WritePath {
+    /// Enters a SET or a command in the log of a slot that this node leads with all its members: what `onLocal` would
+    /// come to, with fewer steps and copies.
+    /// - Parameters:
+    ///   - id: a new one, of the coordinator.
+    ///   - number: under which that will hear of the outcome, not before the turn ends.
+    ///   - see: gets the answer instead, if this node's coordinator may have it at once.
+    /// - Returns: its entry; nil: nothing was done.
+    package func enter(
+        _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin, _ see: (AnswerView) -> Void = { _ in }
+    ) -> LogEntry? {
+        guard let replica = replicator.replicasBySlot[request.slot.index], replicator.takesData(replica),
+            case let isEarly = earlyAnswers.allows(request, in: replica), isEarly || admission.isLedSteadily(replica),
+            let leadership = replica.leadership, leadership.phase == .open, replicator.hasRoom(replica),
+            !parking.mustAwaitAdmission(replica),
+            let version = replica.nextVersion
+        else { return nil }
+        cold.beginAttempt()
+        // Who waits for all members may be answered long after the commit.
+        let made: (entry: LogEntry, answer: BriefAnswer)? = makeEntry(
+            for: request, as: id, isOfPrimary: request.consistency != .all && origin == .coordinator, version, replica)
+        guard cold.endAttempt(), let (entry, answer) = made else { return nil }
+        let write: WaitingWrite = WaitingWrite(
+            version: version, timestamp: wallTime, answer: answer, number: number, consistency: request.consistency,
+            isOfCommandView: request.isCommand, origin: origin, since: now)
+        if isEarly {
+            earlyAnswers.propose(entry, in: replica, leadership)
+            if origin != .coordinator || !write.showAnswer(see) { self.responder.answer(write) }
+        } else {
+            replicator.propose(entry, in: replica, leadership)
+            wait(write, replica, leadership)
+        }
+        return entry
+    }
+
+    private func makeEntry(
+        for request: RequestView, as id: RequestID, isOfPrimary: Bool, _ version: Version, _ replica: Replica
+    ) -> (entry: LogEntry, answer: BriefAnswer)? {
+        switch request.kind {
+        case .get, .add, .other: return nil
+        case .command(let command):
+            return executor.makeEntry(running: command, as: id, isOfPrimary: isOfPrimary, version, replica)
+        case .set(let value):
+            guard value.count <= LogEntry.smallValueBytesMax, writeSets.mayReplaceUnseen(request.key, in: replica),
+                memory.admitsSet(of: request.key, in: replica.slot)
+            else { return nil }
+            if keyEvents.notesEvents {
+                let events: [NameEvent] = keyEvents.eventsOfSet(request.key, in: replica)
+                guard failure == nil, cold.endAttempt() else { return nil }
+                keyEvents.note(events, version, in: replica)
+            }
+            let entry: LogEntry = LogEntry(
+                version: version, request: isOfPrimary ? id.ofPrimary : id, timestamp: wallTime, key: request.key,
+                smallValue: value, answer: BriefAnswer())
+            return (entry, BriefAnswer())
+        }
+    }
+
+    /// Answers a write in the log once it has come as far as it is to.
+    func wait(_ write: WaitingWrite, _ replica: Replica, _ leadership: Leadership) {
+        leadership.waiting.insert(write)
+        // What was written before may be committed long since.
+        let isDue = write.version <= (write.consistency == .one ? replica.log.durable : replica.log.commit)
+        if isDue { replicator.updateCommit(of: replica) }
+    }
+}

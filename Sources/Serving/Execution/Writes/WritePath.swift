@@ -1,0 +1,166 @@
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Writes at the primary: computed through those that are pending, each entered in the log with its answer.
+///
+/// What changes nothing, a lost compare-and-set or an addition to what is no number, is entered as well. So it
+/// has a place in the slot's order and is answered when that is committed: the answer is as linearizable as a
+/// write's. And it is remembered: a copy of the request that is still on its way cannot take effect after its
+/// client was told that it did not.
+package final class WritePath: ServingPart {
+    func write(
+        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, isAttempt: Bool = false
+    ) {
+        if let known = replica.requests?.find(request.request), !has(.applyTwice) {
+            let answer = answer(of: known, key: request.key, replica)
+            if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
+            return wait(known.version, known.timestamp, answer, request, from: origin, replica, leadership)
+        }
+        if let refusal = refusal(of: request, from: origin, replica) {
+            return responder.respond(.outcome(refusal), to: request.number, at: origin)
+        }
+        guard let version = replica.nextVersion else {
+            let reason = "slot \(request.slot) has used up the versions of its epoch"
+            return responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
+        }
+        guard let (entry, answer) = cold.attempt(if: isAttempt, { makeEntry(for: request, version, replica) }) else { return }
+        guard failure == nil else {
+            return responder.respond(.outcome(.unavailable(responder.failureReason)), to: request.number, at: origin)
+        }
+        if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
+        if executor.overrun != nil, longCommands.hasOverrun(request), case .refused = answer {
+            return longCommands.begin(request, from: origin, replica)
+        }
+        if has(.forgetIdleProcedures), case .procedure = request.operation, entry.change == .nothing {
+            return wait(replica.log.position, wallTime, answer, request, from: origin, replica, leadership)
+        }
+        if earlyAnswers.allows(request, in: replica) {
+            earlyAnswers.propose(entry, in: replica, leadership)
+            return self.responder.answer(waitingWrite(version, wallTime, answer, request, from: origin))
+        }
+        replicator.propose(entry, in: replica, leadership)
+        wait(version, wallTime, answer, request, from: origin, replica, leadership)
+    }
+
+    /// The log entry of a write, and its whole answer.
+    private func makeEntry(for request: ForwardedRequest, _ version: Version, _ replica: Replica) -> (LogEntry, WriteAnswer) {
+        if case .procedure(let procedure) = request.operation {
+            return executor.makeEntry(running: procedure, for: request, version, replica)
+        }
+        let computation: Computation = compute(request.operation, request.key, version, replica, as: request.request)
+        let entry: LogEntry = LogEntry(
+            version: version, request: request.request, timestamp: wallTime, key: request.key,
+            change: computation.change, answer: computation.answer.remembered)
+        return (entry, computation.answer)
+    }
+
+    /// Of any write but a procedure.
+    func compute(_ operation: Operation, _ key: [UInt8], _ version: Version, _ replica: Replica, as request: RequestID? = nil)
+        -> Computation
+    {
+        switch operation {
+        case .crossSlot(let step): return participant.compute(step, as: request, version, replica)
+        case .relocation(let step): return slotLocks.compute(step, version, replica)
+        case .transaction(let given) where has(.ignoreExpectations) && !given.expectations.isEmpty:
+            return compute(.transaction(Transaction(batches: given.batches)), key, version, replica)
+        default:
+            let view = writeSets.begin(version, of: replica)
+            defer { view.draft.end() }
+            view.batch.runner = executor.runner
+            let computation = view.batch.compute(operation, key: key)
+            guard writeSets.mayLogDraft(answerBytes: view.batch.bytes) else {
+                return Computation(change: .nothing, answer: .refused(.batchTooLarge))
+            }
+            return writeSets.finish(of: replica)
+                ? Computation(change: view.draft.change, answer: computation.answer) : computation
+        }
+    }
+
+    /// Why a write that is not in the log cannot be entered.
+    private func refusal(of request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Outcome? {
+        if mayBeForgotten(request, replica) {
+            return .unknown("slot \(request.slot) no longer remembers this request")
+        }
+        guard request.operation.isOf(request.slot) else { return .refused(.otherSlot) }
+        if case .crossSlot(let step) = request.operation, participant.isStale(step, replica) { return .refused(.interrupted) }
+        if let reason = memory.shortage(in: replica, for: request.operation) { return responder.full(reason, for: origin) }
+        if let reason = memory.refusal(of: request.operation, key: request.key, in: request.slot) {
+            return responder.full(reason, for: origin)
+        }
+        guard replicator.hasRoom(replica) else { return .busy("too many writes of slot \(request.slot) are under way") }
+        if case .procedure = request.operation, !executor.hasRoomForReplies(replica) {
+            return .busy("slot \(request.slot) keeps too many long replies that nobody has fetched")
+        }
+        return nil
+    }
+
+    /// Whether a write that is not found among those that are remembered may have been done and forgotten.
+    private func mayBeForgotten(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
+        guard let requests = replica.requests else { return false }
+        if has(.forgetByEpochs), request.isResend { return request.firstEpoch <= requests.forgotten.epoch }
+        if request.isResend, requests.mayHaveForgotten(request.request, firstEpoch: request.firstEpoch) { return true }
+        return requests.isBelowMark(request.request) && !has(.ignoreMarks)
+    }
+
+    /// The first answer of a write that came again.
+    private func answer(of known: RememberedRequest, key: [UInt8], _ replica: Replica) -> WriteAnswer {
+        switch known.answer.answer {
+        case .conflict(let met): .conflict(met.completed(by: keyspace.verifiedEntry(key, of: replica)))
+        case .written(.reply(nil)):
+            .written(.reply(keyspace.verifiedEntry(known.request.nameOfReply(in: replica.slot), of: replica)?.value))
+        case let answer: answer
+        }
+    }
+
+    func wait(
+        _ version: Version, _ timestamp: Timestamp, _ answer: WriteAnswer, _ request: ForwardedRequest,
+        from origin: Origin, _ replica: Replica, _ leadership: Leadership
+    ) {
+        wait(waitingWrite(version, timestamp, answer, request, from: origin), replica, leadership)
+    }
+
+    private func waitingWrite(
+        _ version: Version, _ timestamp: Timestamp, _ answer: WriteAnswer, _ request: ForwardedRequest, from origin: Origin
+    ) -> WaitingWrite {
+        WaitingWrite(
+            version: version, timestamp: timestamp, answer: BriefAnswer(answer), number: request.number,
+            consistency: request.consistency, origin: origin, since: now)
+    }
+
+    func answer(_ replica: Replica, _ leadership: Leadership, everywhere: Version) {
+        guard !leadership.waiting.isEmpty else { return }
+        let (position, durable, commit) = (replica.log.position, replica.log.durable, replica.log.commit)
+        leadership.waiting.take(through: has(.answerBeforeCommitted) ? durable : commit) { write in
+            self.responder.answer(write)
+        }
+        guard leadership.waiting.hasOthers else { return }
+        leadership.waiting.takeOthers { write in
+            let reached: Version
+            if write.consistency == .one {
+                reached = has(.answerOneBeforeDurable) ? position : max(durable, commit)
+            } else {
+                reached = has(.answerAllAtMajority) ? commit : min(everywhere, commit)
+            }
+            guard write.version <= reached else {
+                // Its coordinator has given it up: a write at `all` may wait for a member that is away.
+                return now.since(write.since) > settings.requestTimeout * 2 + replicator.sizeAllowance.span
+            }
+            self.responder.answer(write)
+            return true
+        }
+    }
+}
+
+extension Outcome {
+    package init(_ answer: WriteAnswer, version: Version, timestamp: Timestamp) {
+        switch answer {
+        case .written(let result): self = .written(version: version, timestamp: timestamp, result: result)
+        case .conflict(let present): self = .conflict(present)
+        case .refused(let fault): self = .refused(fault)
+        case .batch(let answers): self = .batch(version: version, timestamp: timestamp, answers)
+        case .aborted(let index, let answer): self = .aborted(at: index, answer)
+        }
+    }
+}

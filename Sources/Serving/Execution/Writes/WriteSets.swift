@@ -1,0 +1,97 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcStore
+import TorcWire
+
+/// Writes of more than one step are computed in the node's one `Draft`.
+package final class WriteSets: ServingPart {
+    /// Slots that have had blocked clients, or have made pages, which no tally counts while they are pending.
+    private(set) var watched: SlotSet = SlotSet()
+    /// The view in use: the node's own, or during a slice that of a long command.
+    private(set) lazy var view = ProcedureView(at: service)
+
+    func begin(_ version: Version, of replica: Replica) -> ProcedureView {
+        let view = view
+        view.draft.begin(version, in: replica.slot, at: wallTime, notesEvents: keyEvents.notesEvents)
+        (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged) = (0, false, false)
+        view.draft.notesAccesses = memory.notesAccesses
+        view.snapshot = nil
+        view.verifiesEntries = integrity.verifiesData(of: replica)
+        if keyspace.mayBeFlushing(replica.slot) {
+            view.draft.flushVersion = keyspace.verifiedFlush(of: replica)?.version ?? .zero
+        }
+        return view
+    }
+
+    /// What is under its name after all writes in the log.
+    func read(_ entry: DraftEntry, into draft: Draft) {
+        let replica = replica(draft.slot)
+        if let earlier = view.snapshot?.entries[Array(entry.name)] {
+            if let earlier { draft.fill(entry, with: earlier) }
+            return
+        }
+        if replica.log.pendingCount > 0, showsPendingWrites,
+            replica.lastPending(of: entry.name, where: { draft.fill(entry, from: $0) }) != nil
+        {
+            return
+        }
+        // After a failed check the draft is discarded.
+        guard !view.verifiesEntries || integrity.verify(entry.name, in: replica),
+            !store.look(in: draft.slot, at: entry.name, { if let found = $0 { draft.fill(entry, with: found) } })
+        else { return }
+        if let found = keyspace.tableEntry(Array(entry.name), of: replica) { draft.fill(entry, with: found) }
+    }
+
+    private var showsPendingWrites: Bool { view.isOfCopy ? has(.showPendingOnCopies) : !has(.runOnTheTable) }
+
+    /// The draft is to be the slot's next write.
+    /// - Parameter findsGarbage: false if its changes have the timers, and name the pages that lose their heads, already.
+    /// - Returns: whether this has added to its changes.
+    @discardableResult
+    func finish(of replica: Replica, findsGarbage: Bool = true) -> Bool {
+        let draft = view.draft
+        guard !cold.isAttempting || cold.completeAttempt(of: draft, in: replica) else { return false }
+        keyEvents.note(draft.events, draft.version, in: replica)
+        if blockedClients.areAny(in: replica.slot) {
+            draft.forEachChanged { blockedClients.noteChange(of: $0.name, in: replica.slot) }
+        }
+        if draft.mayHaveQuietChanges {
+            watchHistory.noteQuietChanges(of: draft)
+        }
+        if draft.makesPages { watched.insert(replica.slot) }
+        let changesMarker: Bool = draft.flushVersion != .zero && keyspace.updateFlushMarker(in: draft, of: replica)
+        guard mustSeeHeads(replica) else { return changesMarker }
+        if !executor.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
+            executor.snapshots.keepPages(changedBy: draft) { keyspace.latestEntry($0, of: replica) }
+        }
+        guard findsGarbage else { return changesMarker }
+        let changesTimers: Bool = draft.updateTimers()
+        guard draft.noteGarbage() else { return changesMarker || changesTimers }
+        collector.note(replica.slot, behind: draft.version)
+        return true
+    }
+
+    /// As `apply` of its entry of the log, for who needs none.
+    func applyDraft(to replica: Replica) {
+        let draft = view.draft
+        draft.forEachChanged { entry in
+            guard entry.isThere else { return replicator.remove(key: Array(entry.name), in: replica, by: draft.version) }
+            var plain = PlainEntry(value: entry.bytes, version: draft.version, timestamp: draft.now)
+            (plain.expiry, plain.isCollection) = (entry.expiry, entry.kind == .collection)
+            if entry.bytes.count < Limits.largeValueBytes, replicator.putInPlace(plain, key: entry.name, in: replica) { return }
+            if let copy = draft.copy(of: entry) { replicator.put(copy, key: Array(entry.name), in: replica) }
+        }
+    }
+
+    func showing<Result>(_ other: ProcedureView, _ body: () -> Result) -> Result {
+        let own: ProcedureView = view
+        view = other
+        defer { view = own }
+        return body()
+    }
+
+    /// From now on, writes in the slot read what they replace.
+    func watchHeads(in slot: Slot) { watched.insert(slot) }
+}

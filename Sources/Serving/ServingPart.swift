@@ -1,0 +1,67 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcStore
+import TorcWire
+
+/// One job of serving, with state of its own. It reaches the other parts through the `ShardService` that owns it.
+package class ServingPart {
+    final let replicator: Replicator
+    /// Not counted, since the owner keeps the part.
+    private var owner: Unmanaged<ShardService>?
+
+    init(_ replicator: Replicator) { self.replicator = replicator }
+
+    final func attach(to service: ShardService) { owner = Unmanaged.passUnretained(service) }
+}
+
+extension ServingPart {
+    @inline(__always)
+    var service: ShardService { owner.unsafelyUnwrapped._withUnsafeGuaranteedRef { $0 } }
+    var me: Member { replicator.me }
+    var settings: ReplicatorSettings { replicator.settings }
+    var store: any Store { replicator.store }
+    var now: Instant { replicator.now }
+    var wallTime: Timestamp { replicator.wallTime }
+    var failure: StoreError? { replicator.failure }
+    var census: SlotCensus { replicator.census }
+    var integrity: Integrity { replicator.integrity }
+    var confirmations: Confirmations { replicator.confirmations }
+
+    var lockTable: LockTable { service.lockTable }
+    var admission: Admission { service.admission }
+    var parking: Parking { service.parking }
+    var busyNotices: BusyNotices { service.busyNotices }
+    var requestRuns: RequestRuns { service.requestRuns }
+    var responder: Responder { service.responder }
+    var readPath: ReadPath { service.readPath }
+    var writePath: WritePath { service.writePath }
+    var writeSets: WriteSets { service.writeSets }
+    var lone: LoneShards { service.lone }
+    var earlyAnswers: EarlyAnswers { service.earlyAnswers }
+    var executor: Executor { service.executor }
+    var longCommands: LongCommands { service.longCommands }
+    var blockedClients: BlockedClients { service.blockedClients }
+    var watchHistory: WatchHistory { service.watchHistory }
+    var keyEvents: KeyEvents { service.keyEvents }
+    var keyspace: Keyspace { service.keyspace }
+    var keyQueries: KeyQueries { service.keyQueries }
+    var cold: ColdReads { service.cold }
+    var slotLocks: SlotLocks { service.slotLocks }
+    var reservations: Reservations { service.reservations }
+    var participant: Participant { service.participant }
+    var backupCuts: BackupCuts { service.backupCuts }
+    var backupReader: BackupReader { service.backupReader }
+    var expirer: Expirer { service.expirer }
+    var collector: GarbageCollector { service.collector }
+    var flushCollector: FlushCollector { service.flushCollector }
+    var memory: MemoryLimits { service.memory }
+    var evictor: Evictor { service.evictor }
+    var sampler: VictimSampler { service.sampler }
+    var accesses: AccessTracker { service.accesses }
+
+    @inline(__always)
+    func has(_ defect: Defect) -> Bool { replicator.has(defect) }
+    func replica(_ slot: Slot) -> Replica { replicator.replica(slot) }
+    func send(_ message: PeerMessage, to node: NodeID) { replicator.send(message, to: node) }
+}

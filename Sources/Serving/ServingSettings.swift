@@ -1,0 +1,28 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+
+/// The limits of serving. The defaults are those of `torc-node`; the simulator shrinks them.
+package struct ServingSettings: Sendable {
+    /// For simulated rings: the one async database.
+    package var alwaysAsync: Database?
+    /// What the snapshots for running backups may take of memory.
+    package var snapshotBytesMax: Int = 256 * 1024 * 1024
+    /// Pages of one collection that one write removes.
+    package var garbagePagesMax: Int = 256
+    /// Flushed keys that one write removes.
+    package var flushedKeysPerWriteMax: Int = 512
+    /// Entries that one step of a relocation goes through.
+    package var relocationEntriesMax: Int = 1_024
+    /// Long replies that one slot keeps for their coordinators; then it is busy.
+    package var keptReplyBytesMax: Int = Limits.keptReplyBytesPerSlotMax
+    /// Changes of a long command that one log entry stages or applies. Requests for other slots wait for that.
+    package var stagedChangesMax: Int = 128
+    /// How long the loop waits for a long command in one turn, and how long after that it may do so again.
+    package var slice: Gate.Slice = .time(.microseconds(400))
+    package var slicePause: Duration = .zero
+    /// How long requests wait for a script before they get `BUSY`, as in Redis.
+    package var busyAfter: Duration = .seconds(5)
+
+    package init() {}
+}

@@ -1,0 +1,83 @@
+import TorcModel
+import TorcReplication
+import TorcWire
+
+extension ShardService: ReplicationDelegate {
+    package func onCommit(in replica: Replica, _ leadership: Leadership, everywhere: Version) {
+        readPath.onCommit()
+        writePath.answer(replica, leadership, everywhere: everywhere)
+    }
+
+    package func onConfirmationsChanged() { readPath.hurry() }
+    package func onResume(of replica: Replica) { admission.resume(replica) }
+
+    package func onSuspend(of replica: Replica) {
+        readPath.readmitReads(of: replica)
+        admission.resume(replica)
+    }
+
+    package func onEntryDiscarded(in replica: Replica) { keyEvents.discardEvents(of: replica) }
+
+    /// Hands back all that waits for the shard. The coordinators send it again.
+    package func onStepDown(from leadership: Leadership, for next: Configuration) {
+        let replica: Replica = leadership.replica
+        leadership.waiting.removeAll { responder.respond(.again, to: $0.number, at: $0.origin) }
+        longCommands.requeue(in: replica)
+        admission.redirectWaiting(in: replica, to: next)
+        readPath.handBackReads(of: replica)
+        lockTable.clear(replica)
+    }
+
+    /// The next leader would have to run a long command from the start.
+    package func delaysTransfer(of replica: Replica) -> Bool {
+        guard let command = lockTable.longCommand(in: replica) else { return false }
+        command.delaysHandover = true
+        return true
+    }
+
+    package func isIdle(_ replica: Replica) -> Bool { admission.isIdle(replica) }
+    package var ticketCount: UInt64 { reservations.ticketCount }
+    package func onStep(of replica: Replica) { admission.expireEarly(in: replica) }
+    package func onLeaderStep(of replica: Replica) { admission.expireWaiting(in: replica) }
+    package func onLeaderChange() { keyEvents.noteChangeOfLeader() }
+    package func onNewEpoch(of replica: Replica) { admission.resumeEarly(replica) }
+    package func onFollow(_ replica: Replica) { if memory.notesAccesses { accesses.noteFollowing(replica) } }
+
+    package func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {
+        backupCuts.keepOriginals(changedBy: entry, after: previous, in: replica)
+    }
+
+    package func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in replica: Replica) {
+        keyEvents.noteChange(of: name, by: version, in: replica)
+    }
+
+    package func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in replica: Replica) {
+        keyEvents.noteChange(of: name, from: old, to: new, by: version, in: replica)
+    }
+
+    package func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot) {
+        watchHistory.noteRemoval(of: name, old.version, in: slot)
+        if memory.notesAccesses { memory.noteRemovalForCaches(of: name, old, in: slot) }
+    }
+
+    package func onSoonerExpiry(in replica: Replica) { expirer.noteUrgency(of: replica) }
+    package func onDrop(of replica: Replica) { accesses.forget(replica.slot) }
+    package func onSessionOpened(with node: NodeID) { backupCuts.exchangeCuts(with: node) }
+
+    package func onSessionClosed(with node: NodeID) {
+        blockedClients.forgetWaiters(of: node)
+        reservations.endAll(of: node)
+    }
+
+    package func onMessage(_ message: PeerMessage, from node: NodeID) {
+        switch message {
+        case .requests(let run): requestRuns.onRequests(run, from: node)
+        case .request(let request):
+            if let session = replicator.session(with: node) { admission.admit(request, from: Origin(session: session)) }
+        case .waiter(let message): blockedClients.onWaiter(message, from: node)
+        case .cache(let message): memory.onCacheMessage(message, from: node)
+        case .cuts(let latest, let list): backupCuts.onCuts(latest: latest, list)
+        default: break
+        }
+    }
+}

@@ -1,0 +1,85 @@
+import TorcBase
+
+/// Drives replication's turn (`Replicator+Turn`), with serving's own work between its steps.
+extension ShardService {
+    /// To be called about every 50 ms.
+    package func onTick() {
+        replicator.beginTick()
+        parking.onTick()
+        expirer.doHousekeeping()
+        accesses.onTick()
+        if memory.hasMemoryLimits { evictor.onTick() }
+        replicator.integrity.stopCorruptCopies()
+        reservations.onTick()
+        backupCuts.onTick()
+        busyNotices.onTick()
+        admission.resumeBlocked()
+        blockedClients.onTick()
+        executor.onTick()
+        if keyEvents.areAnyPending { keyEvents.publish() }
+        readPath.onTick()
+        earlyAnswers.renewContacts()
+        replicator.endTick()
+    }
+
+    /// When a turn is needed even if nothing happens.
+    package var nextTurnAt: Instant? {
+        if keyEvents.hasUntoldEvents { return replicator.now }
+        return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(memory.hasMemoryLimits ? evictor.nextStepAt : nil)
+            .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommands.nextStepAt)
+    }
+
+    /// Does the upkeep that is due, and sends and stores all that the turn has produced.
+    package func endTurn() {
+        if isDue(nextFlushStepAt) { flushCollector.step() }
+        if replicator.isBeyondMemory { parking.resume() }
+        if memory.hasMemoryLimits { evictor.step() }
+        if isDue(collector.nextStepAt) { collector.step() }
+        if isDue(slotLocks.nextStepAt) { slotLocks.workOffLocks() }
+        if isDue(longCommands.nextStepAt) { longCommands.step() }
+        if keyEvents.hasUntoldEvents { keyEvents.publish() }
+        replicator.runTimers()
+        guard hasWork || !replicator.isQuiet || replicator.isAwaitingStore else { return }
+        replicator.beginFlush()
+        flush()
+        replicator.endFlush()
+    }
+
+    /// Ends the turn once more, for what has come since `endTurn`.
+    package func finishTurn() {
+        if hasWork || !replicator.isQuiet { flush() }
+        if memory.hasMemoryLimits { memory.review() }
+    }
+
+    /// The store may have synced.
+    package func onDurable() {
+        replicator.releaseDurable()
+        // Before the responses, so that a writer's own cache hears of its write no later than the writer.
+        keyEvents.changes?.send()
+        replicator.sendAcknowledgements()
+        responder.sendResponses()
+    }
+
+    private var nextFlushStepAt: Instant? { replicator.census.flushing.isEmpty ? nil : flushCollector.nextStepAt }
+    private var hasWork: Bool { readPath.isDue || responder.hasWork || blockedClients.isAnyDue }
+    private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }
+
+    private func flush() {
+        repeat {
+            replicator.commitAcknowledged()
+            if replicator.isBeyondMemory { parking.resume() }
+            replicator.handleOwnMessages()
+            responder.deliverLocal()
+            if blockedClients.isAnyDue { blockedClients.wakeWaiters() }
+            if readPath.isDue { readPath.answerReads() }
+            replicator.stepShards()
+            if replicator.confirmations.isRoundDue {
+                replicator.confirmations.ask()
+                readPath.answerReads()
+            }
+            replicator.flush()
+            onDurable()
+        } while hasWork || replicator.hasWork
+        if keyEvents.areAnyPending { keyEvents.publish() }
+    }
+}

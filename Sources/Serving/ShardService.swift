@@ -1,0 +1,117 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Serves the requests for the shards that this node leads. A request passes `Admission`, is computed by `ReadPath` or `WritePath`, and is
+/// answered by `Responder`. This type only owns the parts, and passes the events of a turn on to them.
+package final class ShardService {
+    package let replicator: Replicator
+    package let settings: ServingSettings
+    /// The ring's settings, as this node last heard them.
+    package var parameters: Parameters = Parameters() {
+        didSet { if parameters != oldValue { memory.followCacheParameters() } }
+    }
+    /// Why the ring cannot yet do what needs that level; nil if it can.
+    package var obstacle: (FeatureLevel) -> String? = { _ in nil }
+    /// Whether there is no such obstacle. Unlike that question, this one does not bind the ring to the level.
+    package var hasLevel: (FeatureLevel) -> Bool = { _ in true }
+
+    package let lockTable: LockTable = LockTable()
+    package let admission: Admission
+    package let parking: Parking
+    let busyNotices: BusyNotices
+    let requestRuns: RequestRuns
+    package let responder: Responder
+    package let readPath: ReadPath
+    package let writePath: WritePath
+    let writeSets: WriteSets
+    package let lone: LoneShards
+    package let earlyAnswers: EarlyAnswers
+    package let executor: Executor
+    package let longCommands: LongCommands
+    package let blockedClients: BlockedClients
+    let watchHistory: WatchHistory
+    package let keyEvents: KeyEvents
+    package let keyspace: Keyspace
+    package let keyQueries: KeyQueries
+    let cold: ColdReads
+    package let slotLocks: SlotLocks
+    package let reservations: Reservations
+    let participant: Participant
+    let backupCuts: BackupCuts
+    let backupReader: BackupReader
+    package let expirer: Expirer
+    let collector: GarbageCollector
+    let flushCollector: FlushCollector
+    package let memory: MemoryLimits
+    let evictor: Evictor
+    let sampler: VictimSampler
+    let accesses: AccessTracker
+
+    package init(_ replicator: Replicator, settings: ServingSettings) {
+        self.settings = settings
+        self.replicator = replicator
+        admission = Admission(replicator)
+        parking = Parking(replicator)
+        busyNotices = BusyNotices(replicator)
+        requestRuns = RequestRuns(replicator)
+        responder = Responder(replicator)
+        readPath = ReadPath(replicator)
+        writePath = WritePath(replicator)
+        writeSets = WriteSets(replicator)
+        lone = LoneShards(replicator)
+        earlyAnswers = EarlyAnswers(replicator)
+        executor = Executor(replicator)
+        longCommands = LongCommands(replicator)
+        blockedClients = BlockedClients(replicator)
+        watchHistory = WatchHistory(replicator)
+        keyEvents = KeyEvents(replicator)
+        keyspace = Keyspace(replicator)
+        keyQueries = KeyQueries(replicator)
+        cold = ColdReads(replicator)
+        slotLocks = SlotLocks(replicator)
+        reservations = Reservations(replicator)
+        participant = Participant(replicator)
+        backupCuts = BackupCuts(replicator)
+        backupReader = BackupReader(replicator)
+        expirer = Expirer(replicator)
+        collector = GarbageCollector(replicator)
+        flushCollector = FlushCollector(replicator)
+        memory = MemoryLimits(replicator)
+        evictor = Evictor(replicator)
+        sampler = VictimSampler(replicator)
+        accesses = AccessTracker(replicator)
+        let parts: [ServingPart] = [
+            admission, parking, busyNotices, requestRuns, responder, readPath, writePath, writeSets, lone, earlyAnswers, executor,
+            longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
+            participant, backupCuts, backupReader, expirer, collector, flushCollector, memory, evictor, sampler, accesses,
+        ]
+        for part in parts { part.attach(to: self) }
+        replicator.delegate = self
+        if let database = settings.alwaysAsync { earlyAnswers.asyncDatabases = AsyncDatabases([database]) }
+    }
+
+    deinit { replicator.delegate = nil }
+
+    /// What STATUS shows of this node.
+    package func status() -> NodeStatus {
+        var walk: StatusWalk = replicator.reporter.beginStatusWalk()
+        replicator.reporter.goOn(with: &walk, slotsMax: Slot.count)
+        return status(after: walk)
+    }
+
+    package func status(after walk: StatusWalk) -> NodeStatus {
+        replicator.reporter.status(after: walk, keysLed: keyQueries.keysLed().keys)
+    }
+
+    /// The fullest queue of each kind, and the cached values that disagree with a recount. The simulator checks them.
+    package var bounds: [Bound] {
+        let miscounted: Int = replicator.configuredReplicas.count { replica in
+            replicator.census.expiries[replica.slot].map { $0 != keyQueries.countExpiries(in: replica.slot) } ?? false
+        }
+        return replicator.reporter.bounds + admission.bounds + [
+            Bound(what: "slots with miscounted expiries", count: miscounted, max: 0)
+        ]
+    }
+}

@@ -1,0 +1,115 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// The steps of a cross-slot transaction that write nothing, at a slot's leader.
+///
+/// Invariant: a fetch is answered without asking the slot's members. What it has shown counts only after a later step under the same
+/// ticket has been committed or confirmed.
+package final class Participant: ServingPart {
+    /// Strings from this size on are sent only on demand.
+    private static let elidedBytesMin: Int = 16 << 10
+    private static let namesPerWalkMax: Int = 512
+
+    func serve(
+        _ step: CrossSlotStep, _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool
+    ) {
+        var outcome: Outcome = .answer(.count(0))
+        switch step {
+        case .fetch(let fetch):
+            guard let fetched = self.fetch(fetch, from: origin, replica, isAttempt: isAttempt) else { return }
+            outcome = fetched
+        case .renew(let owner): reservations.renew(owner)
+        case .release(let ticket):
+            if reservations.reservation(ticket, of: replica) != nil { reservations.end(ticket, of: replica) }
+        case .validate(let ticket) where reservations.reservation(ticket, of: replica) != nil:
+            reservations.end(ticket, of: replica)
+            guard has(.validateUnconfirmed) else {
+                return readPath.awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
+            }
+        case .validate: if !has(.skipReadValidation) { outcome = .refused(.interrupted) }
+        case .prepare, .decide: outcome = .refused(.interrupted)
+        }
+        responder.respond(.outcome(outcome), to: request.number, at: origin)
+    }
+
+    /// - Returns: nil if an entry is cold, and nothing was done.
+    private func fetch(_ fetch: SlotFetch, from origin: Origin, _ replica: Replica, isAttempt: Bool) -> Outcome? {
+        guard Operation.crossSlot(.fetch(fetch)).isOf(replica.slot) else { return .refused(.otherSlot) }
+        let known: Reservation? = fetch.ticket.flatMap { reservations.reservation($0, of: replica) }
+        guard fetch.ticket == nil || known != nil else { return .refused(.interrupted) }
+        guard var answer = cold.attempt(if: isAttempt, { read(fetch, of: replica) }) else { return nil }
+        guard failure == nil else { return .unavailable(responder.failureReason) }
+        guard !integrity.stopIfCorrupt(replica) else { return .refused(.interrupted) }
+        let held: Reservation = known ?? reservations.reserve(replica, for: fetch.owner, from: origin)
+        (held.heardAt, held.isBrief, answer.ticket) = (now, fetch.isBrief, held.ticket)
+        return .answer(.fetched(answer))
+    }
+
+    private func read(_ fetch: SlotFetch, of replica: Replica) -> FetchAnswer {
+        var answer: FetchAnswer = FetchAnswer(position: replica.log.position, time: wallTime)
+        if !replicator.takesAtOnce || memory.isAnyDatabaseFull {
+            answer.shortage = memory.shortage(in: replica, for: .set(value: [], ttlMilliseconds: nil))
+            answer.memoryRefusal = memory.refusal(in: .zero)
+        }
+        if !has(.ignoreCuts) { answer.cut = backupCuts.latestCut }
+        answer.isWatchBroken = fetch.watches.contains { watchHistory.wasThere($0.key, since: $0.position, in: replica) }
+        var bytes: Int = 0
+        for name in fetch.names {
+            guard bytes < Limits.piecePayloadMax else { break }
+            let item: FetchAnswer.Item = item(name, of: replica, isWhole: fetch.wantsLongValues)
+            answer.items.append(item)
+            bytes += name.count + (item.entry?.value.count ?? 0)
+        }
+        switch fetch.walk {
+        case nil: break
+        case .pages(let id): addPages(of: id, after: fetch.after, replica, to: &answer)
+        case .keys(let prefix): addKeys(withPrefix: prefix, after: fetch.after, replica, to: &answer)
+        }
+        return answer
+    }
+
+    private func item(_ name: [UInt8], of replica: Replica, isWhole: Bool) -> FetchAnswer.Item {
+        var entry: Entry? = keyspace.verifiedEntryOrExpired(name, of: replica)
+        guard Database(of: name, in: replica.slot) != nil else { return FetchAnswer.Item(name: name, entry: entry) }
+        // It is not left out, since whoever replaces it has to free its pages.
+        if let flushed = entry, keyspace.verifiedFlush(of: replica)?.hides(name, flushed, in: replica.slot) == true {
+            let longAgo: Timestamp = Timestamp(milliseconds: 1)
+            entry = Entry(flushed.content, version: .zero, timestamp: flushed.timestamp, expiry: longAgo)
+        }
+        let isLive: Bool = entry?.isExpired(at: wallTime) == false
+        _ = memory.noteRead(name, in: replica.slot, found: isLive ? entry : nil)
+        guard let entry, !entry.isCollection, entry.value.count >= Self.elidedBytesMin, !isWhole || !isLive else {
+            return FetchAnswer.Item(name: name, entry: entry)
+        }
+        let empty: Entry = Entry(.plain([]), version: entry.version, timestamp: entry.timestamp, expiry: entry.expiry)
+        return FetchAnswer.Item(name: name, entry: empty, isElided: isLive)
+    }
+
+    private func addPages(of id: CollectionID, after: [UInt8]?, _ replica: Replica, to answer: inout FetchAnswer) {
+        let list: NamePage = names(withPrefix: id.name(in: .pages, of: replica.slot), after: after, of: replica)
+        var bytes: Int = 0
+        for name in list.names {
+            guard bytes < Limits.piecePayloadMax else { return answer.after = answer.walked.last?.name }
+            let page: Entry? = keyspace.verifiedEntryOrExpired(name, of: replica)
+            answer.walked.append(FetchAnswer.Item(name: name, entry: page))
+            bytes += page?.value.count ?? 0
+        }
+        answer.after = list.next
+    }
+
+    private func addKeys(withPrefix prefix: [UInt8], after: [UInt8]?, _ replica: Replica, to answer: inout FetchAnswer) {
+        let (list, slot): (NamePage, Slot) = (names(withPrefix: prefix, after: after, of: replica), replica.slot)
+        answer.walked = list.names.filter { Database(of: $0, in: slot) == .zero }.map { FetchAnswer.Item(name: $0, entry: nil) }
+        // A space may hold a whole database.
+        answer.after = list.next.map { Space(of: $0, in: slot)?.end(in: slot) ?? $0 }
+    }
+
+    private func names(withPrefix prefix: [UInt8], after: [UInt8]?, of replica: Replica) -> NamePage {
+        let view: ProcedureView = writeSets.begin(replica.log.position, of: replica)
+        defer { view.draft.end() }
+        return view.names(withPrefix: prefix, after: after, countMax: Self.namesPerWalkMax)
+    }
+}

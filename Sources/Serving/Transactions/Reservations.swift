@@ -1,0 +1,94 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Grants and ends the reservations of cross-slot transactions (docs/design/cross-slot.md).
+///
+/// Conflicts are settled by wound-wait (Rosenkrantz, Stearns, Lewis, 1978): an older transaction takes a younger one's reservation,
+/// and a younger one waits. Everybody waits for a prepared slot, whose transaction waits for no slot any more. So there is no deadlock,
+/// and the oldest transaction always gets on.
+package final class Reservations: ServingPart {
+    /// Slots that may have a reservation.
+    private(set) var slots: SlotSet = SlotSet()
+    private(set) var ticketCount: UInt64 = 0
+    /// Transactions that have renewed their reservations since the last tick.
+    private var renewed: Set<TransactionID> = []
+    /// Since when reservations have kept expiry or garbage collection out of a slot.
+    private var neglectedSince: [Slot: Instant] = [:]
+    package var contention: Contention = Contention()
+
+    /// After this long without expiry and garbage collection, a slot grants no reservation for up to a fifth of it.
+    private static let neglectMax: Duration = .seconds(1)
+
+    /// The reservation with that ticket, unless it is lost or prepared.
+    func reservation(_ ticket: Version, of replica: Replica) -> Reservation? {
+        lockTable.reservation(in: replica).flatMap { $0.ticket == ticket && !$0.isPrepared ? $0 : nil }
+    }
+
+    /// Whether reservations have kept upkeep out of the slot for so long that no new one is granted.
+    func mustPause(in replica: Replica) -> Bool { neglectedSince[replica.slot].map { now.since($0) > Self.neglectMax } == true }
+
+    func renew(_ owner: TransactionID) { renewed.insert(owner) }
+    func noteWait(in slot: Slot) { contention.noteWait(in: slot) }
+    /// Lets the simulator start where a node would be after months of load.
+    package func skipTickets(_ count: UInt64) { ticketCount += count }
+
+    func reserve(_ replica: Replica, for owner: TransactionID, from origin: Origin) -> Reservation {
+        if let known = lockTable.reservation(in: replica), known.owner == owner { return known }
+        replicator.check(lockTable.longCommand(in: replica) == nil, "a long command and a reservation exclude each other")
+        ticketCount += 1
+        let new: Reservation = Reservation(
+            .ticket(ticketCount, in: replica.epoch), for: owner, at: replicator.peers[origin]?.member?.node ?? me.node, now: now
+        )
+        lockTable.set(reservation: new, in: replica)
+        slots.insert(replica.slot)
+        return new
+    }
+
+    /// Also of a prepared one, whose lock has ended.
+    func end(_ ticket: Version, of replica: Replica) {
+        guard lockTable.reservation(in: replica)?.ticket == ticket else { return }
+        lockTable.set(reservation: nil, in: replica)
+        slots.remove(replica.slot)
+        slotLocks.noteUnlocked(replica)
+    }
+
+    /// True if the slot is held by a transaction whose coordinator is known to be at work.
+    func isReservedActively(_ replica: Replica) -> Bool {
+        lockTable.reservation(in: replica).map { now.since($0.heardAt) < reservationPatience } ?? false
+    }
+
+    private var reservationPatience: Duration { settings.failoverAfter * 3 / 4 + replicator.sizeAllowance.span }
+
+    /// The link to a coordinator has closed.
+    func endAll(of node: NodeID) {
+        for replica in slots.map(replica) {
+            guard let held = lockTable.reservation(in: replica), held.coordinator == node, !held.isPrepared else { continue }
+            end(held.ticket, of: replica)
+        }
+    }
+
+    /// Every tick.
+    func onTick() {
+        guard !slots.isEmpty || !neglectedSince.isEmpty else { return renewed = [] }
+        neglectedSince = neglectedSince.filter { slot, since in
+            now.since(since) < Self.neglectMax * 6 / 5 && longCommands.hasOverdueHousekeeping(replica(slot))
+        }
+        for replica in slots.map(replica) {
+            guard let held = lockTable.reservation(in: replica) else {
+                slots.remove(replica.slot)
+                continue
+            }
+            if renewed.contains(held.owner) { held.heardAt = now }
+            if !held.isPrepared || !lockTable.hasStoredLock(replica), !isReservedActively(replica) {
+                end(held.ticket, of: replica)
+            }
+            if neglectedSince[replica.slot] == nil, longCommands.hasOverdueHousekeeping(replica) {
+                neglectedSince[replica.slot] = now
+            }
+        }
+        renewed = []
+    }
+}

@@ -1,0 +1,110 @@
+import TorcEngine
+import TorcModel
+import TorcReplication
+
+/// A lock that is committed or aborted needs no other slot any more: its primary works it off, a piece with each write.
+///
+/// Invariants: how far that has come stands in the lock, so the next primary goes on; each key goes from its old value to its new one
+/// in one write, so a read at `one` finds either.
+extension SlotLocks {
+    /// - Returns: whether the lock goes with this write.
+    func end(_ lock: SlotLock, as state: SlotLock.State, _ replica: Replica, _ draft: Draft) -> Bool {
+        var (lock, budget) = (lock, WalkBudget(service.settings))
+        lock.state = state
+        if let intent = lock.intent { return participant.end(intent, of: lock, replica, draft) }
+        if state == .committed { backupCuts.markRelocation(in: draft, isCommit: true) }
+        locks.noteEnding(replica.slot, now: now)
+        return workOff(lock, replica, draft, &budget)
+    }
+
+    /// What waits for the slot goes on at the end of the turn.
+    func noteUnlocked(_ replica: Replica) {
+        if blockedClients.areAny(in: replica.slot) { blockedClients.hurry() }
+        if !admission.waiting(in: replica).isEmpty { locks.noteFreed(now: now) }
+    }
+
+    func workOffLocks() {
+        let ending: (slots: SlotSet, isAnyFreed: Bool) = locks.takeEnding()
+        var (budget, isAnyFree) = (WalkBudget(service.settings), ending.isAnyFreed)
+        for replica in ending.slots.map(replica) where replica.leadership != nil {
+            if !lockTable.hasStoredLock(replica) {
+                isAnyFree = true
+                continue
+            }
+            if !budget.isSpent, replica.log.pendingCount < LongCommands.stagedEntriesMax {
+                // Where it is not this primary's to do now, `LockWatch` brings it up again.
+                guard admission.isClear(replica, .forUnlocking) else {
+                    continue
+                }
+                if let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }), lock.state != .open {
+                    if lock.relocation == nil {
+                        longCommands.workOffEffects(under: lock, replica)
+                    } else {
+                        workOffRelocation(lock, replica, &budget)
+                    }
+                    guard failure == nil else { return }
+                } else if replica.log.pendingCount == 0 {
+                    continue
+                }
+            }
+            locks.noteEnding(replica.slot, now: now)
+        }
+        if isAnyFree { admission.resumeBlocked() }
+    }
+
+    private func workOffRelocation(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
+        guard replica.log.pendingCount == 0, let version = replica.nextVersion else { return }
+        let draft = writeSets.begin(version, of: replica).draft
+        _ = workOff(lock, replica, draft, &budget)
+        writeSets.finish(of: replica)
+        let change = draft.change
+        draft.end()
+        if failure == nil, !integrity.stopIfCorrupt(replica) { replicator.propose(change, in: replica) }
+    }
+
+    /// - Returns: whether that was all.
+    private func workOff(_ lock: SlotLock, _ replica: Replica, _ draft: Draft, _ budget: inout WalkBudget) -> Bool {
+        var lock = lock
+        while let range = lock.ranges.dropFirst(Int(lock.rangesDone)).first {
+            // A walk does not see what is pending.
+            guard !budget.isSpent, replica.log.pendingCount == 0 else {
+                draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
+                return false
+            }
+            var names: [[UInt8]] = []
+            lock.after = keyspace.walk(range, after: lock.after, of: replica, &budget) { names.append(Array($0.key)) }
+            if lock.after == nil { lock.rangesDone += 1 }
+            for name in names {
+                if range == .space(.staged) { draft.unstage(name, by: lock) } else { draft.vacate(name, by: lock) }
+            }
+        }
+        draft.remove(draft.entry(SlotLock.name(in: replica.slot)))
+        return true
+    }
+}
+
+extension Draft {
+    /// A key that has gone elsewhere, unless another is about to take its place.
+    fileprivate func vacate(_ name: [UInt8], by lock: SlotLock) {
+        guard let database = Database(of: name, in: slot),
+            !entry(Relocation.Place(database.key(of: name), in: database).stagedName).isThere
+        else { return }
+        remove(entry(name))
+        if case .move = lock.relocation { note(.moveFrom, of: entry(name)) }
+    }
+
+    fileprivate func unstage(_ name: [UInt8], by lock: SlotLock) {
+        let staged = copy(of: entry(name))
+        remove(entry(name))
+        guard lock.state == .committed,
+            let place = Relocation.Place(stagedAs: name, in: slot, layout: lock.relocation?.layout ?? .sharded)
+        else { return }
+        let target = place.name.withUnsafeBytes(unread)
+        // It has expired on its way.
+        guard let staged else { return remove(target) }
+        put(staged.content, expiry: staged.expiry, at: target)
+        if case .swap = lock.relocation { return }
+        note(.new, of: target)
+        if case .move = lock.relocation { note(.moveTo, of: target) } else { note(.copyTo, of: target) }
+    }
+}

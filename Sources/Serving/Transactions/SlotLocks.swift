@@ -1,0 +1,216 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// The steps of relocations at a slot's primary (docs/design/relocation.md).
+///
+/// Invariants: from the entry of a lock into the log to the commit of its removal the primary takes up nothing but steps, and removes
+/// nothing by itself. A lock leaves `open` once, and a step changes nothing but through the open lock that it names. A lock or a
+/// decision that is corrupt is never acted on, because the home may have committed: the slot stays locked until the entry is repaired.
+package final class SlotLocks: ServingPart {
+    var locks = Locks()
+
+    var nextStepAt: Instant? { locks.nextStepAt }
+    /// The slot's lock is decided, and has to be worked off.
+    func noteEnding(in replica: Replica) { locks.noteEnding(replica.slot, now: now) }
+
+    /// After all writes in the log. Nil also if it is corrupt (`hasCorruptEntry`).
+    /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
+    func lock(of replica: Replica, withChanges: Bool = false) -> SlotLock? {
+        guard lockTable.hasStoredLock(replica), case let name = SlotLock.name(in: replica.slot),
+            let entry = keyspace.latestEntry(name, of: replica)
+        else { return nil }
+        return decodeLock(entry, isFromTable: replica.lastPending(of: name) == nil, withChanges: withChanges, of: replica)
+    }
+
+    private func decodeLock(_ entry: Entry, isFromTable: Bool, withChanges: Bool, of replica: Replica) -> SlotLock? {
+        var reader = ByteReader(entry.value)
+        let isIntact = !isFromTable || !SlotLock.name(in: replica.slot).withUnsafeBytes { store.isCorrupt($0, in: replica.slot) }
+        if isIntact, let lock = try? SlotLock(from: &reader, withChanges: withChanges), lock.id.slot == replica.slot {
+            return lock
+        }
+        if has(.abortCorruptLocks) {
+            let id = SlotLock.ID(slot: replica.slot, version: entry.version)
+            return SlotLock(id, home: id, for: .swap(.zero, .zero))
+        }
+        integrity.noteCorruptEntry(in: replica)
+        return nil
+    }
+
+    func openLock(_ version: Version, of replica: Replica) -> SlotLock? {
+        lock(of: replica, withChanges: true).flatMap { $0.id.version == version && $0.state == .open ? $0 : nil }
+    }
+
+    /// For every slot once in a second, and where somebody waits.
+    func noticeLock(in replica: Replica) {
+        if replica.leadership != nil, lockTable.hasStoredLock(replica) || replica.tally.spaces.decisions > 0 {
+            locks.slots.insert(replica.slot)
+        }
+    }
+
+    package var hasLocks: Bool { !locks.slots.isEmpty }
+
+    /// Reports the decisions and open locks in the slots led here whose coordinator has been silent for `failoverAfter`.
+    package func findAbandoned(decision: (_ home: SlotLock.ID, _ others: [SlotLock.ID]) -> Void, lock onLock: (SlotLock) -> Void)
+    {
+        let (slots, heardAt): (SlotSet, [SlotLock.ID: Instant]) = (locks.slots, locks.heardAt)
+        (locks.slots, locks.heardAt) = (SlotSet(), [:])
+        // A transaction takes milliseconds, and neither asking its home nor announcing its decision can do harm.
+        func isAbandoned(_ id: SlotLock.ID, isAborted: Bool = false) -> Bool {
+            locks.heardAt[id] = heardAt[id] ?? now
+            let patience: Duration = settings.failoverAfter + (id.version.isTicket ? replicator.sizeAllowance.span : .zero)
+            return now.since(heardAt[id] ?? now) >= (id.version.isTicket && !isAborted ? patience / 8 : patience)
+        }
+        for replica in slots.map(replica) {
+            noticeLock(in: replica)
+            guard admission.isClear(replica, .forLockRecovery) else { continue }
+            for (home, others) in decisions(of: replica) where isAbandoned(home) { decision(home, others) }
+            guard let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }) else { continue }
+            if lock.state != .open {
+                locks.noteEnding(replica.slot, now: now)
+            } else if !lock.isOfLongCommand, isAbandoned(lock.id, isAborted: lock.home == lock.id) {
+                onLock(lock)
+            }
+        }
+    }
+
+    // MARK: Steps
+
+    func compute(_ step: RelocationStep, _ version: Version, _ replica: Replica) -> Computation {
+        let draft = writeSets.begin(version, of: replica).draft
+        defer { draft.end() }
+        let answer = take(step, replica, draft) ?? .refused(.interrupted)
+        writeSets.finish(of: replica)
+        return Computation(change: draft.change, answer: answer)
+    }
+
+    /// - Returns: nil: the slot's lock is another than it needs.
+    private func take(_ step: RelocationStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
+        switch step {
+        case .whole, .read, .ask: return nil
+        case .lock(let relocation, let home):
+            if let held = lockTable.reservation(in: replica), !held.isPrepared { reservations.end(held.ticket, of: replica) }
+            return lockTable.isLocked(replica) ? nil : lock(replica, for: relocation, home: home, draft)
+        case .stage(let version, let changes):
+            guard openLock(version, of: replica) != nil else { return nil }
+            for item in changes {
+                guard case .set(let content, let expiry) = item.change else { continue }
+                draft.put(content, expiry: expiry, at: item.key.withUnsafeBytes(draft.unread))
+            }
+        case .commit(let version, let others):
+            guard let lock = openLock(version, of: replica) else { return has(.decideWithoutTheLock) ? .written() : nil }
+            recordDecision(of: lock.id, others: others, in: draft)
+            return .written(number: end(lock, as: .committed, replica, draft) ? 0 : 1)
+        case .abort(let version):
+            if reservations.reservation(version, of: replica) != nil { reservations.end(version, of: replica) }
+            guard let lock = openLock(version, of: replica) else { return nil }
+            _ = end(lock, as: .aborted, replica, draft)
+        case .forget(let version): draft.remove(draft.entry(SlotLock.ID(slot: replica.slot, version: version).nameOfDecision))
+        }
+        return .written()
+    }
+
+    private func lock(_ replica: Replica, for relocation: Relocation, home: SlotLock.ID?, _ draft: Draft) -> WriteAnswer {
+        switch relocation {
+        case .move(_, let target), .copy(_, let target, replaces: false):
+            if target.slot == replica.slot, draft.entry(target.name).isThere { return .conflict(.nothing) }
+        case .copy, .swap: break
+        }
+        guard let size = size(of: relocation.sources(in: replica.slot), replica, draft) else { return .conflict(.nothing) }
+        guard !integrity.hasCorruptEntry(replica) else { return .refused(.interrupted) }
+        let id = SlotLock.ID(slot: replica.slot, version: draft.version)
+        put(SlotLock(id, home: home ?? id, for: relocation), in: draft, of: replica)
+        backupCuts.markRelocation(in: draft, isCommit: false)
+        return .written(number: Int64(clamping: size))
+    }
+
+    func put(_ lock: SlotLock, in draft: Draft, of replica: Replica) {
+        draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
+        lockTable.noteLock(at: draft.version, in: replica)
+        // The short ways of requests do not ask again.
+        replica.unsettle()
+        noticeLock(in: replica)
+    }
+
+    func recordDecision(of home: SlotLock.ID, others: [SlotLock.ID], in draft: Draft) {
+        if !others.isEmpty, !has(.forgetDecisions) { draft.put(home.nameOfDecision) { $0.write(others) } }
+    }
+
+    /// About; 0 only where there is nothing. Nil: the one key that is to go is not there.
+    private func size(of sources: [NameRange], _ replica: Replica, _ draft: Draft) -> UInt64? {
+        let perKey = UInt64(Limits.relocationBytesPerKey)
+        var keys: UInt64 = 0
+        for source in sources {
+            if case .name(let name) = source, case let entry = draft.entry(name) {
+                return entry.isThere ? max(perKey, UInt64(entry.bytes.count), entry.head?.pageBytes ?? 0) : nil
+            }
+            keys &+=
+                UInt64(replica.log.pendingCount)
+                &+ (source == .space(nil) ? replica.tally.keysOfZero : keyspace.unflushedKeys(of: replica))
+        }
+        let flushedBytes: UInt64 = min(keyspace.latestFlush(of: replica)?.bytes ?? 0, replica.bytes)
+        return keys == 0 ? 0 : max(keys &* perKey, replica.bytes - flushedBytes)
+    }
+
+    /// From the table: what is pending may never have happened.
+    func read(_ step: RelocationStep, of replica: Replica) -> Outcome {
+        let answer: SlotAnswer
+        switch step {
+        case .read(let version, let range, let after) where openLock(version, of: replica) != nil:
+            var (entries, budget) = (EntryRun(), WalkBudget(service.settings))
+            let verifies = integrity.verifiesData(of: replica) && !has(.relocateCorruptEntries)
+            let next = keyspace.walk(range, after: after, of: replica, &budget) {
+                if !verifies || integrity.verify($0.key, in: replica) { entries.append($0) }
+            }
+            // If the walk met only flushed keys, the piece has no last entry to say where it ended.
+            answer = .piece(
+                SlotPiece(
+                    slot: replica.slot, kind: entries.isEmpty && next != nil ? .nextNewer : .next, isLast: next == nil,
+                    version: version, entries: entries, kept: KeptEntries(through: entries.isEmpty ? next : nil)))
+        case .ask(let version, let isDriver):
+            let id = SlotLock.ID(slot: replica.slot, version: version)
+            if isDriver, locks.heardAt[id] != nil { locks.heardAt[id] = now }
+            answer = .count(standing(of: id, replica).rawValue)
+        default: answer = .piece(nil)
+        }
+        guard !integrity.hasCorruptEntry(replica) else { return integrity.corruption(in: replica) }
+        return failure == nil ? .answer(answer) : .unavailable(responder.failureReason)
+    }
+
+    private func standing(of id: SlotLock.ID, _ replica: Replica) -> RelocationStep.Standing {
+        // A reservation may still be decided, and its decision may have entered the log since the question came.
+        if id.version.isTicket, !has(.hideReservations),
+            lockTable.reservation(in: replica)?.ticket == id.version || replica.lastPending(of: id.nameOfDecision) != nil
+        {
+            return .locked
+        }
+        let entry = keyspace.tableEntry(SlotLock.name(in: id.slot), of: replica)
+        if let entry, decodeLock(entry, isFromTable: true, withChanges: false, of: replica)?.id == id { return .locked }
+        return keyspace.tableEntry(id.nameOfDecision, of: replica) == nil ? .gone : .decided
+    }
+
+    /// Some of those that are committed.
+    private func decisions(of replica: Replica) -> [(home: SlotLock.ID, others: [SlotLock.ID])] {
+        guard replica.tally.spaces.decisions > 0 else { return [] }
+        var (found, budget) = ([(SlotLock.ID, [SlotLock.ID])](), WalkBudget(service.settings))
+        _ = keyspace.walk(.space(.decisions), after: nil, of: replica, &budget) {
+            let version = Version(rawValue: $0.key.dropFirst(Space.prefixBytes).reduce(0) { $0 << 8 | UInt64($1) })
+            var reader = ByteReader(Array($0.value))
+            guard integrity.verify($0.key, in: replica),
+                let others: [SlotLock.ID] = try? reader.readArray(elementBytesMin: SlotLock.ID.wireBytes)
+            else { return integrity.noteCorruptEntry(in: replica) }
+            found.append((SlotLock.ID(slot: replica.slot, version: version), others))
+        }
+        return found
+    }
+}
+
+extension Draft {
+    func put(_ name: [UInt8], _ write: (inout ByteWriter) -> Void) {
+        var writer = ByteWriter()
+        write(&writer)
+        edit(name.withUnsafeBytes(unread), as: .plain, count: writer.bytes.count).copyBytes(from: writer.bytes)
+    }
+}

@@ -1,0 +1,164 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Knows when keys were last used and how often, and keeps the other members of their slots informed, so that a new leader evicts as
+/// well as the old one did.
+///
+/// The node that serves a read records it. With the next tick it tells the slot's members: 11 bytes for a key, about once a second at
+/// most. A member that has started, or got its copy, asks another one for all that it knows. Nothing of this is logged or on disk.
+package final class AccessTracker: ServingPart {
+    /// A slot's records on their way to a member that asked for them.
+    private struct Transfer {
+        let node: NodeID
+        var slots: SlotSet
+        var slot: Slot?
+        var nextPart: Int = 0
+    }
+
+    private static let newsPerTickMax: Int = 65_536
+    private static let transferredPerTickMax: Int = 16_384
+    /// A peer for which more than this waits is told nothing.
+    private static let unsentBytesMax: Int = 8 << 20
+
+    private var parameters: Parameters = Parameters()
+    /// By slot; empty until the first record.
+    private var tables: [AccessTable?] = []
+    private var random: Random = Random(seed: 0)
+    private var news: [(slot: Slot, id: AccessRecord.ID)] = []
+    /// Slots whose records this node has asked for, and those for which it is about to.
+    private var asked: SlotSet = SlotSet()
+    private var wanted: SlotSet = SlotSet()
+    private var transfers: [Transfer] = []
+
+    func onParameters(_ new: Parameters) { parameters = new }
+
+    private func table(of slot: Slot) -> AccessTable? { tables.isEmpty ? nil : tables[slot.index] }
+
+    private func put(_ record: AccessRecord, inPart part: UInt8, of slot: Slot, at now: Timestamp) {
+        if tables.isEmpty { tables = Array(repeating: nil, count: Slot.count) }
+        if tables[slot.index] == nil { tables[slot.index] = AccessTable(of: slot) }
+        tables[slot.index]?.put(record, inPart: part, keys: replica(slot).keys, at: now)
+    }
+
+    // MARK: Recording
+
+    func use(of name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) -> KeyUse {
+        AccessRecord.use(table(of: slot)?[AccessRecord.ID(of: name)], writtenAt: writtenAt, at: wallTime, parameters)
+    }
+
+    /// A key that exists has been used.
+    func noteAccess(to name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) {
+        guard let database = Database(of: name, in: slot) else { return }
+        let (id, now): (AccessRecord.ID, Timestamp) = (AccessRecord.ID(of: name), wallTime)
+        let old: AccessRecord? = table(of: slot)?[id]
+        var counter: UInt8 = AccessRecord.newKeyCounter
+        if parameters[database].policy.isLFU {
+            let present: UInt8 = AccessRecord.use(old, writtenAt: writtenAt, at: now, parameters).frequency
+            counter = AccessRecord.increment(present, parameters, using: &random)
+        }
+        let new: AccessRecord = AccessRecord(tag: id.tag, at: now, counter: counter)
+        guard new != old else { return }
+        put(new, inPart: id.part, of: slot, at: now)
+        if old.map(new.isNews) ?? true, news.count < Self.newsPerTickMax { news.append((slot, id)) }
+    }
+
+    /// A key is about to be overwritten unread. That counts for LFU; for LRU the new entry's timestamp says it all.
+    func noteOverwrite(of name: UnsafeRawBufferPointer, in slot: Slot) {
+        guard let database = Database(of: name, in: slot), parameters[database].policy.isLFU else { return }
+        var writtenAt: Timestamp?
+        _ = store.look(in: slot, at: name) { writtenAt = $0?.timestamp }
+        if let writtenAt { noteAccess(to: name, in: slot, writtenAt: writtenAt) }
+    }
+
+    func noteRemoval(of name: UnsafeRawBufferPointer, in slot: Slot) { table(of: slot)?.remove(AccessRecord.ID(of: name)) }
+
+    /// This node no longer has the slot's keys.
+    func forget(_ slot: Slot) {
+        if !tables.isEmpty { tables[slot.index] = nil }
+        asked.remove(slot)
+    }
+
+    /// This node follows a leader in the slot.
+    func noteFollowing(_ replica: Replica) {
+        if replica.isComplete, replica.keys > 0, !asked.contains(replica.slot) { wanted.insert(replica.slot) }
+    }
+
+    // MARK: Telling the other members
+
+    func onTick() {
+        if !news.isEmpty { sendNews() }
+        if !wanted.isEmpty { askForRecords() }
+        if !transfers.isEmpty { continueTransfer() }
+    }
+
+    func onAccesses(_ accesses: [KeyAccess]) {
+        let now: Timestamp = wallTime
+        for access in accesses where replica(access.slot).holding != .nothing {
+            let heard: AccessRecord = AccessRecord(bits: access.record)
+            guard heard.tag != 0 else { continue }
+            let known: AccessRecord? = table(of: access.slot)?[AccessRecord.ID(part: access.part, tag: heard.tag)]
+            put(known?.merged(with: heard, at: now, parameters) ?? heard, inPart: access.part, of: access.slot, at: now)
+        }
+    }
+
+    func onRequest(for slots: [Slot], from node: NodeID) {
+        let index: Int = transfers.firstIndex { $0.node == node } ?? transfers.count
+        if index == transfers.count { transfers.append(Transfer(node: node, slots: SlotSet())) }
+        for slot in slots where table(of: slot) != nil { transfers[index].slots.insert(slot) }
+    }
+
+    private func otherMembers(of slot: Slot) -> some Sequence<Member> {
+        (replica(slot).configuration?.members ?? []).lazy.filter { [me = me] in $0 != me }
+    }
+
+    private func mayTell(_ node: NodeID) -> Bool {
+        memory.takesCacheMessages(node) && replicator.unsentBytes(to: node) < Self.unsentBytesMax
+    }
+
+    private func sendNews() {
+        var lists: [NodeID: [KeyAccess]] = [:]
+        for (slot, id) in news {
+            guard let record = table(of: slot)?[id] else { continue }
+            for member in otherMembers(of: slot) {
+                lists[member.node, default: []].append(KeyAccess(slot: slot, part: id.part, record: record.bits))
+            }
+        }
+        news.removeAll(keepingCapacity: true)
+        for (node, list) in lists.sorted(by: { $0.key < $1.key }) where mayTell(node) {
+            send(.cache(.accesses(list)), to: node)
+        }
+    }
+
+    private func askForRecords() {
+        var lists: [NodeID: [Slot]] = [:]
+        for slot in wanted.take() {
+            guard let source = otherMembers(of: slot).first(where: { memory.takesCacheMessages($0.node) }) else { continue }
+            lists[source.node, default: []].append(slot)
+            asked.insert(slot)
+        }
+        for (node, slots) in lists.sorted(by: { $0.key < $1.key }) { send(.cache(.accessRequest(slots)), to: node) }
+    }
+
+    /// Serves one member in a tick, each in turn.
+    private func continueTransfer() {
+        var transfer: Transfer = transfers.removeFirst()
+        guard memory.takesCacheMessages(transfer.node) else { return }
+        guard mayTell(transfer.node) else { return transfers.append(transfer) }
+        var list: [KeyAccess] = []
+        while list.count < Self.transferredPerTickMax, let slot = transfer.slot ?? transfer.slots.removeFirst() {
+            guard let table = table(of: slot), transfer.nextPart < table.partCount else {
+                (transfer.slot, transfer.nextPart) = (nil, 0)
+                continue
+            }
+            let part: UInt8 = UInt8(transfer.nextPart)
+            let records: ArraySlice<AccessRecord> = table.records(inPart: transfer.nextPart).prefix(Self.newsPerTickMax * 4)
+            list += records.map { KeyAccess(slot: slot, part: part, record: $0.bits) }
+            (transfer.slot, transfer.nextPart) = (slot, transfer.nextPart + 1)
+        }
+        if !list.isEmpty { send(.cache(.accesses(list)), to: transfer.node) }
+        if transfer.slot != nil { transfers.append(transfer) }
+    }
+}

@@ -1,0 +1,287 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Keeps databases within their `maxmemory` (docs/design/eviction.md). The leader of a slot chooses victims and removes them by ordinary
+/// deletes in the slot's order; members apply those and decide nothing.
+///
+/// Invariant: a removal enters the log only for a key of a database whose policy allows it, judged by what the key holds after all
+/// writes before it. The pages of a collection become garbage in the same entry.
+package final class Evictor: ServingPart {
+    /// How fast the keys of a pool come at this node.
+    private struct Pace {
+        /// Without those that are being evicted.
+        var keys: UInt64 = 0
+        /// Nil before the first step: the keys that a new bound finds were not just added.
+        var keysAtLastStep: UInt64?
+        /// Two for each key that was added while the pool had an excess, less the victims since.
+        var owedVictims: Int = 0
+    }
+
+    /// Victims that are chosen from one sample.
+    private static let batchMax: Int = 64
+    /// Databases of a pool whose samples compete for one batch.
+    private static let rivalsMax: Int = 4
+    /// Victims and `VictimSampler.diskWork` of one turn, or eight times as much when a pool is far over.
+    private static let workPerTurn: Int = 512
+    /// With so many uncommitted victims a pool evicts only for new keys, so that the log keeps room for clients.
+    private static let pendingVictimsMax: UInt64 = 8_192
+    /// Ticks between two reports are one for each so many peers.
+    private static let peersPerTick: Int = 8
+    private static let reportsPerRound: Int = 4
+    /// Rounds for which a report counts.
+    private static let reportRounds: Int = 4
+
+    private var meter: UsageMeter = UsageMeter()
+    private var random: Random = Random(seed: 0)
+    private var parameters: Parameters = Parameters()
+    private(set) var pools: [MemoryPool] = []
+    /// By the number of a database, its index in `pools`.
+    private var poolIndices: [Int?] = Array(repeating: nil, count: Database.count)
+
+    private var usage: [DatabaseUsage] = []
+    /// The census as of `usage`; nil if that is out of date for another reason.
+    private var reviewed: SlotCensus.Counts?
+    /// One for each of `pools`.
+    private var paces: [Pace] = []
+    /// Whether a sharded database 0 was last seen to have keys with a ttl here. To find out takes a look at every slot.
+    private var zeroHasExpiringKeys: Bool = false
+    /// `SlotCensus.bytesTakenOver` at the latest rounds, the oldest first.
+    private var takenOver: [UInt64] = []
+    private var ticks: Int = 0
+    private var lastReport: [PoolUsage] = []
+    private var lastStep: (at: Instant, foundVictims: Bool) = (.zero, true)
+    /// By the number of a database, since this node started.
+    private(set) var evictedKeys: [UInt64] = Array(repeating: 0, count: Database.count)
+
+    func onParameters(_ new: Parameters) {
+        parameters = new
+        pools = new.maxmemory > 0 ? [MemoryPool(of: nil, limit: new.maxmemory, isSpread: true)] : []
+        let shared: Int? = pools.indices.first
+        poolIndices = (0...UInt8.max).map { number in
+            guard let limit = new[Database(number: number)].maxmemory else { return shared }
+            guard limit > 0 else { return nil }
+            pools.append(MemoryPool(of: number, limit: limit, isSpread: number == 0))
+            return pools.count - 1
+        }
+        paces = Array(repeating: Pace(), count: pools.count)
+        (reviewed, ticks, takenOver) = (nil, 0, [])
+    }
+
+    /// Whether the database refuses writes that add data. One that may evict any key never does.
+    func isFull(_ database: Database) -> Bool {
+        let policy: EvictionPolicy = parameters[database].policy
+        guard policy == .noEviction || policy.isVolatile, let index = poolIndices[Int(database.number)] else { return false }
+        return pools[index].isFull || policy.isVolatile && pools[index].isStarved
+    }
+
+    var isAnyPoolFull: Bool { pools.contains { $0.isFull || $0.isStarved } }
+
+    /// When `step` is due. Under load a turn comes sooner, and the removals share its sync.
+    var nextStepAt: Instant? {
+        guard pools.contains(where: { $0.excess > 0 }) else { return nil }
+        return lastStep.at + .milliseconds(lastStep.foundVictims ? 1 : 10)
+    }
+
+    // MARK: Measuring
+
+    func measure() -> [DatabaseUsage] { meter.measure(self) }
+
+    func noteRemoval(of name: [UInt8], _ entry: Entry, in slot: Slot) { meter.noteRemoval(of: name, entry, in: slot) }
+
+    /// Brings this node's part of each pool up to date.
+    func review() {
+        guard reviewed != census.counts || !census.flushing.isEmpty else { return }
+        reviewed = census.counts
+        usage = measure()
+        addUp()
+        if isFull(.zero) { findExpiringKeysOfZero() }
+    }
+
+    private func findExpiringKeysOfZero() {
+        guard !zeroHasExpiringKeys, parameters[.zero].policy.isVolatile, keyQueries.keysLed().expiring > 0 else { return }
+        zeroHasExpiringKeys = true
+        addUp()
+    }
+
+    private func addUp() {
+        for index in pools.indices { (pools[index].own.bytes, pools[index].own.evictableBytes, paces[index].keys) = (0, 0, 0) }
+        for item in usage {
+            guard let index = poolIndices[Int(item.database.number)] else { continue }
+            pools[index].own.bytes += item.bytes
+            paces[index].keys += item.keys
+            if isEvictable(item) { pools[index].own.evictableBytes += item.bytes }
+        }
+        // The latest report of a slot's former leader may still count it.
+        let countedTwice: UInt64 = takenOver.first.map { census.bytesTakenOver &- $0 } ?? 0
+        for index in pools.indices where pools[index].isSpread {
+            pools[index].own.bytes = pools[index].own.bytes.less(countedTwice)
+            pools[index].own.evictableBytes = pools[index].own.evictableBytes.less(countedTwice)
+        }
+        for index in pools.indices where !pools[index].isFarOver { pools[index].endLackOfVictims() }
+    }
+
+    private func isEvictable(_ item: DatabaseUsage) -> Bool {
+        let policy: EvictionPolicy = parameters[item.database].policy
+        guard policy.isVolatile else { return policy != .noEviction }
+        return item.database.slot.map { replica($0).tally.spaces.expiring > keyspace.committedFlush(in: $0)?.expiring ?? 0 }
+            ?? zeroHasExpiringKeys
+    }
+
+    private func evictableDatabases(inPool index: Int) -> [DatabaseUsage] {
+        usage.filter { poolIndices[Int($0.database.number)] == index && $0.keys > 0 && isEvictable($0) }
+    }
+
+    // MARK: Sharing a pool with other leaders
+
+    func onTick() {
+        let peers: [NodeID] = replicator.connectedPeers
+        let ticksPerReport: Int = 1 + peers.count / Self.peersPerTick
+        let ticksPerRound: Int = ticksPerReport * Self.reportsPerRound
+        defer { ticks += 1 }
+        guard ticks.isMultiple(of: ticksPerReport) else { return }
+        let isRound: Bool = ticks.isMultiple(of: ticksPerRound)
+        if isRound { beginRound(lasting: .milliseconds(50 * ticksPerRound)) } else { review() }
+        guard !report.isEmpty, isRound || report != lastReport else { return }
+        // Other leaders refuse writes because of bytes that are reported as not evictable.
+        if !isRound { findExpiringKeysOfZero() }
+        lastReport = report
+        for node in peers where memory.takesCacheMessages(node) { send(.cache(.usage(lastReport)), to: node) }
+    }
+
+    private var report: [PoolUsage] { pools.filter(\.isSpread).map(\.report) }
+
+    func onUsage(_ report: [PoolUsage], from node: NodeID) {
+        for usage in report {
+            guard let index = pools.firstIndex(where: { $0.isSpread && $0.database == usage.database }) else { continue }
+            pools[index].hear(usage, from: node, at: now)
+        }
+    }
+
+    private func beginRound(lasting time: Duration) {
+        takenOver = takenOver.suffix(Self.reportRounds) + [census.bytesTakenOver]
+        zeroHasExpiringKeys = parameters[.zero].policy.isVolatile && keyQueries.keysLed().expiring > 0
+        reviewed = nil
+        review()
+        for index in pools.indices where pools[index].isSpread {
+            pools[index].forgetReports(olderThan: time * Self.reportRounds, at: now)
+            // In the first round the others' reports may still be missing.
+            let isFarBelow: Bool = ticks > 0 && pools[index].bytes < pools[index].limit / 2
+            pools[index].own.idleMilliseconds = isFarBelow ? 0 : longestIdleTime(inPool: index)
+            pools[index].beginRound()
+        }
+    }
+
+    private func longestIdleTime(inPool index: Int) -> UInt64 {
+        evictableDatabases(inPool: index)
+            .flatMap { sampler.sample(VictimSampler.sampleMin, of: $0.database, by: parameters[$0.database].policy) }
+            .map(\.idleMilliseconds).max() ?? 0
+    }
+
+    // MARK: Evicting
+
+    /// Once in a turn.
+    func step() {
+        review()
+        let isDue: Bool = nextStepAt.map { lastStep.foundVictims || $0 <= now } ?? false
+        if isDue { lastStep = (now, false) }
+        for index in pools.indices {
+            let added: Int = Int(clamping: paces[index].keys.less(paces[index].keysAtLastStep ?? .max))
+            paces[index].keysAtLastStep = paces[index].keys
+            paces[index].owedVictims = pools[index].excess > 0 ? paces[index].owedVictims + 2 * added : 0
+            if isDue, pools[index].excess > 0, evict(fromPool: index, atLeast: 2 * min(added, 1 << 16)) {
+                lastStep.foundVictims = true
+            }
+        }
+    }
+
+    /// Evicts before a long command starts, since a series of them holds its slot without a gap.
+    /// - Returns: true if the command should wait, because room is still being made for the writes before it.
+    func catchUp(in database: Database) -> Bool {
+        guard let index = poolIndices[Int(database.number)], pools[index].excess > 0 else { return false }
+        return evict(fromPool: index, atLeast: 0) && pools[index].excess > 0 && paces[index].owedVictims > 0
+    }
+
+    /// Does a turn's work, and more until it has `countMin` victims. It stops when the excess is gone.
+    /// - Returns: true if it has evicted keys, or waits for earlier removals to be committed.
+    private func evict(fromPool index: Int, atLeast countMin: Int) -> Bool {
+        let pending: UInt64 = meter.pendingVictims { poolIndices[Int($0.number)] == index }
+        let isFarOver: Bool = pools[index].excess > pools[index].limit / 16
+        let workMax: Int = pending >= Self.pendingVictimsMax ? 0 : Self.workPerTurn * (isFarOver ? 8 : 1)
+        var (evicted, hasVictims): (Int, Bool) = (0, true)
+        sampler.beginStep()
+        while hasVictims, pools[index].excess > 0, evicted < countMin || evicted + sampler.diskWork < workMax {
+            let count: Int = evictBatch(fromPool: index)
+            (evicted, hasVictims) = (evicted + count, count > 0)
+        }
+        if hasVictims {
+            pools[index].endLackOfVictims()
+        } else if !sampler.wasHindered {
+            pools[index].noteLackOfVictims(at: now)
+        }
+        paces[index].keysAtLastStep = paces[index].keys
+        paces[index].owedVictims = max(paces[index].owedVictims - evicted, 0)
+        return evicted > 0 || workMax == 0
+    }
+
+    /// - Returns: how many keys were evicted.
+    private func evictBatch(fromPool index: Int) -> Int {
+        var best: (database: Database, victims: [Victim])?
+        var rivals: Int = 0
+        for item in evictableDatabases(inPool: index).shuffled(using: &random) where rivals < Self.rivalsMax {
+            let victims: [Victim] = chooseVictims(in: item, for: pools[index])
+            guard let last = victims.last else { continue }
+            rivals += 1
+            if let best, let rival = best.victims.last {
+                let isComparable: Bool = parameters[best.database].policy == parameters[item.database].policy
+                guard isComparable ? last.rank > rival.rank : last.idleMilliseconds > rival.idleMilliseconds else { continue }
+            }
+            best = (item.database, victims)
+        }
+        guard let best else { return 0 }
+        let bySlot: [Slot: [Victim]] = Dictionary(grouping: best.victims, by: \.slot)
+        let count: Int = bySlot.sorted { $0.key < $1.key }.reduce(0) { $0 + remove($1.value, of: best.database, in: $1.key) }
+        addUp()
+        return count
+    }
+
+    /// The best of a sample, one in `maxmemory-samples`.
+    private func chooseVictims(in item: DatabaseUsage, for pool: MemoryPool) -> [Victim] {
+        let keyBytes: UInt64 = max(item.bytes / item.keys, 1)
+        // A little more than is needed goes, so that not every write brings a log entry of removals.
+        var left: UInt64 = pool.excess + min(pool.limit / 512, 16 * keyBytes)
+        let count: Int = Int(min(left / keyBytes + 1, UInt64(Self.batchMax)))
+        return sampler.victims(count, samples: parameters.samples, in: item, by: parameters[item.database].policy).prefix {
+            victim in
+            defer { left = left.less(victim.bytes) }
+            return left > 0
+        }.map(\.self)
+    }
+
+    private func remove(_ victims: [Victim], of database: Database, in slot: Slot) -> Int {
+        let replica: Replica = replica(slot)
+        // A corrupt head could name the pages of another collection, and a corrupt expiry make a key volatile.
+        guard !integrity.verifiesData(of: replica) || victims.allSatisfy({ integrity.verify($0.name, in: replica) }),
+            !integrity.hasCorruptEntry(replica), failure == nil
+        else { return 0 }
+        var changes: [LogEntry.KeyedChange] = victims.map { LogEntry.KeyedChange(key: $0.name, change: .delete) }
+        for id in victims.compactMap(\.pages) where !has(.evictHeadsAlone) {
+            changes.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil)))
+        }
+        for victim in victims where victim.hasTimer { changes.append(FieldTimer.removal(for: victim.name, in: slot)) }
+        guard
+            let version = replicator.propose(changes.count == 1 ? .delete : .several(changes), key: victims[0].name, in: replica)
+        else { return 0 }
+        memory.announceEviction(of: victims, version, in: replica)
+
+        let gone: DatabaseUsage = DatabaseUsage(
+            database: database, keys: UInt64(victims.count), bytes: victims.reduce(0) { $0 + $1.bytes })
+        meter.noteEviction(of: gone, version, in: replica)
+        if let index = usage.firstIndex(where: { $0.database == database }) {
+            (usage[index].keys, usage[index].bytes) = (usage[index].keys.less(gone.keys), usage[index].bytes.less(gone.bytes))
+        }
+        evictedKeys[Int(database.number)] &+= gone.keys
+        return victims.count
+    }
+}

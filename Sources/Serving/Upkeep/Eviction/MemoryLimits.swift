@@ -1,0 +1,118 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Connects `Evictor` and `AccessTracker` to the turn, and refuses writes in a database that is full.
+package final class MemoryLimits: ServingPart {
+    /// True if some database has a `maxmemory`; if some has that or an eviction policy; if some may refuse writes.
+    private(set) var hasMemoryLimits: Bool = false
+    private(set) var notesAccesses: Bool = false
+    package private(set) var isAnyDatabaseFull: Bool = false
+    var lookups: LookupCounts = LookupCounts()
+
+    func takesCacheMessages(_ node: NodeID) -> Bool {
+        replicator.session(with: node) != nil && replicator.features(node).contains(.largeJobsAndCaches)
+    }
+
+    func announceEviction(of victims: [Victim], _ version: Version, in replica: Replica) {
+        if keyEvents.notesEvents {
+            keyEvents.note(victims.map { NameEvent(kind: .evicted, name: $0.name) }, version, in: replica)
+        }
+        for victim in victims where victim.isCollection {
+            victim.name.withUnsafeBytes { blockedClients.noteChange(of: $0, in: replica.slot) }
+        }
+        if victims.contains(where: { $0.pages != nil }) { collector.note(replica.slot, behind: version) }
+    }
+
+    func followCacheParameters() {
+        evictor.onParameters(service.parameters)
+        accesses.onParameters(service.parameters)
+        hasMemoryLimits = !evictor.pools.isEmpty && !replicator.isGateway
+        notesAccesses = (0...UInt8.max).contains { service.parameters.tracksAccesses(in: Database(number: $0)) }
+        isAnyDatabaseFull = false
+        if hasMemoryLimits { review() }
+    }
+
+    func onCacheMessage(_ message: CacheMessage, from node: NodeID) {
+        switch message {
+        case .usage(let report): evictor.onUsage(report, from: node)
+        case .accesses(let list): accesses.onAccesses(list)
+        case .accessRequest(let slots): accesses.onRequest(for: slots, from: node)
+        }
+    }
+
+    /// After the commits of a turn, so that the next request is judged by them.
+    func review() {
+        evictor.review()
+        isAnyDatabaseFull = evictor.isAnyPoolFull
+    }
+
+    /// An entry leaves the table, here as on every member.
+    @inline(never)
+    func noteRemovalForCaches(of name: [UInt8], _ entry: Entry, in slot: Slot) {
+        name.withUnsafeBytes { accesses.noteRemoval(of: $0, in: slot) }
+        if hasMemoryLimits { evictor.noteRemoval(of: name, entry, in: slot) }
+    }
+
+    // MARK: Refusing
+
+    /// In Redis's words, which applications look for.
+    package func refusal(in database: Database) -> String? {
+        isAnyDatabaseFull && evictor.isFull(database) ? "command not allowed when used memory > 'maxmemory'." : nil
+    }
+
+    /// Why a write is refused as a whole. The commands of a script or a pipeline are judged one by one.
+    func refusal(of operation: Operation, key: [UInt8], in slot: Slot) -> String? {
+        guard isAnyDatabaseFull, Shortage.memory.forbids(operation) else { return nil }
+        let database: Database? =
+            switch operation {
+            case .procedure(let procedure): procedure.database
+            case .write: Database(of: key, in: slot)
+            case .batch(let items): items.first.flatMap { Database(of: $0.key, in: slot) }
+            case .transaction(let transaction): transaction.batches.joined().first.flatMap { Database(of: $0.key, in: slot) }
+            default: nil
+            }
+        return database.flatMap(refusal)
+    }
+
+    /// Whether a bare SET may go ahead. If so, it counts as an access.
+    @inline(__always)
+    func admitsSet(of name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        !notesAccesses || admitsTrackedSet(of: name, in: slot)
+    }
+
+    @inline(never)
+    private func admitsTrackedSet(of name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        guard !isAnyDatabaseFull || Database(of: name, in: slot).flatMap(refusal) == nil else { return false }
+        accesses.noteOverwrite(of: name, in: slot)
+        return true
+    }
+
+    // MARK: Figures
+
+    /// Of the databases that have keys or have been read here, by number.
+    package func databaseFigures() -> [DatabaseFigures] {
+        var all: [DatabaseFigures] = (0...UInt8.max).map { number in
+            var figures: DatabaseFigures = DatabaseFigures(number: number)
+            (figures.hits, figures.misses) = (lookups[number].hits, lookups[number].misses)
+            figures.evictedKeys = evictor.evictedKeys[Int(number)]
+            return figures
+        }
+        for usage in evictor.measure() {
+            all[Int(usage.database.number)].keys += usage.keys
+            all[Int(usage.database.number)].bytes += usage.bytes
+        }
+        return all.filter { $0 != DatabaseFigures(number: $0.number) }
+    }
+
+    /// Why the slot does not take that write; nil: it does.
+    func shortage(in replica: Replica, for operation: Operation) -> String? {
+        replicator.takesAtOnce ? nil : replicator.capacity.refusal(in: replica) { $0.forbids(operation) }
+    }
+}
+
+extension ProcedureView {
+    func memoryRefusal(in database: Database) -> String? { service.memory.refusal(in: database) }
+}

@@ -1,0 +1,109 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcStore
+
+/// What a database takes of `maxmemory` in the slots that one node leads.
+struct DatabaseUsage {
+    let database: Database
+    var keys: UInt64
+    var bytes: UInt64
+}
+
+/// Measures the databases by the tallies of their slots.
+///
+/// A key counts with its name, its value, its pages and `bytesPerKey`. What is on its way out does not count, or it would be made room
+/// for twice: victims whose removal is pending, flushed keys, and the pages of removed collections until they are collected.
+struct UsageMeter {
+    private struct PendingEviction {
+        let replica: Replica
+        let version: Version
+        let usage: DatabaseUsage
+    }
+
+    private static let oneSlotDatabases: [(database: Database, slot: Slot)] = ([.zeroInOneSlot] + Database.others).compactMap {
+        database in database.slot.map { (database, $0) }
+    }
+    private static let neighborSampleMax: Int = 128
+    private static let neighborSampleAge: Duration = .seconds(1)
+
+    private var pending: [PendingEviction] = []
+    /// An estimate of the pages that wait for the garbage collector.
+    private var garbageBytes: [Slot: UInt64] = [:]
+    /// The mean size of the keys of a sharded database 0 that share a slot with another database. A tally does not tell them apart.
+    private var neighbors: [Slot: (keyBytes: UInt64, measuredAt: Instant)] = [:]
+
+    mutating func noteEviction(of usage: DatabaseUsage, _ version: Version, in replica: Replica) {
+        pending.append(PendingEviction(replica: replica, version: version, usage: usage))
+    }
+
+    /// Victims whose removal was not committed at the last `measure`, and those that were chosen since.
+    func pendingVictims(where isCounted: (Database) -> Bool) -> UInt64 {
+        pending.reduce(0) { isCounted($1.usage.database) ? $0 + $1.usage.keys : $0 }
+    }
+
+    /// An entry leaves the table.
+    mutating func noteRemoval(of name: [UInt8], _ entry: Entry, in slot: Slot) {
+        if let head = entry.content.head, head.id != nil {
+            garbageBytes[slot, default: 0] &+= head.pageBytes
+        } else if let bytes = garbageBytes[slot], Space(of: name, in: slot) == .pages {
+            garbageBytes[slot] = bytes.less(UInt64(name.count + entry.value.count))
+        }
+    }
+
+    /// The databases that have keys in the slots that this node leads.
+    mutating func measure(_ host: ServingPart) -> [DatabaseUsage] {
+        pending.removeAll { $0.version <= $0.replica.log.commit || $0.version.epoch != $0.replica.epoch }
+        if !garbageBytes.isEmpty { garbageBytes = garbageBytes.filter { host.replica($0.key).tally.spaces.garbage > 0 } }
+        let census: SlotCensus = host.census
+        let garbage: UInt64 = garbageBytes.reduce(0) { host.replica($1.key).leadership == nil ? $0 : $0 &+ $1.value }
+        var zero: DatabaseUsage = DatabaseUsage(
+            database: .zero, keys: census.counts.keysLed, bytes: census.counts.bytesLed.less(garbage))
+        var all: [DatabaseUsage] = []
+        for (database, slot) in Self.oneSlotDatabases where census.housekept.contains(slot) {
+            let replica: Replica = host.replica(slot)
+            guard replica.leadership != nil, case let keys = UInt64(replica.tally.spaces.keys), keys > 0 else { continue }
+            let bytes: UInt64 = replica.bytes.less(garbageBytes[slot] ?? 0).less(neighborBytes(in: replica, host))
+            (zero.keys, zero.bytes) = (zero.keys.less(keys), zero.bytes.less(bytes))
+            let flushed: FlushMarker? = host.keyspace.committedFlush(in: slot).flatMap { $0.keys > 0 ? $0 : nil }
+            guard keys > flushed?.keys ?? 0 else { continue }
+            all.append(
+                DatabaseUsage(database: database, keys: keys.less(flushed?.keys ?? 0), bytes: bytes.less(flushed?.bytes ?? 0)))
+        }
+        if zero.keys > 0 { all.insert(zero, at: 0) }
+        for index in all.indices { all[index].bytes += all[index].keys * Tally.bytesPerKey }
+        for item in pending {
+            guard let index = all.firstIndex(where: { $0.database == item.usage.database }) else { continue }
+            (all[index].keys, all[index].bytes) = (all[index].keys.less(item.usage.keys), all[index].bytes.less(item.usage.bytes))
+        }
+        return all
+    }
+
+    private mutating func neighborBytes(in replica: Replica, _ host: ServingPart) -> UInt64 {
+        let count: UInt64 = replica.tally.keysOfZero
+        guard count > 0 else { return 0 }
+        if let known = neighbors[replica.slot], host.now.since(known.measuredAt) < Self.neighborSampleAge {
+            return known.keyBytes * count
+        }
+        var (keys, bytes, next): (Int, UInt64, [UInt8]?) = (0, 0, nil)
+        repeat {
+            var space: Space?
+            next = host.keyspace.walkNames(in: replica.slot, after: next, countMax: Self.neighborSampleMax - keys) { view in
+                space = Space(of: view.key, in: replica.slot)
+                if space == nil, !OwnEntry.isName(view.key) { (keys, bytes) = (keys + 1, bytes + view.storedBytes) }
+                return space == nil
+            }
+            if let space { next = space.end(in: replica.slot) }
+        } while next != nil && keys < min(Self.neighborSampleMax, Int(clamping: count))
+        let keyBytes: UInt64 = bytes / UInt64(max(keys, 1))
+        neighbors[replica.slot] = (keyBytes, host.now)
+        return keyBytes * count
+    }
+}
+
+extension EntryView {
+    /// The bytes of its name, its value and its pages.
+    var storedBytes: UInt64 {
+        UInt64(key.count + value.count) + (isCollection ? min(CollectionHead(value)?.pageBytes ?? 0, 1 << 40) : 0)
+    }
+}

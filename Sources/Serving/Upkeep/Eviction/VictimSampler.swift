@@ -1,0 +1,212 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcStore
+
+/// Draws keys of a database that its policy allows to be evicted.
+///
+/// A slot that is all in memory gives random entries. If it is partly on disk, or if pages outnumber its keys, it is read in short runs
+/// from a few cursors that go round it. Rare keys with a ttl are found by the store's index of expiries.
+///
+/// Invariant: no pending write changes a key that is returned, so it is in the slot's order what it is in the table.
+package final class VictimSampler: ServingPart {
+    private struct Cursors {
+        var names: [[UInt8]?] = []
+        var next: Int = 0
+        var expiry: Timestamp = Timestamp(milliseconds: 0)
+    }
+
+    static let sampleMin: Int = 32
+    private static let runLength: Int = 16
+    private static let cursorsMax: Int = 8
+    private static let keysPerCursor: UInt64 = 1_024
+    /// Random draws that may miss before the slot is read in order.
+    private static let drawsMax: Int = 8
+    /// A sample ends at this much `diskWork`, once it has `costlySampleMin` keys.
+    private static let diskWorkPerSampleMax: Int = 1_024
+    private static let costlySampleMin: Int = 5
+    private static let bytesPerDiskWork: Int = 4 << 10
+    /// How often a sample that was read in order may be extended by its own size.
+    private static let extensionsMax: Int = 8
+
+    private var coldStore: (any ColdStore)? { replicator.coldStore }
+    private var random: Random = Random(seed: 0)
+    private var slotDraw: SlotDraw = SlotDraw()
+    private var cursors: [Slot: Cursors] = [:]
+    private var histories: [Database: RankHistory] = [:]
+
+    /// Since `beginStep`: one for each entry that was read from a slot that is partly on disk, and more for a large one.
+    private(set) var diskWork: Int = 0
+    /// Since `beginStep`: whether a sample has met a lock, a flush or cold keys with a ttl, so that a later one may find more.
+    private(set) var wasHindered: Bool = false
+
+    // The sample that is being drawn.
+    private var database: Database = .zero
+    private var policy: EvictionPolicy = .noEviction
+    private var found: [Victim] = []
+    private var wasReadInOrder: Bool = false
+    /// Keys below this version are flushed. Their `FlushMarker` counts them, so only the flush collector removes them.
+    private var flushVersion: Version = .zero
+
+    func beginStep() { (diskWork, wasHindered) = (0, false) }
+
+    /// Up to `count` victims, the best first, each the best of about `samples` keys. A sample that was read in order may lie within a group of
+    /// hot keys, so it is extended until its victims are among the better half of the database.
+    func victims(_ count: Int, samples: Int, in usage: DatabaseUsage, by policy: EvictionPolicy) -> [Victim] {
+        let size: Int = max(count * samples, Self.sampleMin)
+        var candidates: [Victim] = sample(size, of: usage.database, by: policy)
+        let count: Int = max(min(count, candidates.count / samples), 1)
+        guard wasReadInOrder else { return Array(candidates.prefix(count)) }
+        var history: RankHistory =
+            histories.removeValue(forKey: usage.database).flatMap { $0.policy == policy ? $0 : nil }
+            ?? RankHistory(policy: policy)
+        defer { histories[usage.database] = history }
+        for victim in found { history.add(victim.rank, keys: usage.keys) }
+        let diskWorkMax: Int = diskWork + Self.diskWorkPerSampleMax
+        for _ in 0..<Self.extensionsMax {
+            if let median = history.median, candidates.prefix(count).allSatisfy({ $0.rank >= median }) { break }
+            guard diskWork < diskWorkMax, !found.isEmpty, candidates.count < usage.keys else { break }
+            candidates = Self.ranked(candidates + sample(size, of: usage.database, by: policy))
+            for victim in found { history.add(victim.rank, keys: usage.keys) }
+        }
+        return Array(candidates.prefix(count))
+    }
+
+    /// About `count` different keys, the best victim first. Fewer or none where they are hard to find.
+    func sample(_ count: Int, of database: Database, by policy: EvictionPolicy) -> [Victim] {
+        (self.database, self.policy, found, wasReadInOrder) = (database, policy, [], false)
+        flushVersion = database.slot.flatMap { keyspace.verifiedFlush(of: replica($0)) }?.version ?? .zero
+        if flushVersion != .zero { wasHindered = true }
+        if database.slot == nil { weighSlots() }
+        let diskWorkMax: Int = diskWork + Self.diskWorkPerSampleMax
+        var failuresLeft: Int = database.slot == nil ? count : Self.cursorsMax
+        while found.count < count, failuresLeft > 0, let slot = database.slot ?? slotDraw.draw(using: &random) {
+            let (replica, before): (Replica, Int) = (replica(slot), found.count)
+            if admission.admitsEviction(in: replica) { draw(from: replica) } else { wasHindered = true }
+            if found.count == before { failuresLeft -= 1 }
+            if diskWork >= diskWorkMax, found.count >= Self.costlySampleMin { break }
+        }
+        // The slots that had keys when they were weighed may all have been emptied since.
+        if found.isEmpty, database.slot == nil, slotDraw.discardCounts(before: now) {
+            return sample(count, of: database, by: policy)
+        }
+        return Self.ranked(found)
+    }
+
+    private static func ranked(_ victims: [Victim]) -> [Victim] {
+        var names: Set<[UInt8]> = []
+        return victims.filter { names.insert($0.name).inserted }.sorted { $0.rank > $1.rank }
+    }
+
+    private func weighSlots() {
+        slotDraw.update(slotDraw.total, at: now, replicator.ledSlots) { slot in
+            let replica: Replica = replica(slot)
+            return policy.isVolatile ? keyQueries.keyCounts(of: replica).zero.expiring : replica.tally.keysOfZero
+        }
+    }
+
+    private func draw(from replica: Replica) {
+        let before: Int = found.count
+        let isInMemory: Bool = isAllInMemory(replica.slot)
+        for _ in 0..<Self.drawsMax where isInMemory && found.count == before {
+            if let name = randomName(in: replica) { consider(name, in: replica) }
+        }
+        if found.count == before, !isInMemory || !policy.isVolatile { readRun(of: replica) }
+        if found.count == before, policy.isVolatile { readExpiries(of: replica) }
+    }
+
+    /// No entry has this name, which the store can tell only if all of the slot is in memory.
+    private func isAllInMemory(_ slot: Slot) -> Bool {
+        Space.pages.name(of: [], in: slot).withUnsafeBytes { store.look(in: slot, at: $0) { _ in } }
+    }
+
+    private func randomName(in replica: Replica) -> [UInt8]? {
+        let count: Int = Int(clamping: replica.keys) + Int(replica.tally.spaces.pages)
+        do {
+            return try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &random) }
+        } catch {
+            replicator.fail(error)
+            return nil
+        }
+    }
+
+    // MARK: Reading in order
+
+    private func readRun(of replica: Replica) {
+        let slot: Slot = replica.slot
+        wasReadInOrder = true
+        var state: Cursors = cursors.removeValue(forKey: slot) ?? Cursors()
+        defer { cursors[slot] = state }
+        if state.names.count < min(Self.cursorsMax, 1 + Int(replica.keys / Self.keysPerCursor)) {
+            state.names.append(randomName(in: replica))
+        }
+        state.next = (state.next + 1) % state.names.count
+        let start: [UInt8]? = state.names[state.next]
+        var next: [UInt8]? = readRun(of: replica, after: start)
+        if next == nil, start != nil { next = readRun(of: replica, after: nil) }
+        state.names[state.next] = next
+        if let next, replica.keys >= Self.keysPerCursor { _ = store.prepareChunk(of: slot, after: next) }
+    }
+
+    /// - Returns: where to go on, or nil behind the database's last key.
+    private func readRun(of replica: Replica, after: [UInt8]?) -> [UInt8]? {
+        let slot: Slot = replica.slot
+        let wanted: Space? = database.slot == nil ? nil : .database
+        let readsDisk: Bool = !isAllInMemory(slot)
+        var (next, met): ([UInt8]?, Space?) = (after, wanted)
+        if let wanted, after.flatMap({ Space(of: $0, in: slot) }) != wanted { next = wanted.start(in: slot) }
+        repeat {
+            met = wanted
+            next = keyspace.walkNames(in: slot, after: next, countMax: Self.runLength) { view in
+                if readsDisk { diskWork += 1 + (view.key.count + view.value.count) / Self.bytesPerDiskWork }
+                met = Space(of: view.key, in: slot)
+                if met == wanted { consider(view, in: replica) }
+                return met == wanted
+            }
+            // The keys of a sharded database 0 lie before the spaces and behind them.
+            if met != wanted { next = wanted == nil ? met?.end(in: slot) : nil }
+        } while met != wanted && next != nil
+        return next
+    }
+
+    private func readExpiries(of replica: Replica) {
+        let slot: Slot = replica.slot
+        let start: Timestamp = max(cursors[slot]?.expiry ?? replica.soonestExpiry, replica.soonestExpiry)
+        do {
+            let expiries: [Expiry] = try store.expiries(in: slot, from: start, countMax: 4 * Self.runLength)
+            let next: UInt64 = expiries.count < 4 * Self.runLength ? 0 : expiries[expiries.count - 1].at.milliseconds &+ 1
+            cursors[slot, default: Cursors()].expiry = Timestamp(milliseconds: next)
+            let before: Int = found.count
+            for expiry in expiries { consider(expiry.key, in: replica) }
+            if found.count - before < Self.runLength { fetchColdExpiries(in: slot) }
+        } catch {
+            replicator.fail(error)
+        }
+    }
+
+    /// `Store.expiries` leaves cold keys out. Those that expire soonest are brought into memory for a later sample.
+    private func fetchColdExpiries(in slot: Slot) {
+        guard let coldStore, coldStore.soonestColdExpiry(in: slot) != nil else { return }
+        wasHindered = true
+        guard !coldStore.isFetchingExpired(in: slot) else { return }
+        coldStore.fetchExpired(in: slot, through: Timestamp(milliseconds: .max), countMax: 4 * Self.runLength)
+    }
+
+    // MARK: Judging
+
+    /// Passes over an entry that is on disk only.
+    private func consider(_ name: [UInt8], in replica: Replica) {
+        _ = name.withUnsafeBytes { store.look(in: replica.slot, at: $0) { if let view = $0 { consider(view, in: replica) } } }
+    }
+
+    private func consider(_ view: EntryView, in replica: Replica) {
+        let owner: Database? = Database(of: view.key, in: replica.slot)
+        guard owner == database || owner != nil && has(.evictNeighbors),
+            view.expiry != nil || !policy.isVolatile, view.version >= flushVersion || has(.evictFlushedKeys),
+            replica.lastPending(of: view.key) == nil || has(.evictPastPendingWrites)
+        else { return }
+        let use: KeyUse = accesses.use(of: view.key, in: replica.slot, writtenAt: view.timestamp)
+        found.append(Victim(view, in: replica.slot, use, by: policy, lot: random.next()))
+    }
+}

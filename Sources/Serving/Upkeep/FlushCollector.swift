@@ -1,0 +1,125 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+
+/// Removes the keys that a `FlushMarker` hides, a few at a time, by ordinary writes of the slot's leader. A collection's head leaves
+/// its pages to the `GarbageCollector`.
+///
+/// Invariant: the marker goes only when one leader has walked over the whole database under it. Its count of keys plays no part in
+/// that, so a wrong count cannot bring a key back.
+package final class FlushCollector: ServingPart {
+    /// How far the walk under one marker has come.
+    private struct Walk {
+        let flush: Version
+        /// Removals of an earlier epoch may have been undone.
+        let epoch: Epoch
+        var after: [UInt8]
+        /// The next step waits until this is committed, so the collector never gets ahead of the members.
+        var lastWrite: Version = .zero
+    }
+
+    /// Between two steps: clients have most of the time.
+    private static let pause: Duration = .milliseconds(2)
+    /// The work of one step over all slots, in looks at an entry.
+    private static let workMax: Int = 8_192
+    private static let workPerRemoval: Int = 16
+    /// Every member looks up what it removes, and may have to ask its disk.
+    private static let workPerColdRemoval: Int = 128
+    private static let bytesPerWork: Int = 512
+
+    private var walks: [Slot: Walk] = [:]
+    /// When `step` is due; nil if this node leads no slot with a marker.
+    private(set) var nextStepAt: Instant?
+
+    func wake(at now: Instant) { nextStepAt = nextStepAt ?? now + Self.pause }
+
+    func step() {
+        let led: [Replica] = census.flushing.map(replica).filter { $0.leadership != nil && $0.isTrusted }
+        // A repair may change the table behind the walk.
+        walks = walks.filter { slot, _ in led.contains { $0.slot == slot } }
+        var isAnyLeft: Bool = false
+        for replica in led {
+            guard let marker = keyspace.verifiedFlush(of: replica) else { continue }
+            isAnyLeft = true
+            // The walk sees the table only, and some of the hidden keys may be pending until the flush is committed.
+            guard admission.admitsUpkeep(in: replica), marker.version <= replica.log.commit else { continue }
+            collect(under: marker, in: replica, work: Self.workMax / led.count)
+        }
+        nextStepAt = isAnyLeft ? now + Self.pause : nil
+    }
+
+    /// For whoever is about to remove a key for another reason, which a hidden key does not have any more.
+    /// - Returns: true if the key is hidden. It is then removed here, without an event.
+    func removeIfHidden(_ name: [UInt8], _ entry: Entry, of replica: Replica) -> Bool {
+        guard var marker = keyspace.verifiedFlush(of: replica) else { return false }
+        guard !integrity.hasCorruptEntry(replica) else { return true }
+        guard marker.hides(name, entry, in: replica.slot) else { return false }
+        marker.forget(name, entry)
+        _ = enter(Self.removal(of: name, entry.content.head, in: replica.slot), leaving: marker, in: replica)
+        return true
+    }
+
+    private func collect(under marker: FlushMarker, in replica: Replica, work: Int) {
+        let slot: Slot = replica.slot
+        var walk: Walk =
+            walks[slot].flatMap { $0.flush == marker.version && $0.epoch == replica.epoch ? $0 : nil }
+            ?? Walk(flush: marker.version, epoch: replica.epoch, after: Space.database.start(in: slot))
+        guard walk.lastWrite <= replica.log.commit else { return }
+        var marker: FlushMarker = marker
+        let (changes, next) = removals(after: walk.after, in: replica, &marker, work: work)
+        let isLast: Bool = next == nil || has(.dropFlushMarkersEarly)
+        if isLast || !changes.isEmpty {
+            guard let version = enter(changes, leaving: isLast ? nil : marker, in: replica) else { return }
+            walk.lastWrite = version
+        }
+        walk.after = next ?? walk.after
+        walks[slot] = isLast ? nil : walk
+    }
+
+    /// - Returns: the changes that remove the next hidden keys, and where the walk goes on; nil at the end of the database.
+    private func removals(
+        after name: [UInt8], in replica: Replica, _ marker: inout FlushMarker, work: Int
+    ) -> (changes: [LogEntry.KeyedChange], next: [UInt8]?) {
+        let slot: Slot = replica.slot
+        let verifies: Bool = integrity.verifiesData(of: replica)
+        let isInMemory: Bool = name.withUnsafeBytes { store.look(in: slot, at: $0) { _ in } }
+        var (changes, left, isBeyond): ([LogEntry.KeyedChange], Int, Bool) = ([], work, false)
+        let next: [UInt8]? = keyspace.walkNames(in: slot, after: name, countMax: work) { view in
+            isBeyond = Space(of: view.key, in: slot) != .database
+            guard !isBeyond else { return false }
+            left -= 1
+            // A pending write of a hidden key has counted it off already.
+            guard view.version < marker.version, replica.lastPending(of: view.key) == nil else { return left > 0 }
+            guard !verifies || integrity.verify(view.key, in: replica) else { return false }
+            let head: CollectionHead? = view.isCollection ? CollectionHead(view.value) : nil
+            marker.forget(bytes: view.key.count + view.value.count, head: head, expires: view.expiry != nil)
+            changes += Self.removal(of: Array(view.key), head, in: slot)
+            left -= isInMemory ? Self.workPerRemoval : Self.workPerColdRemoval
+            left -= (view.key.count + view.value.count) / Self.bytesPerWork
+            return left > 0 && changes.count < service.settings.flushedKeysPerWriteMax
+        }
+        return (changes, isBeyond ? nil : next)
+    }
+
+    private static func removal(of name: [UInt8], _ head: CollectionHead?, in slot: Slot) -> [LogEntry.KeyedChange] {
+        var changes: [LogEntry.KeyedChange] = [LogEntry.KeyedChange(key: name, change: .delete)]
+        if let id = head?.id {
+            changes.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil)))
+        }
+        if head?.hasExpiringFields == true { changes.append(FieldTimer.removal(for: name, in: slot)) }
+        return changes
+    }
+
+    /// - Parameter marker: nil removes it.
+    /// - Returns: the version of the write; nil if none was made.
+    private func enter(_ changes: [LogEntry.KeyedChange], leaving marker: FlushMarker?, in replica: Replica) -> Version? {
+        guard !integrity.hasCorruptEntry(replica) else { return nil }
+        let update: LogEntry.KeyedChange = LogEntry.KeyedChange(
+            key: FlushMarker.name(in: replica.slot), change: marker.map { .set(value: $0.value, expiry: nil) } ?? .delete)
+        // A long list of changes has to be sorted.
+        let all: [LogEntry.KeyedChange] = changes + [update]
+        let isLong: Bool = all.count > Limits.batchWritesMax
+        return replicator.propose(
+            .several(isLong ? all.sorted { $0.key.lexicographicallyPrecedes($1.key) } : all), in: replica)
+    }
+}

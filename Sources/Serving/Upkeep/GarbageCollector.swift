@@ -1,0 +1,107 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+
+/// Removes the pages of deleted collections at the primary, a few at a time, by ordinary deletes in the slot's order.
+///
+/// Invariants: nothing replaces a head unseen, so the write that takes its id away names that as garbage (`Draft.noteGarbage`); that entry
+/// goes with the last page and not before, so the next primary goes on with it.
+package final class GarbageCollector: ServingPart {
+    /// In one step: some tenths of a millisecond.
+    private static let removalsMax = 256
+    /// So many bytes of a page count as one more.
+    private static let bytesPerRemoval = 8 << 10
+
+    private static let removalsPerDiskRead = 16
+
+    private var round: GarbageRound = GarbageRound()
+
+    /// When `step` is due; nil if there is no garbage.
+    var nextStepAt: Instant? { round.nextStepAt }
+
+    /// False once the slot has only garbage that must stay for now.
+    func hasWork(in slot: Slot) -> Bool { round.contains(slot) }
+
+    /// The write of that version leaves garbage.
+    func note(_ slot: Slot, behind version: Version) { round.note(slot, behind: version) }
+
+    /// Called for each led slot once a second, to find garbage that no write here has reported.
+    func notice(_ replica: Replica) {
+        guard replica.leadership != nil, replica.tally.spaces.garbage > 0 else { return }
+        round.note(replica.slot, behind: replica.log.position)
+    }
+
+    func step() {
+        var left = Self.removalsMax
+        for _ in 0..<min(round.count, Self.removalsMax) where left > 0 {
+            guard var item = round.next(), case let replica = replica(item.slot), replica.leadership != nil else {
+                continue
+            }
+            let isReady =
+                admission.admitsUpkeep(in: replica) && (item.behind <= replica.log.commit || replica.log.pendingCount == 0)
+            if !isReady || collect(&item, of: replica, &left) { round.add(item) }
+        }
+        round.endStep(now: now, wasIdle: left == Self.removalsMax)
+    }
+
+    /// - Returns: whether there may be more.
+    private func collect(_ item: inout GarbageRound.Item, of replica: Replica, _ left: inout Int) -> Bool {
+        var changes: [LogEntry.KeyedChange] = []
+        var mayBeMore = true
+        while left > 0 {
+            left -= 1
+            guard let (name, id) = garbage(after: item.after, in: replica.slot) else {
+                mayBeMore = false
+                break
+            }
+            if replica.lastPending(of: name) == nil, !executor.isInSnapshot(id, in: replica.slot),
+                let entry = keyspace.verifiedEntry(name, of: replica),
+                !collect(id, named: name, entry, of: replica, &left, into: &changes)
+            {
+                break
+            }
+            item.after = name
+        }
+        if !changes.isEmpty, let version = replicator.propose(.several(changes), in: replica) { item.behind = version }
+        return mayBeMore
+    }
+
+    private func garbage(after name: [UInt8]?, in slot: Slot) -> ([UInt8], CollectionID)? {
+        var found: ([UInt8], CollectionID)?
+        _ = keyspace.walkNames(in: slot, after: name ?? Space.garbage.name(of: [], in: slot), countMax: 1) { view in
+            if Space(of: view.key, in: slot) == .garbage { found = CollectionID(ofName: view.key).map { (Array(view.key), $0) } }
+            return false
+        }
+        return found
+    }
+
+    /// - Returns: whether nothing more is to be done about it now.
+    private func collect(
+        _ id: CollectionID, named name: [UInt8], _ entry: Entry, of replica: Replica, _ left: inout Int,
+        into changes: inout [LogEntry.KeyedChange]
+    ) -> Bool {
+        var reader = ByteReader(entry.value)
+        if let time = try? Timestamp(from: &reader) {
+            // A restore is writing these pages. It learns by the empty value that it has taken too long.
+            if time <= wallTime { changes.append(.init(key: name, change: .set(value: [], expiry: nil))) }
+            return true
+        }
+        let prefix = id.name(in: .pages, of: replica.slot)
+        var isBeyond = false
+        // Every member looks for what it removes, and may have to ask its disk.
+        let cost = prefix.withUnsafeBytes { store.look(in: replica.slot, at: $0) { _ in } } ? 1 : Self.removalsPerDiskRead
+        let next = keyspace.walkNames(
+            in: replica.slot, after: prefix, countMax: min(max(left / cost, 1), service.settings.garbagePagesMax)
+        ) {
+            view in
+            isBeyond = !view.key.starts(with: prefix)
+            guard !isBeyond else { return false }
+            changes.append(.init(key: Array(view.key), change: .delete))
+            left -= cost + view.value.count / Self.bytesPerRemoval
+            return left > 0
+        }
+        guard isBeyond || next == nil || has(.forgetGarbageEarly) else { return false }
+        changes.append(.init(key: name, change: .delete))
+        return true
+    }
+}

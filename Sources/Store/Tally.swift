@@ -1,0 +1,170 @@
+import TorcBase
+import TorcModel
+
+/// What the entries of a slot add up to, whatever their order: how many there are, what they take, and their
+/// digest. Kept with every change and written in the same batch as it, so that it is known at all times.
+///
+/// Two copies with equal entries have equal tallies, and two with unequal ones unequal digests but for chance
+/// (2⁻⁶⁴). The digest is that of what was written: an entry that changes on its way to the disk or there, without
+/// a write, makes the tally of what is read another than the one that was kept (`Scrub`).
+package struct Tally: Equatable, Sendable {
+    /// What there is beside the keys of database 0 (`Space`).
+    package struct Spaces: Equatable, Sendable {
+        /// Of the database that lives in the slot, and those of them that expire.
+        package fileprivate(set) var keys: UInt32 = 0
+        package fileprivate(set) var expiring: UInt32 = 0
+        /// Replies that are kept; all of them expire.
+        package fileprivate(set) var replies: UInt32 = 0
+        package fileprivate(set) var replyBytes: UInt32 = 0
+        package fileprivate(set) var pages: UInt32 = 0
+        package fileprivate(set) var garbage: UInt32 = 0
+        /// All of them expire.
+        package fileprivate(set) var timers: UInt32 = 0
+        package fileprivate(set) var locks: UInt16 = 0
+        package fileprivate(set) var decisions: UInt16 = 0
+        package fileprivate(set) var flushMarkers: UInt8 = 0
+
+        @inline(never)
+        fileprivate mutating func count(_ sign: Int, in space: Space, valueBytes: Int, expires: Bool) {
+            switch space {
+            case .scripts, .staged, .cutMark: break
+            case .lock: locks &+= UInt16(truncatingIfNeeded: sign)
+            case .decisions: decisions &+= UInt16(truncatingIfNeeded: sign)
+            case .flush: flushMarkers &+= UInt8(truncatingIfNeeded: sign)
+            case .pages: pages &+= UInt32(truncatingIfNeeded: sign)
+            case .garbage: garbage &+= UInt32(truncatingIfNeeded: sign)
+            case .timers: timers &+= UInt32(truncatingIfNeeded: sign)
+            case .replies:
+                replies &+= UInt32(truncatingIfNeeded: sign)
+                replyBytes &+= UInt32(truncatingIfNeeded: sign &* valueBytes)
+            case .database:
+                keys &+= UInt32(truncatingIfNeeded: sign)
+                if expires { expiring &+= UInt32(truncatingIfNeeded: sign) }
+            }
+        }
+    }
+
+    /// Of all databases; without what the ring keeps for itself, here and in `bytes`.
+    package private(set) var keys: UInt64 = 0
+    /// Of keys, values and pages.
+    package private(set) var bytes: UInt64 = 0
+    /// The sum over `EntryHash` of the entries, modulo 2⁶⁴ so that it can be taken apart again.
+    package private(set) var digest: UInt64 = 0
+
+    package var spaces = Spaces()
+    private let slot: Slot
+
+    package init(of slot: Slot) { self.slot = slot }
+
+    package mutating func add(_ entry: Entry, key: [UInt8]) {
+        key.withUnsafeBytes { count(1, $0, valueBytes: entry.value.count, expires: entry.expiry != nil) }
+        digest &+= EntryHash.sum(of: entry, key: key)
+    }
+
+    package mutating func add(_ view: EntryView) { add(view, hash: EntryHash.sum(of: view)) }
+
+    /// - Parameter hash: `EntryHash.sum` of `view`.
+    package mutating func add(_ view: EntryView, hash: UInt64) {
+        count(1, view.key, valueBytes: view.value.count, expires: view.expiry != nil)
+        digest &+= hash
+    }
+
+    /// - Parameter entry: as it was added.
+    package mutating func remove(_ entry: Entry, key: [UInt8]) {
+        key.withUnsafeBytes { count(-1, $0, valueBytes: entry.value.count, expires: entry.expiry != nil) }
+        digest &-= EntryHash.sum(of: entry, key: key)
+    }
+
+    /// - Parameter view: of the entry as it was added.
+    package mutating func remove(_ view: EntryView) {
+        count(-1, view.key, valueBytes: view.value.count, expires: view.expiry != nil)
+        digest &-= EntryHash.sum(of: view)
+    }
+
+    @inline(__always)
+    private mutating func count(_ sign: Int, _ name: UnsafeRawBufferPointer, valueBytes: Int, expires: @autoclosure () -> Bool) {
+        if let space = Space(of: name, in: slot) {
+            spaces.count(sign, in: space, valueBytes: valueBytes, expires: expires())
+            if space == .pages { bytes &+= UInt64(truncatingIfNeeded: sign &* (name.count &+ valueBytes)) }
+            guard space == .database else { return }
+        } else if OwnEntry.isName(name) {
+            return
+        }
+        keys &+= UInt64(truncatingIfNeeded: sign)
+        bytes &+= UInt64(truncatingIfNeeded: sign &* (name.count &+ valueBytes))
+    }
+
+    package static func + (one: Tally, other: Tally) -> Tally {
+        var sum = one
+        sum.keys &+= other.keys
+        sum.bytes &+= other.bytes
+        sum.digest &+= other.digest
+        sum.spaces.keys &+= other.spaces.keys
+        sum.spaces.expiring &+= other.spaces.expiring
+        sum.spaces.replies &+= other.spaces.replies
+        sum.spaces.replyBytes &+= other.spaces.replyBytes
+        sum.spaces.pages &+= other.spaces.pages
+        sum.spaces.timers &+= other.spaces.timers
+        sum.spaces.garbage &+= other.spaces.garbage
+        sum.spaces.flushMarkers &+= other.spaces.flushMarkers
+        sum.spaces.locks &+= other.spaces.locks
+        sum.spaces.decisions &+= other.spaces.decisions
+        return sum
+    }
+}
+
+/// Without `spaces`, which most slots have not.
+extension Tally {
+    package func write(to writer: inout ByteWriter) {
+        writer.pack(count: 24) { target in
+            target.pack(keys)
+            target.pack(bytes)
+            target.pack(digest)
+        }
+    }
+    package init(of slot: Slot, from reader: inout ByteReader) throws(DecodeError) {
+        self.slot = slot
+        keys = try reader.readUInt64()
+        bytes = try reader.readUInt64()
+        digest = try reader.readUInt64()
+    }
+}
+
+extension Tally.Spaces: WireFormat {
+    package var isEmpty: Bool { self == Self() }
+
+    package func write(to writer: inout ByteWriter) {
+        writer.pack(count: 24) { target in
+            for number in [keys, expiring, replies, replyBytes, pages, garbage] { target.pack(number) }
+        }
+        guard locks > 0 || decisions > 0 || flushMarkers > 0 || timers > 0 else { return }
+        for number in [locks, decisions] { writer.write(number) }
+        if flushMarkers > 0 || timers > 0 { writer.write(flushMarkers) }
+        if timers > 0 { writer.write(timers) }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        keys = try reader.readUInt32()
+        expiring = try reader.readUInt32()
+        replies = try reader.readUInt32()
+        replyBytes = try reader.readUInt32()
+        pages = try reader.readUInt32()
+        garbage = try reader.readUInt32()
+        if !reader.isAtEnd { (locks, decisions) = try (reader.readUInt16(), reader.readUInt16()) }
+        if !reader.isAtEnd { flushMarkers = try reader.readUInt8() }
+        if !reader.isAtEnd { timers = try reader.readUInt32() }
+    }
+}
+
+extension Tally {
+    /// About what the table takes for an entry besides its name and value.
+    package static let bytesPerKey: UInt64 = 64
+
+    package var keysOfZero: UInt64 { keys.less(UInt64(spaces.keys)) }
+
+    /// True for a database or a large slot, whose expiries are looked at in every tick.
+    package var expiresUrgently: Bool { spaces.keys > 0 || keys >= 2_048 }
+
+    /// True if the slot's leader has more to look after than its next expiry.
+    package var needsHousekeeping: Bool { expiresUrgently || spaces.garbage > 0 || spaces.locks > 0 || spaces.decisions > 0 }
+}
