@@ -15,7 +15,7 @@ package protocol ReplicationDelegate: AnyObject {
     func onSuspend(of replica: Replica)
     /// The entry that was being computed has met a corrupt record. Its version will go to another entry.
     func onEntryDiscarded(in replica: Replica)
-    func onStepDown(from leadership: Leadership, for next: Configuration)
+    func onStepDown(from leadership: Leadership)
     /// Return true to put off a planned change, and call `Replicator.step` when it may go ahead.
     func delaysTransfer(of replica: Replica) -> Bool
     /// False if anything waits for the shard or holds it, so that it must be stepped now and then.
@@ -26,7 +26,6 @@ package protocol ReplicationDelegate: AnyObject {
     // MARK: At any member
 
     func onStep(of replica: Replica)
-    func onLeaderStep(of replica: Replica)
     /// This node is about to begin or cease to lead some shard.
     func onLeaderChange()
     func onNewEpoch(of replica: Replica)

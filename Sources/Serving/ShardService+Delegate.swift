@@ -18,12 +18,11 @@ extension ShardService: ReplicationDelegate {
 
     package func onEntryDiscarded(in replica: Replica) { keyEvents.discardEvents(of: replica) }
 
-    /// Hands back all that waits for the shard. The coordinators send it again.
-    package func onStepDown(from leadership: Leadership, for next: Configuration) {
+    /// Hands the admitted requests back to their coordinators. `onNewEpoch` redirects those that still wait at the gate.
+    package func onStepDown(from leadership: Leadership) {
         let replica: Replica = leadership.replica
         leadership.waiting.removeAll { responder.respond(.again, to: $0.number, at: $0.origin) }
         longCommands.requeue(in: replica)
-        admission.redirectWaiting(in: replica, to: next)
         readPath.handBackReads(of: replica)
         lockTable.clear(replica)
     }
@@ -37,10 +36,9 @@ extension ShardService: ReplicationDelegate {
 
     package func isIdle(_ replica: Replica) -> Bool { admission.isIdle(replica) }
     package var ticketCount: UInt64 { reservations.ticketCount }
-    package func onStep(of replica: Replica) { admission.expireEarly(in: replica) }
-    package func onLeaderStep(of replica: Replica) { admission.expireWaiting(in: replica) }
+    package func onStep(of replica: Replica) { admission.expireWaiting(in: replica) }
     package func onLeaderChange() { keyEvents.noteChangeOfLeader() }
-    package func onNewEpoch(of replica: Replica) { admission.resumeEarly(replica) }
+    package func onNewEpoch(of replica: Replica) { admission.resume(replica) }
     package func onFollow(_ replica: Replica) { if memory.notesAccesses { accesses.noteFollowing(replica) } }
 
     package func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {

@@ -15,7 +15,7 @@ package final class Epochs: ReplicationPart {
         let isRemembered = hasAccepted(configuration, replica)
         bootstrap.startEmptyIfFirst(configuration, of: replica)
         if replica.leadership != nil || configuration.primary == me { delegate?.onLeaderChange() }
-        let closedSince = stepDown(replica, for: configuration)
+        let closedSince = stepDown(replica)
         replicator.rememberPending(of: replica)
         replica.previousMembers = replica.configuration?.members ?? []
         if let primary = replica.configuration?.primary { failover.noteProgress(from: primary) }
@@ -49,14 +49,14 @@ package final class Epochs: ReplicationPart {
 
     /// Whatever this node did for the slot in the epoch that has ended.
     /// - Returns: since when it had been closed for a planned change.
-    private func stepDown(_ replica: Replica, for next: Configuration) -> Instant? {
+    private func stepDown(_ replica: Replica) -> Instant? {
         var closedSince: Instant?
         if let leadership = replica.leadership {
             if case .closing(_, let since) = leadership.phase {
                 reconfigurer.endClosing()
                 closedSince = since
             }
-            delegate?.onStepDown(from: leadership, for: next)
+            delegate?.onStepDown(from: leadership)
             replica.leadership = nil
         }
         paxos.endProposal(of: replica)

@@ -63,7 +63,6 @@ package final class Reconfigurer: ReplicationPart {
     }
 
     func step(_ replica: Replica, _ leadership: Leadership) {
-        delegate?.onLeaderStep(of: replica)
         switch leadership.phase {
         case .opening:
             watch(replica)

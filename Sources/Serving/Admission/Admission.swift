@@ -5,8 +5,8 @@ import TorcWire
 
 /// The gate in front of every shard. It decides whether work runs now, waits or goes elsewhere, always from the shard's `Obstacles`.
 ///
-/// Invariants: a waiting request is passed by no later one from the same node, except for the steps that end a lock. A request never
-/// runs after its coordinator must have given it up.
+/// Invariants: a waiting request is passed by no later one from the same node, except for the steps that end a lock. It keeps its age
+/// when its reason for waiting changes, and leaves the queue once its coordinator must have given it up.
 package final class Admission: ServingPart {
     private enum Decision {
         case run(Leadership)
@@ -26,7 +26,6 @@ package final class Admission: ServingPart {
     private static let stuckAfter: Duration = .milliseconds(100)
 
     private let queue: WaitQueue = WaitQueue()
-    private var early: [Slot: [HeldRequest]] = [:]
     /// The slots in which a request waits for its turn.
     private(set) var blockedSlots: SlotSet = SlotSet()
     /// The last commit that was seen in slots whose writes have waited long.
@@ -90,21 +89,25 @@ package final class Admission: ServingPart {
         parking.takeOrPark(HeldRequest(request: request, origin: origin, since: now))
     }
 
-    /// - Parameter isAttempt: do nothing if it needs a cold key, and leave that with `ColdReads`.
-    func dispatch(_ request: ForwardedRequest, from origin: Origin, isAttempt: Bool = false) {
+    /// - Parameters:
+    ///   - since: when it began to wait, if it comes from the queue.
+    ///   - isAttempt: do nothing if it needs a cold key, and leave that with `ColdReads`.
+    func dispatch(_ request: ForwardedRequest, from origin: Origin, since: Instant? = nil, isAttempt: Bool = false) {
         let replica: Replica = replica(request.slot)
         switch decide(request, from: origin, replica) {
         case .run(let leadership) where request.operation.isWrite:
             writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
         case .run: readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
         case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
-        case .waitForEpoch: holdEarly(request, from: origin, replica)
-        case .waitForShard: hold(request, from: origin, replica)
+        case .waitForEpoch:
+ hold(request, from: origin, replica, since: since)
+ replicator.attend(replica)
+        case .waitForShard: hold(request, from: origin, replica, since: since)
         case .waitForTurn:
             slotLocks.noticeLock(in: replica)
             if lockTable.reservation(in: replica) != nil { reservations.noteWait(in: request.slot) }
             blockedSlots.insert(request.slot)
-            hold(request, from: origin, replica)
+            hold(request, from: origin, replica, since: since)
         case .redirect: responder.respond(replica.configuration.map { .redirect($0) } ?? .again, to: request.number, at: origin)
         case .refuse(let reason): responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
         }
@@ -114,15 +117,15 @@ package final class Admission: ServingPart {
 
     func waiting(in replica: Replica) -> [HeldRequest] { queue[replica] }
     func isIdle(_ replica: Replica) -> Bool {
-        isClear(replica, .waiters + .longCommand + .reservation) && early[replica.slot] == nil
+        isClear(replica, .waiters + .longCommand + .reservation) 
     }
 
-    func hold(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
+    func hold(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil) {
         guard queue[replica].count < Limits.pendingWritesPerSlotMax else {
             let reason: String = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
             return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
         }
-        queue.append(HeldRequest(request: request, origin: origin, since: now), to: replica)
+        queue.append(HeldRequest(request: request, origin: origin, since: since ?? now), to: replica)
     }
 
     /// Takes back a request that was admitted and has had no effect. It goes ahead of those that came after it.
@@ -131,36 +134,15 @@ package final class Admission: ServingPart {
         blockedSlots.insert(request.slot)
     }
 
-    private func holdEarly(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
-        guard early[replica.slot]?.count ?? 0 < Limits.pendingWritesPerSlotMax else {
-            let reason: String = "too many requests wait for the configuration of slot \(request.slot)"
-            return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
-        }
-        early[replica.slot, default: []].append(HeldRequest(request: request, origin: origin, since: now))
-        replicator.attend(replica)
-    }
-
-    func resumeEarly(_ replica: Replica) {
-        for item in early.removeValue(forKey: replica.slot) ?? [] where now.since(item.since) < settings.requestTimeout {
-            dispatch(item.request, from: item.origin)
-        }
-    }
-
-    func expireEarly(in replica: Replica) {
-        guard let kept = early[replica.slot]?.filter({ now.since($0.since) < settings.requestTimeout }) else { return }
-        early[replica.slot] = kept.isEmpty ? nil : kept
-        replicator.watch(replica)
-    }
-
     /// The shard's state has changed: decides again on all that wait for it.
     func resume(_ replica: Replica) {
         for item in queue.takeAll(of: replica)
-        where now.since(item.since) < settings.requestTimeout + replicator.sizeAllowance.span {
-            dispatch(item.request, from: item.origin)
+        where now.since(item.since + replicator.sizeAllowance.span) < settings.requestTimeout {
+            dispatch(item.request, from: item.origin, since: item.since)
         }
     }
 
-    /// At every tick, and when a lock is released. Requests that have to wait on keep their age.
+    /// At every tick, and when a lock is released.
     func resumeBlocked() {
         guard !blockedSlots.isEmpty else { return }
         // The oldest comes first, since one slot may use up every turn.
@@ -170,23 +152,18 @@ package final class Admission: ServingPart {
             var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
             while let item = held.first, !isBlocked(item.request, in: replica, by: obstacles(in: replica)) {
                 held.removeFirst()
-                dispatch(item.request, from: item.origin)
+                dispatch(item.request, from: item.origin, since: item.since)
             }
             // A lock that was just taken may be one that some of them must not wait for.
             for item in held {
                 if passesLock(item.request, replica) {
-                    dispatch(item.request, from: item.origin)
+                    dispatch(item.request, from: item.origin, since: item.since)
                 } else {
                     queue.append(item, to: replica)
                 }
             }
             if !held.isEmpty { blockedSlots.insert(replica.slot) }
         }
-    }
-
-    /// Nothing has been done with these requests, so their next sending may count as their first.
-    func redirectWaiting(in replica: Replica, to next: Configuration) {
-        for item in queue.takeAll(of: replica) { responder.respond(.redirect(next), to: item.request.number, at: item.origin) }
     }
 
     // MARK: Deadlines
@@ -200,8 +177,10 @@ package final class Admission: ServingPart {
     /// Drops the requests that their coordinators have given up. If the copy awaits a repair, they are told so before that.
     func expireWaiting(in replica: Replica) {
         guard queue.hasAny(in: replica) else { return }
-        if let reason = integrity.stopReason(replica) {
-            refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 4 * 3 ? .unavailable(reason) : nil }
+        if replica.leadership == nil {
+ replicator.watch(replica)
+ } else if let reason = integrity.stopReason(replica) {
+ refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 4 * 3 ? .unavailable(reason) : nil }
         }
         queue.removeAll(of: replica) { age(of: $0) >= settings.requestTimeout }
     }
@@ -228,7 +207,6 @@ package final class Admission: ServingPart {
     var bounds: [Bound] {
         [
             Bound(what: "held requests", count: queue.longestCount, max: Limits.pendingWritesPerSlotMax),
-            Bound(what: "early requests", count: early.values.map(\.count).max() ?? 0, max: Limits.pendingWritesPerSlotMax),
             Bound(what: "parked requests", count: parking.parkedCount, max: Limits.requestsInFlightMax),
             Bound(what: "slots wrongly taken for this node's alone", count: census.sole.count { !isSole(replica($0)) }, max: 0),
             Bound(
