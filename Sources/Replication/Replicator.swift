@@ -102,7 +102,7 @@ package final class Replicator {
     package internal(set) var takesAtOnce = true
     /// A primary that is about to stop gives its role away.
     package internal(set) var isStopping = false
-    /// The disk may be older than what the node has said (`RingNode+Trial`): nothing is decided, not even alone.
+    /// The disk may be older than what the node has said (`DiskGuard`): nothing is decided, not even alone.
     package var isOnTrial = false
     /// A gateway holds no slot, and only follows who leads each.
     package var isGateway: Bool = false

@@ -37,7 +37,7 @@ package struct StoreChunk: Sendable {
     }
 }
 
-/// When writes may go into the table of a store past its log (`Replicator.writeAtOnce`).
+/// When writes may go into the table of a store past its log (`LoneShards`).
 package enum LogBypass {
     case never
     /// They are durable some time after `commit`: only while nobody else could have heard of them before.

@@ -16,7 +16,7 @@ struct BackupCommand {
     private static let triesMax = 5
     /// Before each attempt at a cut. They add up to two minutes, in which a change of the ring can end.
     private static let pauseSeconds: [UInt32] = [0, 0, 2, 4, 8, 16, 32, 60]
-    /// For so long the nodes surely know what was written since a page (`Replicator.pin`).
+    /// For so long the nodes surely know what was written since a page (`Supplier.pin`).
     private static let freshFor = Duration.seconds(2)
     /// So often changes are fetched between pages: a database may take minutes, and no log is that long.
     private static let changesEvery = Duration.milliseconds(200)

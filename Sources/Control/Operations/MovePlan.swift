@@ -5,7 +5,7 @@ import TorcWire
 /// What brings a ring's slots to the nodes that should have them, and what each node has then.
 ///
 /// It is the difference between configurations and targets, and the planner goes by nothing else: where it has come to rest a slot
-/// has exactly its targets as members, the first of them as its primary (`Replicator+Planner`).
+/// has exactly its targets as members, the first of them as its primary (`Reconfigurer`).
 package struct MovePlan: Equatable, Sendable {
     /// Slots of which one node gives up its copy and another one gets one.
     package struct Move: Equatable, Sendable {
@@ -92,7 +92,7 @@ package struct MovePlan: Equatable, Sendable {
             add(size, to: Way(from: from, to: to))
             guard let to else { continue }
             received[to, default: 0] += 1
-            // Who needs a copy asks the primary first (`Replicator.nextSource`).
+            // Who needs a copy asks the primary first (`Copier.nextSource`).
             supplied[present[0].node, default: 0] &+= size.bytes
         }
     }

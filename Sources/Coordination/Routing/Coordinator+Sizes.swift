@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// The coordinator's part in keeping large keys and values from nodes below `FeatureLevel.five`. `Replicator+Sizes` is the primary's.
+/// The coordinator's part in keeping large keys and values from nodes below `FeatureLevel.five`. `WriteSets+Sizes` is the primary's.
 extension Coordinator {
     /// Why a client's operation cannot be sent because of its keys or its size, or nil if it can.
     func refusal(bySizeOf operation: Operation, key: [UInt8], in slot: Slot, isRetry: Bool) -> Outcome? {

@@ -1,6 +1,6 @@
 import TorcBase
 
-/// What a leader has been promised by one member, on the present connection (`Replicator+Leases`).
+/// What a leader has been promised by one member, on the present connection (`Confirmations`).
 ///
 /// Invariant: a lease counts from before its request left, so the member's promise, which counts from its arrival, ends later.
 struct Lease {

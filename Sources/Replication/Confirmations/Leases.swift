@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// The leases that this node has granted, and the votes that wait for their end (`Replicator+Leases`).
+/// The leases that this node has granted, and the votes that wait for their end (`Confirmations`).
 struct Leases {
     /// Whether this node asks for leases. It grants them whatever this says, so nodes need not switch at the same moment.
     var isOn: Bool

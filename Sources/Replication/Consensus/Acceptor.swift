@@ -9,7 +9,7 @@ import TorcWire
 /// - who has promised is *sealed*: it takes part in nothing of its epoch any more, until that has a successor;
 /// - others hear what stands here only once it is on disk.
 ///
-/// It knows nothing of the slot's log and of connections: `Replicator+Paxos` asks it, and does what follows.
+/// It knows nothing of the slot's log and of connections: `Paxos` asks it, and does what follows.
 package struct Acceptor {
     /// The highest; nil: none.
     package private(set) var promised: Ballot?

@@ -10,7 +10,7 @@ import TorcWire
 ///   values are ever proposed under one ballot;
 /// - after each failure the next attempt waits longer, for a random time: two proposers do not duel for ever.
 ///
-/// It knows nothing of the slot's log and of connections: `Replicator+Paxos` tells it what was heard, and does what follows.
+/// It knows nothing of the slot's log and of connections: `Paxos` tells it what was heard, and does what follows.
 struct Proposer {
     /// The present attempt; nil: there is none.
     private(set) var proposal: Proposal?

@@ -3,7 +3,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Writes that went straight into the table, without a log entry (`Replicator+WriteAtOnce`), until they are durable.
+/// Writes that went straight into the table, without a log entry (`LoneShards`), until they are durable.
 ///
 /// Invariant: while there are any, messages to peers are held back: one might tell of a write that a crash still undoes. Once all
 /// are durable the messages leave in their order.

@@ -115,7 +115,7 @@ package struct SlotLog: ~Copyable {
     }
 
     /// Goes on behind writes that are not kept here, since nobody will ask for them: the table has them. They count as
-    /// durable; who calls this sees to it that nobody hears of them before they are (`Replicator.writeAtOnce`).
+    /// durable; who calls this sees to it that nobody hears of them before they are (`LoneShards`).
     /// - Precondition: the log is empty.
     package mutating func pass(to version: Version) {
         precondition(isEmpty && version > position, "what is in the log is not passed over")

@@ -69,7 +69,7 @@ package final class Replica {
     /// The primary's stream went on beyond the end of the log here: what lies between is missing, and has to be fetched.
     var hasGap = false { didSet { unsettle() } }
     var owesVouch = false
-    /// Whether it waits in `Replicator.expiries`.
+    /// Whether it waits in `ExpiryRound`.
     package var isExpiring = false
     var isProgressDirty = false
     var isProgressLate = false

@@ -6,8 +6,8 @@ import TorcStore
 ///
 /// Invariants, which the simulator checks by counting anew:
 /// - `counts` are the sums over all replicas of the node;
-/// - a slot that is not in `unsettled` is at rest (`Replicator.isAtRest`), unless its primary has fallen silent;
-/// - a slot in `sole` is this node's alone (`Replicator.isSole`), one in `steady` is led steadily (`Replicator.isSteady`).
+/// - a slot that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its primary has fallen silent;
+/// - a slot in `sole` is this node's alone (`Admission.isSole`), one in `steady` is led steadily (`Admission.isLedSteadily`).
 package final class SlotCensus {
     package struct Counts: Equatable, Sendable {
         /// Slots of which there is data here, whole or in part.
@@ -43,7 +43,7 @@ package final class SlotCensus {
     package internal(set) var unsettled = SlotSet()
     /// Slots that were seen to be this node's alone and have not changed since: what a request looks at first.
     package var sole = SlotSet()
-    /// Slots that were seen to be led steadily and have not changed since (`Replicator.isSteady`).
+    /// Slots that were seen to be led steadily and have not changed since (`Admission.isLedSteadily`).
     package var steady = SlotSet()
     /// Slots whose tally `needsHousekeeping`.
     package private(set) var housekept: SlotSet = SlotSet()

@@ -29,7 +29,7 @@ package final class PeerConnection {
     var requestedRound: UInt64 = 0
     package internal(set) var confirmedRound: UInt64 = 0
     var lease: Lease = Lease()
-    /// Kept as a lease is, but nothing is promised: it only says how lately the peer has confirmed (`Replicator+Async`).
+    /// Kept as a lease is, but nothing is promised: it only says how lately the peer has confirmed (`EarlyAnswers`).
     var contact: Lease = Lease()
 
     /// Groups of slots whose epochs there are others than here, and of which it has not been told.

@@ -7,7 +7,7 @@ import TorcWire
 /// An *attempt* computes a request without waiting for the disk. A cold key reads as missing and is noted, and the computation goes on
 /// to find the other keys that it needs.
 ///
-/// Invariant: nothing of an attempt that has missed a key is logged, applied or shown. A request changes nothing before `finishDraft`,
+/// Invariant: nothing of an attempt that has missed a key is logged, applied or shown. A request changes nothing before `WriteSets.finish`,
 /// so there is nothing to undo.
 package final class ColdReads: ServingPart {
     /// True during an attempt: a cold key is then noted in `missedKeys` and reads as missing.

@@ -76,7 +76,7 @@ extension ReadPath {
         }
     }
 
-    /// A group with a slot that has changed hands since does not wait any more (`handBack`).
+    /// A group with a slot that has changed hands since does not wait any more (`handBackReads`).
     /// - Parameter unheard: how many nodes have not confirmed that round.
     private func holds(_ item: ReadGroup.Item, _ round: UInt64, _ unheard: Int) -> Bool {
         if unheard <= item.spare, census.steady.contains(item.slot) { return true }
@@ -94,7 +94,7 @@ extension ReadPath {
         }
     }
 
-    /// As `expireReads`.
+    /// As `onTick`.
     func expireReadGroups() {
         guard !reads.groups.isEmpty else { return }
         for group in takeReadGroups(where: { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }) {

@@ -1,4 +1,4 @@
-/// Something that holds once a majority has confirmed a round, or a later one (`Replicator.askForConfirmations`).
+/// Something that holds once a majority has confirmed a round, or a later one (`Confirmations.ask`).
 protocol AwaitsRound: AnyObject {
     var round: UInt64 { get }
     /// Whether there is nobody whose confirmation is needed.

@@ -5,7 +5,7 @@ import TorcReplication
 
 /// Writes that go into the log from where they lie.
 extension WritePath {
-    /// Enters a SET or a command in the log of a slot that this node leads with all its members: what `onLocal` would
+    /// Enters a SET or a command in the log of a slot that this node leads with all its members: what `Admission.admit` would
     /// come to, with fewer steps and copies.
     /// - Parameters:
     ///   - id: a new one, of the coordinator.
