@@ -25,9 +25,6 @@ package final class TLSSession {
     /// Which of the context's shared keys the peer has proved, once the handshake is complete.
     package var sharedKeyIndex: Int? { native.pointee.shared_key < 0 ? nil : Int(native.pointee.shared_key) }
 
-    /// Whether the handshake failed because the peer seems to have a different shared key. Anybody can claim that.
-    package var lacksSharedKey: Bool { native.pointee.lacks_key }
-
     /// A value that only the two ends of this connection know (RFC 9266); nil before the handshake is complete.
     package var channelBinding: [UInt8]? {
         var binding = [UInt8](repeating: 0, count: Int(torc_key_bytes))

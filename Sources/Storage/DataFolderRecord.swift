@@ -23,8 +23,6 @@ struct DataFolderRecord: Equatable, Sendable {
     var layout: DatabaseLayout = .sharded
     var incarnation: UInt64
     var createdBy: String
-    /// Whether it was read in an older format.
-    private(set) var wasOlder = false
 
     enum Problem: Error, Equatable {
         case newerFormat(Int)
@@ -56,7 +54,6 @@ struct DataFolderRecord: Equatable, Sendable {
             return value
         }
         let format: Int = Int(try take("format")) ?? 0
-        wasOlder = format < Self.format
         if format == Self.singleFormat || format > Self.singleFormat && values["db0"] != nil {
             guard try take("db0") == DatabaseLayout.single.rawValue else { throw .damaged("bad db0") }
             layout = .single

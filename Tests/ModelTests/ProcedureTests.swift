@@ -46,25 +46,17 @@ final class ProcedureTests: XCTestCase {
     }
 
     /// The size of its frame, after a check that it decodes.
-    private func frameSize(_ given: Procedure?) throws -> Int {
-        let procedure = try XCTUnwrap(given)
+    private func frameSize(_ procedure: Procedure) throws -> Int {
         var writer = ByteWriter()
         writer.write(procedure)
         var reader = ByteReader(writer.bytes)
         XCTAssertEqual(try Procedure(from: &reader), procedure)
-        if procedure.usesScriptReferences { XCTAssertLessThanOrEqual(writer.count, procedure.size) }
+        XCTAssertLessThanOrEqual(writer.count, procedure.size)
         return writer.count
     }
 
     func test_scripts_thatAlternate_travelOnce() throws {
-        XCTAssertLessThan(try frameSize(alternating(calls: 1_000).understood(by: .own)), 100_000)
-    }
-
-    func test_scripts_forANodeWithoutReferences_areRepeated_whileTheyFit() throws {
-        let earlier = PeerFeatures.own.subtracting(.scriptReferences)
-        XCTAssertEqual(alternating(calls: 10).understood(by: earlier), alternating(calls: 10))
-        XCTAssertGreaterThan(try frameSize(alternating(calls: 10).understood(by: earlier)), 9 * 23_000)
-        XCTAssertNil(alternating(calls: 1_000).understood(by: earlier))
+        XCTAssertLessThan(try frameSize(alternating(calls: 1_000)), 100_000)
     }
 
     func test_reply_givesPublicationsBeforeTheReplyOfTheirCommand() {

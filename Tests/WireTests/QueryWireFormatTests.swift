@@ -37,14 +37,10 @@ final class QueryWireFormatTests: XCTestCase {
         Write(
             one([
                 .read, .set(bytes()), .delete, .keep, .add(Int64(truncatingIfNeeded: random.next())), .addDecimal(bytes()),
-                .append(bytes()), .overwrite(offset: random.next(), bytes()), .setBit(random.next(), to: true),
-                .copy(of: bytes()),
+                .append(bytes()), .overwrite(offset: random.next(), bytes()),
             ]),
-            if: one([
-                .any, .absent, .present, .value(bytes()), .version(version()), .lasting, .expiring, .expiringEarlier,
-                .expiringLater,
-                .endingLater,
-            ]), for: one([.forever, .kept, .milliseconds(random.next()), .until(time())]), answersOld: one([true, false]))
+            if: one([.any, .absent, .present, .value(bytes()), .version(version())]),
+            for: one([.forever, .kept, .milliseconds(random.next()), .until(time())]), answersOld: one([true, false]))
     }
 
     private func keyedWrite() -> KeyedWrite { KeyedWrite(key: bytes(), write: write(), isRequired: one([true, false])) }
@@ -92,9 +88,7 @@ final class QueryWireFormatTests: XCTestCase {
                 try check(TorcModel.Operation.query(query))
             }
             try check(TorcModel.Operation.query(.entriesSince(list(5) { bytes() }, version())))
-            try check(
-                TorcModel.Operation.transaction(
-                    Transaction(expectations: list(3) { keyedWrite() }, batches: list(4) { list(3) { keyedWrite() } })))
+            try check(TorcModel.Operation.batch([keyedWrite()] + list(4) { keyedWrite() }))
         }
     }
 
@@ -127,7 +121,7 @@ final class QueryWireFormatTests: XCTestCase {
 
     /// What says that it has many, and has not, allocates nothing for them.
     func test_announcedCounts_areRefusedWhereTheBytesAreNotThere() {
-        for kind: UInt8 in [4, 5] {
+        for kind: UInt8 in [3, 5] {
             for second: UInt8 in [0, 1, 2, 255] {
                 var reader = ByteReader([kind, second, 255, 255, 255, 127, 1, 2, 3])
                 XCTAssertThrowsError(try TorcModel.Operation(from: &reader))
@@ -139,20 +133,19 @@ final class QueryWireFormatTests: XCTestCase {
         XCTAssertThrowsError(try Outcome(from: &reader))
     }
 
-    func test_transaction_ofTooMany_isRefused() {
+    func test_batch_ofTooMany_isRefused() {
         let write = KeyedWrite(key: [1], write: Write(.read, for: .kept))
         for (count, isRefused) in [(Limits.batchWritesMax, false), (Limits.batchWritesMax + 1, true)] {
-            let batches = Array(repeating: [write], count: count - 5)
             var writer = ByteWriter()
-            writer.write(Transaction(expectations: Array(repeating: write, count: 5), batches: batches))
+            writer.write(TorcModel.Operation.batch(Array(repeating: write, count: count)))
             var reader = ByteReader(writer.bytes)
-            XCTAssertEqual((try? Transaction(from: &reader)) == nil, isRefused)
+            XCTAssertEqual((try? TorcModel.Operation(from: &reader)) == nil, isRefused)
         }
     }
 
     func test_randomBytes_neverTrap() {
         for _ in 0..<20_000 {
-            let start: [UInt8] = one([[4], [5], [5, 1], [5, 2], [5, 3], [5, 4], [5, 5], [5, 6], [5, 7], [5, 8]])
+            let start: [UInt8] = one([[3], [5], [5, 1], [5, 2], [5, 3], [5, 4], [5, 5], [5, 6], [5, 7], [5, 8]])
             var reader = ByteReader(start + random.bytes(Int.random(in: 0..<60, using: &random)))
             _ = try? TorcModel.Operation(from: &reader)
             let answer: [UInt8] = one([[10, 1], [10, 2], [10, 3], [10, 4], [10, 5, 1, 1, 1, 1, 1], [8], [9]])

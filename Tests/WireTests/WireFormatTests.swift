@@ -119,11 +119,11 @@ final class WireFormatTests: XCTestCase {
             try check(expectation)
             try check(TorcModel.Operation.compareAndSet(expect: expectation, value: [3]))
         }
-        let others: [Expectation] = [.any, .present, .lasting, .expiring, .expiringEarlier, .expiringLater, .endingLater]
+        let others: [Expectation] = [.any, .present]
         for expectation in others { try check(expectation) }
         let actions: [Write.Action] = [
             .set([]), .set([1]), .delete, .keep, .read, .add(-1), .addDecimal([49]), .append([1]),
-            .overwrite(offset: .max, [1]), .setBit(9, to: true), .setBit(.max, to: false),
+            .overwrite(offset: .max, [1]),
         ]
         let lifetimes: [Write.Lifetime] = [
             .forever, .kept, .milliseconds(7), .until(Timestamp(milliseconds: 8)),
@@ -136,7 +136,7 @@ final class WireFormatTests: XCTestCase {
         }
         try check(
             TorcModel.Operation.batch([
-                KeyedWrite(key: [1], write: Write(.copy(of: [2]), for: .kept), isRequired: false),
+                KeyedWrite(key: [1], write: Write(.append([2]), for: .kept), isRequired: false),
                 KeyedWrite(key: [2], write: Write(.delete, for: .forever)),
             ]))
         for amount in [Int64.min, -1, 0, 1, .max] { try check(TorcModel.Operation.add(amount)) }

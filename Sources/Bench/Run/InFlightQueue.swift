@@ -22,7 +22,6 @@ struct InFlightQueue: ~Copyable {
     var isEmpty: Bool { head == tail }
     /// How many are answered and not taken.
     var heldCount: Int { answered - head }
-    var awaitsReply: Bool { answered < tail }
 
     mutating func append(_ request: InFlight) {
         precondition(count <= mask, "more requests are under way than there is room for")

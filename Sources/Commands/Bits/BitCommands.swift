@@ -29,7 +29,15 @@ enum BitCommands {
             throw RedisFault("ERR bit is not an integer or out of range")
         }
         let entry: DraftEntry = try context.string(1)
-        context.reply(flag: try context.setBit(offset, to: bit == 1, in: entry))
+        let wasSet: Bool = isSet(offset, in: entry.bytes)
+        let flips: Bool = wasSet != (bit == 1)
+        // A bit that has the value already is no change.
+        if flips || offset / 8 >= entry.bytes.count {
+            let bytes: UnsafeMutableRawBufferPointer = try context.editString(entry, countMin: offset / 8 + 1)
+            if flips { bytes[offset / 8] ^= 0x80 >> UInt8(offset % 8) }
+            context.draft.note(.setbit, of: entry)
+        }
+        context.reply(flag: wasSet)
         try context.spend(bytes: entry.bytes.count)
     }
 

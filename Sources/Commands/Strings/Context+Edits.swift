@@ -34,17 +34,6 @@ extension Context {
         return bytes.count
     }
 
-    /// SETBIT. A bit that has the value already is no change.
-    /// - Returns: the bit's old value.
-    func setBit(_ offset: Int, to isSet: Bool, in entry: DraftEntry) throws(RedisFault) -> Bool {
-        let wasSet: Bool = BitCommands.isSet(offset, in: entry.bytes)
-        guard wasSet != isSet || offset / 8 >= entry.bytes.count else { return wasSet }
-        let bytes: UnsafeMutableRawBufferPointer = try editString(entry, countMin: offset / 8 + 1)
-        if wasSet != isSet { bytes[offset / 8] ^= 0x80 >> UInt8(offset % 8) }
-        draft.note(.setbit, of: entry)
-        return wasSet
-    }
-
     /// Applies the rule that an operation names.
     package func edit(_ entry: DraftEntry, by action: Write.Action) throws(OperationFault) -> WriteResult {
         do throws(RedisFault) {
@@ -55,8 +44,7 @@ extension Context {
                 return .number(Int64(try write(copy(piece), into: entry, at: entry.bytes.count, event: .append)))
             case .overwrite(let offset, let piece):
                 return .number(Int64(try write(copy(piece), into: entry, at: Int(clamping: offset), event: .setrange)))
-            case .setBit(let offset, let isSet): return .number(try setBit(Int(clamping: offset), to: isSet, in: entry) ? 1 : 0)
-            case .set, .delete, .keep, .read, .copy: return .none
+            case .set, .delete, .keep, .read: return .none
             }
         } catch {
             throw OperationFault.allCases.first { RedisFault($0) == error } ?? .interrupted

@@ -11,7 +11,7 @@ enum RequestClass: String, CaseIterable {
     init(_ operation: Operation) {
         switch operation {
         case .get, .query(.entries): self = .read
-        case .write, .batch, .transaction: self = .write
+        case .write, .batch: self = .write
         case .relocation, .crossSlot: self = .write
         case .procedure(let procedure): self = procedure.isWrite ? .write : .read
         case .query: self = .other

@@ -233,27 +233,25 @@ package final class Coordinator: LocalCoordinator {
             finish(number, with: .unsupported(server), servedBy: server)
             return true
         }
-        var operation: Operation = request.operation
-        if case .procedure(let procedure) = operation, server != replicator.me.node {
+        if case .procedure(let procedure) = request.operation, server != replicator.me.node {
             let features: PeerFeatures = replicator.features(server)
             if !request.isInOrder, !features.contains(.commandsOnCopies) {
                 request.askPrimary()
                 return send(number, request)
             }
-            guard features.contains(.procedures), let understood = procedure.understood(by: features),
+            guard features.contains(.procedures),
                 features.contains(.largeJobsAndCaches) || procedure.size <= Limits.formerProcedureBytesMax
             else {
                 refuseProcedure(number, request, at: server)
                 return true
             }
-            if understood.usesScriptReferences { operation = .procedure(understood) }
         }
         endStall(number, request.slot)
         let epoch = replica.epoch
         let message = ForwardedRequest(
             number: number, request: request.request, slot: request.slot, epoch: epoch,
             firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
-            consistency: request.consistency, key: request.key, operation: operation,
+            consistency: request.consistency, key: request.key, operation: request.operation,
             lane: server == replicator.me.node || replicator.peers[server]?.takesLanes == true ? request.lane : .shared)
         request.target = server
         request.firstEpoch = message.firstEpoch

@@ -147,7 +147,7 @@ package final class CrossSlotRun {
         if let transfer { return transfer.run(on: view) }
         var batch: Batch = Batch(draft: view.draft)
         guard case .procedure(let procedure) = operation else {
-            guard case .batch(let items) = operation, items.allSatisfy({ Self.isFetchable($0.key) && $0.write.source == nil })
+            guard case .batch(let items) = operation, items.allSatisfy({ Self.isFetchable($0.key) })
             else { return .refused(.otherSlot) }
             batch.runner = runner
             return batch.run(items)

@@ -1,13 +1,12 @@
 import TorcBase
 import TorcModel
 
-/// Carries out operations on a draft: the writes of JSON, HTTP and `TorcClient`, of the ring's own records, and of released nodes.
+/// Carries out operations on a draft: the writes of JSON, HTTP and `TorcClient`, and of the ring's own records.
 ///
 /// It checks conditions and puts or removes whole entries. Whatever computes a string from a string goes to the commands' own code
 /// (`ProcedureRunner.edit`).
 ///
-/// Invariant: a batch has the effect of its writes in order, or none at all if a required write does not take effect. In a transaction
-/// this holds for each batch.
+/// Invariant: a batch has the effect of its writes in order, or none at all if a required write does not take effect.
 package struct Batch {
     let draft: Draft
     /// Without one, writes that edit a string are refused.
@@ -26,11 +25,9 @@ package struct Batch {
         switch operation {
         case .get, .query, .procedure, .relocation, .crossSlot: answer = .written()
         case .write(let write):
-            answer = apply(write, to: key, isMove: false)
+            answer = apply(write, to: key)
             if !draft.makesPages { return Computation(change: onlyChange, answer: answer) }
         case .batch(let items): answer = run(items)
-        case .transaction(let transaction):
-            answer = unmet(transaction.expectations) ?? .batch(transaction.batches.map { run($0) })
         }
         return Computation(change: draft.change, answer: answer)
     }
@@ -57,7 +54,7 @@ package struct Batch {
         let start: (mark: Draft.Mark, bytes: Int) = (draft.mark(), bytes)
         var answers: [WriteAnswer] = []
         for (index, item) in items.enumerated() {
-            var answer: WriteAnswer = apply(item.write, to: item.key, isMove: items.areRenaming)
+            var answer: WriteAnswer = apply(item.write, to: item.key)
             bytes += answer.bytes
             if bytes > bytesMax { answer = .refused(.batchTooLarge) }
             guard answer.tookEffect || !item.isRequired && answer != .refused(.batchTooLarge) else {
@@ -67,14 +64,7 @@ package struct Batch {
             }
             answers.append(answer)
         }
-        if items.areRenaming { noteRenaming(by: items) }
         return .batch(answers)
-    }
-
-    private func noteRenaming(by items: [KeyedWrite]) {
-        guard draft.events?.suffix(2).map(\.kind) == [.copyTo, .del] else { return }
-        draft.events?.removeLast(2)
-        draft.events? += [NameEvent(kind: .renameFrom, name: items[1].key), NameEvent(kind: .renameTo, name: items[0].key)]
     }
 
     /// Copies a collection's pages, so that the copy shares none with it. A string stays as it is.
@@ -91,13 +81,6 @@ package struct Batch {
             draft.put(page.content, expiry: nil, at: id.name(ofPage: name, in: draft.slot).withUnsafeBytes(draft.unread))
         }
         return content.renumbered(id)
-    }
-}
-
-extension [KeyedWrite] {
-    /// Whether these are a copy and the deletion of its source.
-    fileprivate var areRenaming: Bool {
-        count == 2 && self[0].write.source == self[1].key && self[1].write == Write(.delete, for: .forever)
     }
 }
 

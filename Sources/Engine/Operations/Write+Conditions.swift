@@ -7,7 +7,7 @@ extension Write {
         guard case .any = condition, !answersOld, lifetime != .kept else { return true }
         switch action {
         case .set, .delete: return false
-        case .read, .keep, .add, .addDecimal, .append, .overwrite, .setBit, .copy: return true
+        case .read, .keep, .add, .addDecimal, .append, .overwrite: return true
         }
     }
 
@@ -16,8 +16,8 @@ extension Write {
         if case .value = condition { return true }
         switch action {
         case .read: return false
-        case .set, .delete, .keep, .copy: return answersOld
-        case .add, .addDecimal, .append, .overwrite, .setBit: return true
+        case .set, .delete, .keep: return answersOld
+        case .add, .addDecimal, .append, .overwrite: return true
         }
     }
 
@@ -26,7 +26,7 @@ extension Write {
         if entry.kind == .collection, needsString { return .refused(.wrongType) }
         if case .any = condition { return nil }
         let present: Entry? = draft.copy(of: entry)
-        return condition.isMet(by: present, expiry: expiry(of: entry, at: draft.now)) ? nil : .conflict(Present(present))
+        return condition.isMet(by: present) ? nil : .conflict(Present(present))
     }
 
     /// The expiry that the write gives `entry`, or nil for none.
@@ -40,40 +40,17 @@ extension Write {
             return Timestamp(milliseconds: overflow ? .max : sum)
         }
     }
-
-    /// Turns a copy into a write that sets the source's value. Other writes stay as they are.
-    /// - Returns: nil if the source is missing.
-    func resolved(_ entry: (_ key: [UInt8]) -> Entry?) -> Write? {
-        guard case .copy(let source) = action else { return self }
-        guard let entry = entry(source) else { return nil }
-        let end = entry.expiry.map { Lifetime.until($0) } ?? .forever
-        return Write(
-            .set(entry.content), if: condition, for: lifetime == .kept ? end : lifetime, answersOld: answersOld)
-    }
 }
 
 extension Expectation {
-    /// - Parameters:
-    ///   - present: nil: nothing, or it has expired.
-    ///   - expiry: what the write would give it; nil: never.
-    func isMet(by present: Entry?, expiry: Timestamp?) -> Bool {
+    /// - Parameter present: nil if the key is missing or has expired.
+    fileprivate func isMet(by present: Entry?) -> Bool {
         switch self {
         case .any: return true
         case .absent: return present == nil
         case .present: return present != nil
         case .value(let value): return present?.value == value
         case .version(let version): return present?.version == version
-        case .lasting: return present.map { $0.expiry == nil } ?? false
-        case .expiring: return present?.expiry != nil
-        case .expiringEarlier:
-            guard let old = present?.expiry else { return false }
-            return expiry.map { old < $0 } ?? true
-        case .endingLater:
-            guard let old = present?.expiry, let expiry else { return false }
-            return old > expiry
-        case .expiringLater:
-            guard let present, let expiry else { return false }
-            return present.expiry.map { $0 > expiry } ?? true
         }
     }
 }

@@ -45,7 +45,6 @@ extension Membership {
         install(identity.wanted.with(status: identity.wanted.status, incarnation: incarnation))
         if identity.isRefuting {
             identity.isRefuting = false
-            counters.refutations += 1
             effects.append(.selfRefuted(newIncarnation: incarnation))
         }
     }

@@ -127,10 +127,7 @@ extension Membership {
         guard let number = peers.number(of: target), number != PeerTable.ownNumber else {
             return send(.nack(sequence: sequence), to: requester)
         }
-        guard relays.count < Membership.relaysMax else {
-            counters.refusedRequests += 1
-            return
-        }
+        guard relays.count < Membership.relaysMax else { return }
         let own = nextSequence()
         relays.append(
             Relay(

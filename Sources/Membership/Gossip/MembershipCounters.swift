@@ -18,8 +18,6 @@ package struct MembershipCounters: Equatable, Sendable {
     /// From a sender that the ring knows a later record of: an old disk, a lower incarnation, a forgotten
     /// node, or a packet that took long.
     package var outdatedSender = 0
-    /// Requests to ping that exceeded the bound.
-    package var refusedRequests = 0
 
     package var probes = 0
     package var probesFailed = 0
@@ -27,7 +25,6 @@ package struct MembershipCounters: Equatable, Sendable {
     package var probeTimes = DurationHistogram()
     package var suspicions = 0
     package var deaths = 0
-    package var refutations = 0
     /// How often the process found that it had been paused.
     package var pauses = 0
 

@@ -68,12 +68,8 @@ package struct Database: Hashable, Sendable {
 
     package func key(of name: [UInt8]) -> [UInt8] { code == 0 ? name : Array(name.dropFirst(Space.prefixBytes)) }
 
-    /// With names in the place of its keys.
+    /// The same write, addressed by the name that its key has in the slot.
     package func named(_ item: KeyedWrite) -> KeyedWrite {
-        var write = item.write
-        if let source = write.source {
-            write = Write(.copy(of: name(of: source)), if: write.condition, for: write.lifetime, answersOld: write.answersOld)
-        }
-        return KeyedWrite(key: name(of: item.key), write: write, isRequired: item.isRequired)
+        KeyedWrite(key: name(of: item.key), write: item.write, isRequired: item.isRequired)
     }
 }

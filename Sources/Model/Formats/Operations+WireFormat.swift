@@ -10,9 +10,6 @@ extension Operation: WireFormat {
         case .batch(let items):
             writer.write(UInt8(3))
             writer.write(items)
-        case .transaction(let transaction):
-            writer.write(UInt8(4))
-            writer.write(transaction)
         case .query(let query):
             writer.write(UInt8(5))
             writer.write(query)
@@ -33,30 +30,13 @@ extension Operation: WireFormat {
             let items: [KeyedWrite] = try reader.readArray(elementBytesMin: 9)
             guard (1...Limits.batchWritesMax).contains(items.count) else { throw .invalid("batch") }
             self = .batch(items)
-        case 4: self = .transaction(try reader.read())
+        // Only 0.1.0 sent 4: do not reuse it.
         case 5: self = .query(try reader.read())
         case 6: self = .procedure(try reader.read())
         case 7: self = .relocation(try reader.read())
         case 8: self = .crossSlot(try reader.read())
         default: throw .invalid("operation")
         }
-    }
-}
-
-extension Transaction: WireFormat {
-    package func write(to writer: inout ByteWriter) {
-        writer.write(expectations)
-        writer.write(UInt32(batches.count))
-        for batch in batches { writer.write(batch) }
-    }
-    package init(from reader: inout ByteReader) throws(DecodeError) {
-        let expectations: [KeyedWrite] = try reader.readArray(elementBytesMin: 9)
-        var batches: [[KeyedWrite]] = []
-        for _ in 0..<(try reader.readCount(elementBytesMin: 4)) {
-            batches.append(try reader.readArray(elementBytesMin: 9))
-        }
-        self.init(expectations: expectations, batches: batches)
-        guard writes <= Limits.batchWritesMax else { throw .invalid("transaction") }
     }
 }
 
@@ -108,7 +88,7 @@ extension WriteAnswer: WireFormat {
         }
     }
 
-    /// Batches within a transaction, and none within these.
+    /// Logs of 0.1.0 hold answers to transactions, which nest batches one level deep.
     static func batch(from reader: inout ByteReader, depth: Int = 2) throws(DecodeError) -> [WriteAnswer] {
         var answers: [WriteAnswer] = []
         for _ in 0..<(try reader.readCount(elementBytesMin: 2)) {

@@ -36,13 +36,6 @@ extension Write.Action: WireFormat {
             writer.write(UInt8(7))
             writer.write(offset)
             writer.write(bytes)
-        case .setBit(let bit, let isOn):
-            writer.write(UInt8(8))
-            writer.write(bit)
-            writer.write(isOn)
-        case .copy(let source):
-            writer.write(UInt8(9))
-            writer.write(source)
         case .read: writer.write(UInt8(10))
         }
     }
@@ -57,10 +50,7 @@ extension Write.Action: WireFormat {
         case 7:
             let offset = try reader.readUInt64()
             self = .overwrite(offset: offset, try reader.readBytes(max: Limits.valueBytesMax))
-        case 8:
-            let bit = try reader.readUInt64()
-            self = .setBit(bit, to: try reader.readBool())
-        case 9: self = .copy(of: try reader.readBytes(max: Limits.nameBytesMax))
+        // Only 0.1.0 sent 8 and 9: do not reuse them.
         case 10: self = .read
         case 11: self = .set(.collection(try reader.readBytes(max: Limits.largeValueBytes - 1)))
         default: throw .invalid("action")
@@ -104,11 +94,6 @@ extension Expectation: WireFormat {
             writer.write(UInt8(3))
             writer.write(version)
         case .present: writer.write(UInt8(4))
-        case .lasting: writer.write(UInt8(5))
-        case .expiring: writer.write(UInt8(6))
-        case .expiringEarlier: writer.write(UInt8(7))
-        case .expiringLater: writer.write(UInt8(8))
-        case .endingLater: writer.write(UInt8(9))
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -118,11 +103,7 @@ extension Expectation: WireFormat {
         case 2: self = .value(try reader.readBytes(max: Limits.valueBytesMax))
         case 3: self = .version(try reader.read())
         case 4: self = .present
-        case 5: self = .lasting
-        case 6: self = .expiring
-        case 7: self = .expiringEarlier
-        case 8: self = .expiringLater
-        case 9: self = .endingLater
+        // Only 0.1.0 sent 5 to 9: do not reuse them.
         default: throw .invalid("expectation")
         }
     }

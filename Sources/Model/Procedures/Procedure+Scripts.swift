@@ -11,21 +11,21 @@ extension Procedure {
     }
 
     /// An upper bound of what its scripts take in a frame.
-    package func scriptBytes(withReferences: Bool) -> Int {
+    package var scriptBytes: Int {
         var bytes: Int = 0
-        forEachScript(withReferences: withReferences) { script, earlier in
+        forEachScript { script, earlier in
             bytes += earlier == nil ? 64 + (script?.text.count ?? 0) : 5
         }
         return bytes
     }
 
     /// Calls `body` with each script and the index of the earlier occurrence that stands for it, or nil if its text is needed.
-    private func forEachScript(withReferences: Bool, _ body: (Script?, _ earlier: Int?) -> Void) {
+    private func forEachScript(_ body: (Script?, _ earlier: Int?) -> Void) {
         var indices: [ObjectIdentifier: Int] = [:]
         for (index, script) in scripts.enumerated() {
             if index > 0, script === scripts[index - 1] {
                 body(script, index - 1)
-            } else if withReferences, index > 0, let script {
+            } else if index > 0, let script {
                 // The table stays empty, and allocates nothing, as long as there is only one script.
                 if indices.isEmpty, let first = scripts[0] { indices[ObjectIdentifier(first)] = 0 }
                 body(script, indices.updateValue(index, forKey: ObjectIdentifier(script)))
@@ -38,7 +38,7 @@ extension Procedure {
     func writeScripts(to writer: inout ByteWriter) {
         writer.write(UInt32(scripts.count))
         var index: Int = 0
-        forEachScript(withReferences: usesScriptReferences) { script, earlier in
+        forEachScript { script, earlier in
             switch earlier {
             case nil:
                 writer.write(ScriptTag.text.rawValue)
@@ -60,22 +60,9 @@ extension Procedure {
             case .reference:
                 let index: Int = Int(try reader.readUInt32())
                 guard index < scripts.count else { throw .invalid("script reference") }
-                // A missing script, or the one just before, can be written without a reference.
-                if let script = scripts[index], script !== scripts[scripts.count - 1] { usesScriptReferences = true }
                 scripts.append(scripts[index])
             case nil: throw .invalid("script")
             }
         }
-    }
-
-    /// The procedure in the form that a node with these features understands, or nil if it is too large in that form.
-    package func understood(by features: @autoclosure () -> PeerFeatures) -> Procedure? {
-        // A reference needs another script between two uses of one.
-        guard scripts.count > 2 else { return self }
-        let repeatedBytes: Int = scriptBytes(withReferences: false) - scriptBytes(withReferences: true)
-        guard repeatedBytes > 0 else { return self }
-        var procedure: Procedure = self
-        procedure.usesScriptReferences = features().contains(.scriptReferences)
-        return procedure.usesScriptReferences || size + repeatedBytes <= Limits.formerProcedureBytesMax ? procedure : nil
     }
 }

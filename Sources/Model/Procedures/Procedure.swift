@@ -21,12 +21,10 @@ package struct Procedure: Equatable, Sendable {
     package var commands: [RESPCommand]
     /// One for each command that runs a script, in their order; nil: nobody knows it.
     package var scripts: [Script?] = []
-    /// True if its frame may refer back to any earlier script (`PeerFeatures.scriptReferences`), not only to the previous one.
-    package var usesScriptReferences: Bool = false
     /// What its scripts may do (`Rights.bytes`); nil: everything.
     package var rights: [UInt8]?
     package static let rightsBytesMax = 64 * 1024
-    /// All must be met, or nothing is done, as those of a `Transaction`.
+    /// All must be met, or nothing is done: the answer is `aborted` at the first that is not. Their actions are `read`.
     package var expectations: [KeyedWrite] = []
     /// Of each of them: how far the slot was when it was found so.
     package var watchedAt: [Version] = []
@@ -75,7 +73,7 @@ package struct Procedure: Equatable, Sendable {
 
     /// An upper bound of its bytes in a frame with script references, where each script's text counts once.
     package var size: Int {
-        commands.reduce(0) { $0 + $1.size + 4 * $1.count + 4 } + scriptBytes(withReferences: true)
+        commands.reduce(0) { $0 + $1.size + 4 * $1.count + 4 } + scriptBytes
             + expectations.reduce(0) { $0 + 40 + $1.key.count } + (rights?.count ?? 0)
     }
 }

@@ -11,7 +11,5 @@ package struct KeyedWrite: Equatable, Sendable {
         self.isRequired = isRequired
     }
 
-    package func isOf(_ slot: Slot) -> Bool {
-        slot.mayHold(key) && write.source.map(slot.mayHold) ?? true
-    }
+    package func isOf(_ slot: Slot) -> Bool { slot.mayHold(key) }
 }

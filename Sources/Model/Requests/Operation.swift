@@ -6,7 +6,6 @@ package enum Operation: Equatable, Sendable {
     /// Computed in their order, each on what those before it left, and applied together: one write of the slot, with
     /// one version. At most `Limits.batchWritesMax`.
     case batch([KeyedWrite])
-    case transaction(Transaction)
     indirect case procedure(Procedure)
     indirect case relocation(RelocationStep)
     indirect case crossSlot(CrossSlotStep)
@@ -14,7 +13,7 @@ package enum Operation: Equatable, Sendable {
     package var isWrite: Bool {
         switch self {
         case .get, .query: false
-        case .write, .batch, .transaction: true
+        case .write, .batch: true
         case .procedure(let procedure): procedure.isWrite
         case .relocation(let step): step.isWrite
         case .crossSlot(let step): step.isWrite
@@ -24,18 +23,14 @@ package enum Operation: Equatable, Sendable {
     /// Whether all its keys are of `slot`.
     package func isOf(_ slot: Slot) -> Bool {
         switch self {
-        case .get: true
+        case .get, .write: true
         case .query(.entries(let keys)): keys.allSatisfy(slot.mayHold)
         case .query: true
         case .procedure(let procedure):
             procedure.isOf(slot)
         case .relocation(let step): step.isOf(slot)
         case .crossSlot(let step): step.isOf(slot)
-        case .write(let write): write.source.map(slot.mayHold) ?? true
         case .batch(let items): items.allSatisfy { $0.isOf(slot) }
-        case .transaction(let transaction):
-            transaction.expectations.allSatisfy { $0.isOf(slot) }
-                && transaction.batches.allSatisfy { $0.allSatisfy { $0.isOf(slot) } }
         }
     }
 }
@@ -70,7 +65,7 @@ extension Operation {
         case .get: Space(of: key, in: slot) != nil
         case .write(let write): Space(of: key, in: slot) != nil || write.setsCollection
         case .batch(let items): items.contains { Space(of: $0.key, in: slot) != nil || $0.write.setsCollection }
-        case .query, .transaction: false
+        case .query: false
         }
     }
 }

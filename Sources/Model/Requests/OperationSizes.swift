@@ -19,10 +19,8 @@ package struct OperationSizes {
         add(key, in: slot)
         switch operation {
         case .get: break
-        case .write(let write): add(write, in: slot)
+        case .write(let write): add(write)
         case .batch(let items): add(items, in: slot)
-        case .transaction(let transaction):
-            for items in [transaction.expectations] + transaction.batches { add(items, in: slot) }
         case .procedure(let procedure): add(procedure.expectations, in: slot)
         case .query(let query): add(query, in: slot)
         case .relocation(.whole(.move(let source, let target))), .relocation(.whole(.copy(let source, let target, _))):
@@ -43,17 +41,16 @@ package struct OperationSizes {
     private mutating func add(_ items: [KeyedWrite], in slot: Slot) {
         for item in items {
             add(item.key, in: slot)
-            add(item.write, in: slot)
+            add(item.write)
         }
     }
 
-    private mutating func add(_ write: Write, in slot: Slot) {
+    private mutating func add(_ write: Write) {
         if case .value(let expected) = write.condition { add(valueOf: expected.count) }
         switch write.action {
         case .set(let content): add(valueOf: content.bytes.count)
         case .append(let piece), .overwrite(_, let piece), .addDecimal(let piece): add(valueOf: piece.count)
-        case .copy(let source): add(source, in: slot)
-        case .delete, .keep, .read, .add, .setBit: break
+        case .delete, .keep, .read, .add: break
         }
     }
 

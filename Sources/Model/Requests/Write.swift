@@ -21,10 +21,6 @@ package struct Write: Equatable, Sendable {
         /// Puts bytes into the value from `offset` on, as Redis SETRANGE: zeros fill what is missing before it. No bytes
         /// change nothing.
         case overwrite(offset: UInt64, [UInt8])
-        /// Sets one bit, counted from the highest of the first byte on, as Redis SETBIT.
-        case setBit(UInt64, to: Bool)
-        /// Sets what is under another key of the same slot, which must be there; `kept` is that one's expiry then.
-        case copy(of: [UInt8])
     }
 
     /// How long the value lasts.
@@ -55,11 +51,6 @@ package struct Write: Equatable, Sendable {
 
     var setsCollection: Bool {
         if case .set(let content) = action { content.isCollection } else { false }
-    }
-
-    /// The other key that it reads.
-    package var source: [UInt8]? {
-        if case .copy(let source) = action { source } else { nil }
     }
 }
 

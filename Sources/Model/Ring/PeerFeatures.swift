@@ -34,8 +34,6 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
 
     /// `Operation.procedure`, `SlotQuery.names`, and entries of a `Space`.
     package static let procedures = PeerFeatures(rawValue: 1 << 13)
-    /// `Procedure.usesScriptReferences`.
-    package static let scriptReferences: PeerFeatures = PeerFeatures(rawValue: 1 << 23)
     /// `PeerQuestion.command`, and topics of the kind `monitor`.
     package static let ringCommands: PeerFeatures = PeerFeatures(rawValue: 1 << 24)
 

@@ -15,7 +15,6 @@ package enum Shortage: UInt8, Sendable, CaseIterable {
         case .procedure(let procedure): procedure.need == .room
         case .write(let write): forbids(write)
         case .batch(let items): items.contains { forbids($0.write) }
-        case .transaction(let transaction): transaction.batches.contains { $0.contains { forbids($0.write) } }
         }
     }
 
@@ -24,7 +23,7 @@ package enum Shortage: UInt8, Sendable, CaseIterable {
         case .delete, .read: false
         // Its value is written once more, and the old one goes later.
         case .keep: self == .endOfDisk
-        case .set, .add, .addDecimal, .append, .overwrite, .setBit, .copy: true
+        case .set, .add, .addDecimal, .append, .overwrite: true
         }
     }
 }

@@ -15,8 +15,6 @@ extension Write {
         case .addDecimal: "INCRBYFLOAT"
         case .append: "APPEND"
         case .overwrite: "SETRANGE"
-        case .setBit: "SETBIT"
-        case .copy: "COPY"
         case .read: "GET"
         }
     }
@@ -26,15 +24,9 @@ extension Write {
         if let bytes { try JSONRequestDraft.checkValue(bytes) }
         if case .value(let expected) = condition { try JSONRequestDraft.checkValue(expected) }
         if case .addDecimal(let text) = action, !JSONNumber.isNumber(text.span) { throw JSONFault("by must be a number") }
-        if case .setBit = action { throw Write.noForm }
-        if case .copy = action { throw Write.noForm }
         if case .read = action { throw Write.noForm }
         if case .until = lifetime { throw Write.noForm }
         if case .kept = lifetime, case .keep = action { throw Write.noForm }
-        switch condition {
-        case .lasting, .expiring, .expiringEarlier, .expiringLater, .endingLater: throw Write.noForm
-        case .any, .absent, .present, .value, .version: break
-        }
     }
 
     private static let noForm = JSONFault("this operation has no form in JSON")
@@ -43,7 +35,7 @@ extension Write {
         switch action {
         case .set(let content): content.bytes
         case .append(let value), .overwrite(_, let value): value
-        case .delete, .keep, .read, .add, .addDecimal, .setBit, .copy: nil
+        case .delete, .keep, .read, .add, .addDecimal: nil
         }
     }
 
@@ -74,7 +66,7 @@ extension Write {
         case .overwrite(let offset, _):
             JSONText.append(literal: ",\"offset\":", to: &output)
             JSONNumber.append(offset, to: &output)
-        case .set, .delete, .keep, .read, .append, .setBit, .copy: break
+        case .set, .delete, .keep, .read, .append: break
         }
     }
 
@@ -89,7 +81,7 @@ extension Write {
         case .version(let version):
             JSONText.append(literal: ",\"if\":", to: &output)
             JSONText.append(version.description, to: &output)
-        case .any, .lasting, .expiring, .expiringEarlier, .expiringLater, .endingLater: break
+        case .any: break
         }
     }
 
@@ -99,9 +91,7 @@ extension Write {
         case (.milliseconds(let milliseconds), _):
             JSONText.append(literal: ",\"ttl\":", to: &output)
             JSONNumber.append(seconds: milliseconds, to: &output)
-        case (.forever, .set), (.kept, .append), (.kept, .add), (.kept, .addDecimal), (.kept, .overwrite),
-            (.kept, .setBit), (.kept, .keep), (.kept, .copy):
-            break
+        case (.forever, .set), (.kept, .append), (.kept, .add), (.kept, .addDecimal), (.kept, .overwrite), (.kept, .keep): break
         case (.kept, .set): JSONText.append(literal: ",\"keep_ttl\":true", to: &output)
         case (.forever, _): JSONText.append(literal: ",\"ttl\":null", to: &output)
         }

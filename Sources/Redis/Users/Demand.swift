@@ -73,7 +73,7 @@ package enum Demand: Equatable, Sendable {
         case .write(let write): all(of: write, on: key)
         case .batch(let items): items.flatMap { all(of: $0.write, on: $0.key) }
         // Neither protocol has a form for these.
-        case .query, .transaction, .procedure, .relocation, .crossSlot: [.backup, .restoration]
+        case .query, .procedure, .relocation, .crossSlot: [.backup, .restoration]
         }
     }
 
@@ -90,8 +90,6 @@ package enum Demand: Equatable, Sendable {
             case .addDecimal: [Demand("incrbyfloat", key)] + beside
             case .append: [Demand("append", key)] + beside
             case .overwrite: [Demand("setrange", key)] + beside
-            case .setBit: [Demand("setbit", key)] + beside
-            case .copy(let source): [Demand("copy", source, key)] + beside
             }
         // A conflict is answered with what is there.
         let showsValue = write.answersOld || write.condition != .any && write.condition != .present

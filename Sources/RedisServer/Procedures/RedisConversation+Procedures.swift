@@ -85,7 +85,7 @@ extension RedisConversation {
             if redis.redirects { try redis.redirect(slot, isRead: false, session) }
             submit(prepared, to: slot)
             paceScripts(
-                sent: prepared.procedure.scriptBytes(withReferences: true),
+                sent: prepared.procedure.scriptBytes,
                 awaitsFirstRun: call.transaction == nil && prepared.repeatsUntriedScript)
         } catch {
             refuse(error)

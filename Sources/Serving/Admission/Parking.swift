@@ -123,7 +123,7 @@ package final class Parking: ServingPart {
         switch request.operation {
         case .get, .write: [request.key]
         case .procedure(let procedure): procedure.isOf(request.slot) ? executor.runner?.declaredNames(of: procedure) ?? [] : []
-        case .query, .batch, .transaction, .relocation, .crossSlot: []
+        case .query, .batch, .relocation, .crossSlot: []
         }
     }
 

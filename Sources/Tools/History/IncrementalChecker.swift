@@ -50,7 +50,6 @@ package struct IncrementalChecker: Sendable {
     }
 
     /// How much it keeps.
-    package var possibilitiesCount: Int { possibilities.count }
     package var waitingCount: Int { events.count - firstEvent }
 
     /// As in `KeyHistory`.

@@ -257,10 +257,10 @@ final class RetryTests: XCTestCase {
         let other = KeyedWrite(key: key + [1], write: Write(.set([1]), for: .forever))
         XCTAssertNotEqual(Slot(key: other.key), slot)
         let lock = KeyedWrite(key: SlotLock.name(in: slot), write: other.write)
-        XCTAssertEqual(try answer(.transaction(Transaction(batches: [[lock]])), at: hosts[0]), .refused(.otherSlot))
-        XCTAssertEqual(try answer(.transaction(Transaction(batches: [[other]])), at: hosts[0]), .refused(.otherSlot))
-        let copy = Operation.write(Write(.copy(of: other.key), for: .kept))
-        XCTAssertEqual(try answer(copy, at: hosts[0]), .refused(.otherSlot))
+        XCTAssertEqual(try answer(.batch([lock]), at: hosts[0]), .refused(.otherSlot))
+        // An internal key keeps the batch from running as a cross-slot transaction.
+        let reply = KeyedWrite(key: named(1).id.nameOfReply(in: slot), write: other.write)
+        XCTAssertEqual(try answer(.batch([reply, other]), at: hosts[0]), .refused(.otherSlot))
     }
 
     func test_batch_throughPendingWrites_seesThem() throws {

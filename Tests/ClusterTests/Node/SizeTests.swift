@@ -28,9 +28,8 @@ final class SizeTests: XCTestCase {
         for name in [RingHistory.name, RingUsers.name] {
             let delete = KeyedWrite(key: name, write: Write(.delete, for: .forever))
             let asked: [(TorcModel.Operation, [UInt8])] = [
-                (.get, name), (set(bytes: 1), name), (.write(Write(.copy(of: name), for: .forever)), key),
-                (.batch([delete]), key),
-                (.transaction(Transaction(batches: [[delete]])), key), (.query(.entries([name])), key),
+                (.get, name), (set(bytes: 1), name), (.batch([delete]), key),
+                (.query(.entries([name])), key),
                 (.relocation(.whole(.move(.init(name, in: .zero), to: .init(name, in: Database(number: 1))))), key),
             ]
             for (operation, key) in asked { XCTAssertEqual(nodes.ask(ring[1], operation, key), .refused(.reservedKey)) }

@@ -44,7 +44,7 @@ final class BatchTests: XCTestCase {
         let byte = UInt8.random(in: 48...57, using: &random)
         let actions: [Write.Action] = [
             .set([byte]), .delete, .keep, .add(Int64(byte)), .append([byte]), .overwrite(offset: 1, [byte]),
-            .copy(of: keys[Int(byte) % 3]), .append([0x78]),
+            .read, .append([0x78]),
         ]
         let conditions: [Expectation] = [.any, .any, .any, .absent, .present, .version(version)]
         let lifetimes: [Write.Lifetime] = [.forever, .kept, .milliseconds(5)]
@@ -88,10 +88,7 @@ final class BatchTests: XCTestCase {
         var table = table
         var answers: [WriteAnswer] = []
         for (index, item) in items.enumerated() {
-            var computation = Computation(change: .nothing, answer: .conflict(.nothing))
-            if let write = item.write.resolved({ table[$0] }) {
-                computation = write.computed(on: table[item.key], at: now)
-            }
+            let computation = item.write.computed(on: table[item.key], at: now)
             answers.append(computation.answer)
             if item.isRequired {
                 guard case .written = computation.answer else { return (table, answers, index) }
@@ -107,19 +104,6 @@ final class BatchTests: XCTestCase {
     }
 
     // MARK: Examples
-
-    func test_copyAndDelete_isARename() {
-        let table = [keys[0]: entry([7], expiry: 2_000)]
-        let result = computed(
-            [
-                KeyedWrite(key: keys[1], write: Write(.copy(of: keys[0]), for: .kept)),
-                KeyedWrite(key: keys[0], write: Write(.delete, if: .present, for: .forever)),
-            ], on: table)
-        let after = applied(result, to: table)
-        XCTAssertEqual(after[keys[1]]?.value, [7])
-        XCTAssertEqual(after[keys[1]]?.expiry, Timestamp(milliseconds: 2_000))
-        XCTAssertNil(after[keys[0]])
-    }
 
     func test_batch_overTheLimit_changesNothing() {
         let half = [UInt8](repeating: 1, count: bytesMax / 2)

@@ -22,11 +22,11 @@ final class WriteComputingTests: XCTestCase {
     private let actions: [Write.Action] = [
         .set([1]), .delete, .keep, .add(3), .add(.max), .addDecimal(Array("0.1".utf8)), .addDecimal([0x78]),
         .append([2]), .append([]), .overwrite(offset: 2, [9]), .overwrite(offset: .max, [9]),
-        .overwrite(offset: 2, []), .setBit(3, to: true), .setBit(.max, to: false),
+        .overwrite(offset: 2, []),
     ]
     private let conditions: [Expectation] = [
         .any, .absent, .present, .value(Array("7".utf8)), .version(Version(epoch: 1, sequence: 5)),
-        .version(Version(epoch: 1, sequence: 4)), .lasting, .expiring, .expiringEarlier, .expiringLater,
+        .version(Version(epoch: 1, sequence: 4)),
     ]
     private let lifetimes: [Write.Lifetime] = [
         .forever, .kept, .milliseconds(500), .milliseconds(.max), .milliseconds(0),
@@ -88,10 +88,9 @@ final class WriteComputingTests: XCTestCase {
             let present = Entry(value: value, version: Version(rawValue: 1), timestamp: now, expiry: time(9_000), digest: known)
             let writes = [
                 Write(.set(value), for: .forever), Write(.set(Content(value, digest: known)), for: .forever),
-                Write(.keep, for: .forever), Write(.append([]), for: .kept), Write(.copy(of: [1]), for: .kept),
+                Write(.keep, for: .forever), Write(.append([]), for: .kept),
             ]
             for write in writes {
-                let write = write.resolved { _ in present } ?? write
                 guard case .set(let content, _) = write.computed(on: present, at: now).change, content.bytes == value else {
                     XCTFail("\(write.lifetime)")
                     continue
@@ -126,17 +125,9 @@ final class WriteComputingTests: XCTestCase {
 
     func test_conditions_areWhatTheySay() {
         let lasting = entry([1])
-        let expiring = entry([1], expiry: 1_500)
         for (condition, lifetime, present, isMet) in [
             (.absent, .forever, nil, true), (.absent, .forever, lasting, false), (.present, .forever, nil, false),
-            (.present, .forever, lasting, true), (.lasting, .kept, lasting, true), (.lasting, .kept, expiring, false),
-            (.lasting, .kept, nil, false), (.expiring, .kept, lasting, false), (.expiring, .kept, expiring, true),
-            (.expiringEarlier, .milliseconds(600), expiring, true),
-            (.expiringEarlier, .milliseconds(500), expiring, false),
-            (.expiringEarlier, .milliseconds(600), lasting, false), (.expiringEarlier, .forever, expiring, true),
-            (.expiringLater, .milliseconds(400), expiring, true), (.expiringLater, .milliseconds(500), expiring, false),
-            (.expiringLater, .milliseconds(400), lasting, true), (.expiringLater, .forever, lasting, false),
-            (.expiringLater, .milliseconds(400), nil, false),
+            (.present, .forever, lasting, true),
         ] as [(Expectation, Write.Lifetime, Entry?, Bool)] {
             let result = Write(.set([2]), if: condition, for: lifetime).computed(on: present, at: now)
             XCTAssertEqual(result.answer == .conflict(Present(present)), !isMet, "\(condition) \(lifetime)")
@@ -155,7 +146,7 @@ final class WriteComputingTests: XCTestCase {
         XCTAssertEqual(Write(.keep, for: .until(time(1))).computed(on: entry([8]), at: now).change, .delete)
     }
 
-    // MARK: Ranges and bits
+    // MARK: Ranges
 
     func test_overwrite_fillsWithZeros() {
         for (old, offset, bytes, value) in [
@@ -179,13 +170,6 @@ final class WriteComputingTests: XCTestCase {
     func test_overwrite_withNothing_makesNoKey() {
         let write = Write(.overwrite(offset: 5, []), for: .kept)
         XCTAssertEqual(write.computed(on: nil, at: now), Computation(change: .nothing, answer: .written(number: 0)))
-    }
-
-    func test_setBit_countsFromTheHighest() {
-        let first = Write(.setBit(7, to: true), for: .kept).computed(on: nil, at: now)
-        XCTAssertEqual(first, Computation(change: .set(value: [1], expiry: nil), answer: .written(number: 0)))
-        let second = Write(.setBit(8, to: false), for: .kept).computed(on: entry([0, 0x80]), at: now)
-        XCTAssertEqual(second, Computation(change: .set(value: [0, 0], expiry: nil), answer: .written(number: 1)))
     }
 
     // MARK: Decimals

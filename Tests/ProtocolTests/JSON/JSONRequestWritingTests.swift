@@ -56,8 +56,8 @@ final class JSONRequestWritingTests: XCTestCase {
         XCTAssertThrowsError(try line(swap(.value(value), [])))
         XCTAssertThrowsError(try line(swap(.absent, value)))
         for write in [
-            Write(.setBit(1, to: true), for: .kept), Write(.set([]), for: .until(Timestamp(milliseconds: 1))),
-            Write(.set([]), if: .lasting, for: .kept), Write(.addDecimal([0x78]), for: .kept), Write(.keep, for: .kept),
+            Write(.read, for: .kept), Write(.set([]), for: .until(Timestamp(milliseconds: 1))),
+            Write(.addDecimal([0x78]), for: .kept), Write(.keep, for: .kept),
         ] { XCTAssertThrowsError(try line(JSONRequest(kind: .operation(.write(write)), key: [97])), "\(write)") }
         for client in [[], [0xFF], [UInt8](repeating: 97, count: Limits.clientNameBytesMax + 1)] {
             let name = RequestName(client: client, sequence: 1, isRetry: false)

@@ -58,7 +58,7 @@ class RedisTestCase: ClientsTestCase {
             for (slot, keys) in table where !keys.isEmpty { filled.insert(slot) }
             return .answer(.slots(filled.complement.words))
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
-        case .query(.page), .query(.changes), .query(.openCut), .query(.closeCut), .transaction, .relocation, .crossSlot:
+        case .query(.page), .query(.changes), .query(.openCut), .query(.closeCut), .relocation, .crossSlot:
             return .unsupported(clients.node)
         case .procedure(let procedure):
             if procedure.isWrite { sequence += 1 }

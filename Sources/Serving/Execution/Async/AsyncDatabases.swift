@@ -42,7 +42,6 @@ package struct AsyncDatabases: Sendable {
         return switch operation {
         case .get, .write: cover(CollectionOfOne(key))
         case .batch(let items): cover(items.lazy.map(\.key))
-        case .transaction(let transaction): cover((transaction.expectations + transaction.batches.joined()).map(\.key))
         case .query(.entries(let names)), .query(.entriesSince(let names, _)): cover(names)
         case .procedure(let procedure): !procedure.isInquiry && contains(procedure.database)
         case .query, .relocation, .crossSlot: false

@@ -63,8 +63,11 @@ package final class WritePath: ServingPart {
         switch operation {
         case .crossSlot(let step): return participant.compute(step, as: request, version, replica)
         case .relocation(let step): return slotLocks.compute(step, version, replica)
-        case .transaction(let given) where has(.ignoreExpectations) && !given.expectations.isEmpty:
-            return compute(.transaction(Transaction(batches: given.batches)), key, version, replica)
+        case .batch(let items) where has(.ignoreExpectations) && items.contains { $0.write.condition != .any }:
+            let unconditional: [KeyedWrite] = items.map {
+                KeyedWrite(key: $0.key, write: Write($0.write.action, for: $0.write.lifetime, answersOld: $0.write.answersOld))
+            }
+            return compute(.batch(unconditional), key, version, replica)
         default:
             let view = writeSets.begin(version, of: replica)
             defer { view.draft.end() }

@@ -71,7 +71,6 @@ package final class MemoryLimits: ServingPart {
             case .procedure(let procedure): procedure.database
             case .write: Database(of: key, in: slot)
             case .batch(let items): items.first.flatMap { Database(of: $0.key, in: slot) }
-            case .transaction(let transaction): transaction.batches.joined().first.flatMap { Database(of: $0.key, in: slot) }
             default: nil
             }
         return database.flatMap(refusal)

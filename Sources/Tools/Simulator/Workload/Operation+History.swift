@@ -10,23 +10,12 @@ extension Operation {
         case .write(let write): write.call
         // The history is that of the first key.
         case .batch(let items): items[0].write.call
-        case .transaction(let transaction): transaction.call
         case .query: .get
         case .procedure, .relocation, .crossSlot: preconditionFailure("a script is known by the operation that it stands for")
         }
     }
 
     var words: String { "\(call)" }
-}
-
-extension Transaction {
-    /// That of the last write of its first batch, on the condition of its first expectation.
-    fileprivate var call: KeyCall {
-        guard let condition = expectations.first?.write.condition, let last = batches.first?.last?.write,
-            case .set(let content) = last.action
-        else { preconditionFailure("the workload makes no \(self)") }
-        return Write(.set(content), if: condition, for: .forever).call
-    }
 }
 
 extension Write {

@@ -12,17 +12,9 @@ extension Workload {
         guard !isBlind else {
             return .batch([KeyedWrite(key: key, write: set), KeyedWrite(key: twin, write: set)])
         }
-        func wants(_ key: [UInt8], _ condition: Expectation) -> KeyedWrite {
-            KeyedWrite(key: key, write: Write(.read, if: condition, for: .kept))
-        }
-        let read = KeyedWrite(key: key, write: Write(.read, for: .kept), isRequired: false)
-        return .transaction(
-            Transaction(
-                expectations: [
-                    wants(key, seen.map { .value($0.value) } ?? .absent),
-                    wants(twin, seen.map { .version($0.version) } ?? .absent),
-                ],
-                batches: [[read, KeyedWrite(key: key, write: set)], [KeyedWrite(key: twin, write: set)]]))
+        let first: Write = Write(set.action, if: seen.map { .value($0.value) } ?? .absent, for: .forever, answersOld: true)
+        let second: Write = Write(set.action, if: seen.map { .version($0.version) } ?? .absent, for: .forever)
+        return .batch([KeyedWrite(key: key, write: first), KeyedWrite(key: twin, write: second)])
     }
 
     /// Both are there with one value and of one write, or none is.
@@ -35,14 +27,13 @@ extension Workload {
         if let entry = entries[0] { checkRead(entry, model, item) } else { checkMiss(model, item) }
     }
 
-    /// A transaction that took effect read what it expected.
+    /// A conditional batch that took effect found what it expected.
     func checkSwap(_ answers: [WriteAnswer], _ item: AwaitedAnswer) {
-        guard case .transaction(let transaction) = item.operation else { return }
-        guard answers.count == 2, case .batch(let inner) = answers[0], inner.count == 2,
-            case .written(.old(let present)) = inner[0]
+        guard case .batch(let items) = item.operation, items[0].write.answersOld else { return }
+        guard answers.count == 2, case .written(.old(let present)) = answers[0]
         else { return world.fail(.answer, "\(item.operation.words) was answered \(answers)") }
         let found: [UInt8]? = if case .entry(let entry) = present { entry.value } else { nil }
-        let expected: [UInt8]? = if case .value(let value) = transaction.expectations[0].write.condition { value } else { nil }
+        let expected: [UInt8]? = if case .value(let value) = items[0].write.condition { value } else { nil }
         guard found == expected else {
             return world.fail(.whole, "\(item.operation.words) took effect on \(String(describing: found))")
         }

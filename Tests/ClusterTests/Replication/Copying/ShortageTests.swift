@@ -54,8 +54,7 @@ final class ShortageTests: XCTestCase {
     /// At the end of the room only deletes are taken.
     func test_operations_areToldApart_byWhatTheyLeaveBehind() {
         let adding: [Write.Action] = [
-            .set([1]), .add(1), .addDecimal([0x31]), .append([1]), .overwrite(offset: 1, [1]), .setBit(1, to: true),
-            .copy(of: key),
+            .set([1]), .add(1), .addDecimal([0x31]), .append([1]), .overwrite(offset: 1, [1]),
         ]
         let other: [Write.Action] = [.delete, .read]
         for shortage in Shortage.allCases {
@@ -66,8 +65,6 @@ final class ShortageTests: XCTestCase {
                     let nothing = KeyedWrite(key: key, write: Write(.delete, for: .kept))
                     XCTAssertEqual(shortage.forbids(.write(write)), isForbidden)
                     XCTAssertEqual(shortage.forbids(.batch([nothing, item])), isForbidden)
-                    XCTAssertEqual(
-                        shortage.forbids(.transaction(Transaction(batches: [[nothing], [item]]))), isForbidden)
                 }
             }
             XCTAssertFalse(shortage.forbids(.get))
