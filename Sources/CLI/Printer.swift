@@ -21,14 +21,5 @@ struct Printer {
         write(VisibleText.lines(Array(((names ? "torc: " : "") + place + text).utf8)), to: STDERR_FILENO)
     }
 
-    private func write(_ line: [UInt8], to descriptor: Int32) {
-        let bytes = line + [0x0A]
-        var at = 0
-        while at < bytes.count {
-            let count = bytes[at...].withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { return }
-            at += count
-        }
-    }
+    private func write(_ line: [UInt8], to descriptor: Int32) { BlockingWrite.all(line + [0x0A], to: descriptor) }
 }

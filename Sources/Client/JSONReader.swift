@@ -100,48 +100,14 @@ package struct JSONReader {
             switch next {
             case UInt8(ascii: "\""): return String(validating: text, as: UTF8.self)
             case ..<0x20: return nil
-            case UInt8(ascii: "\\"): guard escape(into: &text) else { return nil }
+            case UInt8(ascii: "\\"):
+                guard let end = try? JSONText.decodeEscape(bytes.span, from: at - 1, to: bytes.count, into: &text) else {
+                    return nil
+                }
+                at = end
             default: text.append(next)
             }
         }
         return nil
-    }
-
-    private mutating func escape(into text: inout [UInt8]) -> Bool {
-        let next = byte
-        at += 1
-        switch next {
-        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): text.append(next)
-        case UInt8(ascii: "b"): text.append(0x08)
-        case UInt8(ascii: "f"): text.append(0x0C)
-        case UInt8(ascii: "n"): text.append(0x0A)
-        case UInt8(ascii: "r"): text.append(0x0D)
-        case UInt8(ascii: "t"): text.append(0x09)
-        case UInt8(ascii: "u"):
-            guard let scalar = codePoint() else { return false }
-            text.append(contentsOf: String(scalar).utf8)
-        default: return false
-        }
-        return true
-    }
-
-    /// What follows `\u`, a second half of a surrogate pair included.
-    private mutating func codePoint() -> Unicode.Scalar? {
-        guard let first = codeUnit() else { return nil }
-        guard (0xD800...0xDBFF).contains(first) else { return Unicode.Scalar(first) }
-        guard byte == UInt8(ascii: "\\") else { return nil }
-        at += 1
-        guard byte == UInt8(ascii: "u") else { return nil }
-        at += 1
-        guard let second = codeUnit(), (0xDC00...0xDFFF).contains(second) else { return nil }
-        return Unicode.Scalar(0x10000 + (first - 0xD800) << 10 + (second - 0xDC00))
-    }
-
-    private mutating func codeUnit() -> UInt32? {
-        guard at + 4 <= bytes.count else { return nil }
-        let digits = bytes[at..<(at + 4)]
-        at += 4
-        guard digits.allSatisfy({ Character(Unicode.Scalar($0)).isHexDigit }) else { return nil }
-        return UInt32(String(decoding: digits, as: UTF8.self), radix: 16)
     }
 }

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The file `torc` of a data folder: lines of a name and a value, the first of them the format.
@@ -31,8 +32,8 @@ struct DataFolderRecord: Equatable, Sendable {
     }
 
     var bytes: [UInt8] {
-        var lines = ["format \(Self.format)", "node \(node)", "disk \(Self.hex(disk.rawValue))"]
-        if let ring { lines.append("ring \(Self.hex(ring.rawValue))") }
+        var lines = ["format \(Self.format)", "node \(node)", "disk \(Hex.padded(disk.rawValue))"]
+        if let ring { lines.append("ring \(Hex.padded(ring.rawValue))") }
         if layout == .single { lines.append("db0 single") }
         lines += ["incarnation \(incarnation)", "created-by \(createdBy)"]
         return Array(lines.map { $0 + "\n" }.joined().utf8)
@@ -93,10 +94,5 @@ struct DataFolderRecord: Equatable, Sendable {
         guard let text, let number = Int(text), number >= 1 else { throw .damaged("no format") }
         guard number <= format else { throw .newerFormat(number) }
         guard number >= oldestFormat else { throw .olderFormat(number) }
-    }
-
-    private static func hex(_ value: UInt64) -> String {
-        let digits = String(value, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
     }
 }

@@ -11,7 +11,7 @@ struct Output {
     func complain(_ line: String) { show("torc bench: \(line)\n", on: STDERR_FILENO) }
 
     /// Over the one before.
-    func progress(_ line: String) { if showsProgress { write("\r\(line)\u{1B}[K", to: STDERR_FILENO) } }
+    func progress(_ line: String) { if showsProgress { BlockingWrite.text("\r\(line)\u{1B}[K", to: STDERR_FILENO) } }
 
     func endProgress() { progress("") }
 
@@ -20,22 +20,11 @@ struct Output {
         let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
         guard descriptor >= 0 else { return "cannot write \(path): \(String(cString: strerror(errno)))" }
         defer { close(descriptor) }
-        return write(bytes, to: descriptor) ? nil : "cannot write \(path): \(String(cString: strerror(errno)))"
+        return BlockingWrite.all(bytes, to: descriptor) ? nil : "cannot write \(path): \(String(cString: strerror(errno)))"
     }
 
     /// Reports quote servers' errors, which may contain control characters.
-    private func show(_ text: String, on descriptor: Int32) { _ = write(VisibleText.lines(Array(text.utf8)), to: descriptor) }
-
-    private func write(_ text: String, to descriptor: Int32) { _ = write(Array(text.utf8), to: descriptor) }
-
-    private func write(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
-        var at = 0
-        while at < bytes.count {
-            let count = bytes[at...].withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { return false }
-            at += count
-        }
-        return true
+    private func show(_ text: String, on descriptor: Int32) {
+        BlockingWrite.all(VisibleText.lines(Array(text.utf8)), to: descriptor)
     }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import TorcCrypto
 
 /// The bytes of a backup, in a file or a pipe.
@@ -55,13 +56,7 @@ final class BackupFile {
     }
 
     func write(_ bytes: [UInt8]) throws(BackupError) {
-        var written = 0
-        while written < bytes.count {
-            let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress.map { $0 + written }, $0.count - written) }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw Self.failure("cannot write \(name)") }
-            written += count
-        }
+        guard BlockingWrite.all(bytes, to: descriptor) else { throw Self.failure("cannot write \(name)") }
     }
 
     /// It is on the disk, under its name.

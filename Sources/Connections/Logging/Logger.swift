@@ -65,19 +65,7 @@ package struct Logger: Sendable {
     }
 
     /// One write for the line, so that lines of several processes do not mix.
-    package static func emit(_ line: String, to descriptor: Int32) {
-        var text = line
-        text.append("\n")
-        text.withUTF8 { bytes in
-            var rest = UnsafeRawBufferPointer(bytes)
-            while !rest.isEmpty {
-                let count = Glibc.write(descriptor, rest.baseAddress, rest.count)
-                if count < 0, errno == EINTR { continue }
-                guard count > 0 else { return }
-                rest = UnsafeRawBufferPointer(rebasing: rest[count...])
-            }
-        }
-    }
+    package static func emit(_ line: String, to descriptor: Int32) { BlockingWrite.text(line + "\n", to: descriptor) }
 
     private static func quoted(_ text: String) -> String {
         var bytes: [UInt8] = []

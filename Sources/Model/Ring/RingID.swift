@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Made at random by the first node of a ring; what tells one ring from another. Never 0.
 package struct RingID: Hashable, Sendable {
     package let rawValue: UInt64
@@ -6,8 +8,5 @@ package struct RingID: Hashable, Sendable {
 
 extension RingID: CustomStringConvertible {
     /// 16 hexadecimal digits.
-    package var description: String {
-        let digits = String(rawValue, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
-    }
+    package var description: String { Hex.padded(rawValue) }
 }

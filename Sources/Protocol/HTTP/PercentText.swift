@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Bytes as URLs have them: `%` and two hexadecimal digits stand for any byte (RFC 3986, section 2.1).
 enum PercentText {
     /// - Parameter plusIsSpace: as forms write it, in a query.
@@ -9,7 +11,9 @@ enum PercentText {
         while at < text.endIndex {
             let byte = text[at]
             if byte == UInt8(ascii: "%") {
-                guard at + 2 < text.endIndex, let high = digit(text[at + 1]), let low = digit(text[at + 2]) else { return nil }
+                guard at + 2 < text.endIndex, let high = Hex.value(ofDigit: text[at + 1]),
+                    let low = Hex.value(ofDigit: text[at + 2])
+                else { return nil }
                 bytes.append(high << 4 | low)
                 at += 3
             } else {
@@ -37,14 +41,6 @@ enum PercentText {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "0")...UInt8(ascii: "9"):
             true
         default: "-._~:/@,;=!$".utf8.contains(byte)
-        }
-    }
-
-    private static func digit(_ byte: UInt8) -> UInt8? {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"), UInt8(ascii: "A")...UInt8(ascii: "F"): (byte | 0x20) - UInt8(ascii: "a") + 10
-        default: nil
         }
     }
 }

@@ -1,3 +1,5 @@
+import TorcBase
+
 extension JSONText {
     /// What the string at `range`, quotes included, says.
     /// - Parameter bytes: UTF-8.
@@ -26,7 +28,7 @@ extension JSONText {
     }
 
     /// - Returns: where the escape at `start` ends.
-    private static func decodeEscape(
+    package static func decodeEscape(
         _ bytes: Span<UInt8>, from start: Int, to end: Int, into text: inout [UInt8]
     ) throws(JSONFault) -> Int {
         guard start + 1 < end else { throw JSONFault("bad JSON: an unfinished escape") }
@@ -65,21 +67,12 @@ extension JSONText {
         guard start + 6 <= end else { throw JSONFault("bad JSON: an unfinished escape") }
         var unit: UInt32 = 0
         for index in (start + 2)..<(start + 6) {
-            guard let digit = hexadecimal(bytes[index]) else {
+            guard let digit = Hex.value(ofDigit: bytes[index]) else {
                 throw JSONFault("bad JSON: an escape \\u without four hexadecimal digits")
             }
-            unit = unit << 4 | digit
+            unit = unit << 4 | UInt32(digit)
         }
         return unit
-    }
-
-    private static func hexadecimal(_ byte: UInt8) -> UInt32? {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt32(byte - UInt8(ascii: "0"))
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): UInt32(byte - UInt8(ascii: "a") + 10)
-        case UInt8(ascii: "A")...UInt8(ascii: "F"): UInt32(byte - UInt8(ascii: "A") + 10)
-        default: nil
-        }
     }
 
     /// - Parameter scalar: not a surrogate, at most 0x10FFFF.

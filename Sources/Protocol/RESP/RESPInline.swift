@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Splits a command that was typed as a line, as Redis does: words between white space; `"…"` with escapes `\n`, `\r`,
 /// `\t`, `\b`, `\a`, `\xHH` and `\` before any other byte; `'…'` with `\'`. After a closing quote white space must follow.
 package enum RESPInline {
@@ -63,7 +65,8 @@ package enum RESPInline {
         case UInt8(ascii: "b"): return 8
         case UInt8(ascii: "a"): return 7
         case UInt8(ascii: "x"):
-            guard rest.count >= 2, let high = hex(rest[rest.startIndex]), let low = hex(rest[rest.startIndex + 1])
+            guard rest.count >= 2, let high = Hex.value(ofDigit: rest[rest.startIndex]),
+                let low = Hex.value(ofDigit: rest[rest.startIndex + 1])
             else { return byte }
             rest.removeFirst(2)
             return high << 4 | low
@@ -78,13 +81,4 @@ package enum RESPInline {
     private static let unbalanced = RESPFault("unbalanced quotes in request")
 
     private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) || byte == 0 }
-
-    private static func hex(_ byte: UInt8) -> UInt8? {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): byte - UInt8(ascii: "a") + 10
-        case UInt8(ascii: "A")...UInt8(ascii: "F"): byte - UInt8(ascii: "A") + 10
-        default: nil
-        }
-    }
 }

@@ -1,3 +1,5 @@
+import TorcBase
+
 /// What is kept of a password: scrypt of its SHA-256, which is all that a rule with `#` tells of it.
 package struct PasswordHash: Equatable, Sendable {
     package static let saltBytes = 16

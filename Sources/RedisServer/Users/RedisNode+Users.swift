@@ -1,3 +1,4 @@
+import TorcBase
 import TorcConnections
 import TorcCrypto
 import TorcModel

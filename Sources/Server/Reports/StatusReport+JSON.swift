@@ -29,8 +29,7 @@ extension StatusReport {
     }
 
     private func appendRing(to text: inout [UInt8]) {
-        let digits = String(ring.rawValue, radix: 16)
-        let id = String(repeating: "0", count: 16 - digits.count) + digits
+        let id: String = ring.description
         text += "{\"ring\":{\"id\":\"\(id)\",\"replicas\":\(replicas),\"nodes\":\(nodes.count)},".utf8
     }
 

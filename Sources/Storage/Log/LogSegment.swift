@@ -1,3 +1,4 @@
+import TorcBase
 import CTorcXXHash
 
 /// A file of the log. Its name is the sequence of its first batch, in 16 hexadecimal digits; it begins with a head,
@@ -45,10 +46,7 @@ struct LogSegment: Equatable {
 
     // MARK: Names
 
-    static func name(first: UInt64) -> String {
-        let digits = String(first, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits + ".seg"
-    }
+    static func name(first: UInt64) -> String { Hex.padded(first) + ".seg" }
 
     /// The first sequences of the segments among these files, in their order; others are nobody's business.
     static func firsts(of names: [String]) -> [UInt64] {

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import TorcFlags
 import TorcModel
 import TorcSimulator
@@ -28,12 +29,12 @@ enum ExplainCommand {
             SimulatorCommand.complain("\(SimulatorCommand.program) explain: needs -seed N, the run to explain")
             return 2
         }
-        let shrinker = PlanShrinker(trialsMax: options.trials) { Terminal.write("\r\u{1B}[K\($0)", to: STDERR_FILENO) }
+        let shrinker = PlanShrinker(trialsMax: options.trials) { BlockingWrite.text("\r\u{1B}[K\($0)", to: STDERR_FILENO) }
         guard let result = shrinker.shrink(Plan.made(by: options.request(seed: seed))) else {
             print("seed \(seed): every check holds, there is nothing to explain")
             return 0
         }
-        Terminal.write("\n", to: STDERR_FILENO)
+        BlockingWrite.text("\n", to: STDERR_FILENO)
         if options.showsTrace { World(result.plan, print: { print($0) }).run() }
         show(result)
         let file: PlanFile = PlanFile(result.plan, defect: options.defect.flatMap { Defect(rawValue: $0.name) })

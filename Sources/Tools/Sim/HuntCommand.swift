@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import Synchronization
 import TorcFlags
 import TorcModel
@@ -36,7 +37,7 @@ enum HuntCommand {
         guard !hunts.isEmpty else { return refuse("that defect has a test of its own, and no seed") }
         let found = Mutex<[Defect: UInt64]>([:])
         DefectHunt.run(hunts, jobs: options.jobs ?? Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))) { hunt, result in
-            Terminal.write(hunt.summary(of: result) + "\n", to: STDOUT_FILENO)
+            BlockingWrite.text(hunt.summary(of: result) + "\n", to: STDOUT_FILENO)
             found.withLock { $0[hunt.defect] = result?.seed }
         }
         let seeds = found.withLock { $0 }

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import Synchronization
 
 /// How far something is, in one line that is written over.
@@ -22,9 +23,9 @@ final class ProgressBar: Sendable {
             guard permille != last else { return }
             last = permille
             let bar = String(repeating: "#", count: filled) + String(repeating: ".", count: ProgressBar.width - filled)
-            Terminal.write("\r[\(bar)] \(done) of \(total), \(failed) failed", to: STDOUT_FILENO)
+            BlockingWrite.text("\r[\(bar)] \(done) of \(total), \(failed) failed", to: STDOUT_FILENO)
         }
     }
 
-    func end() { if isShown { Terminal.write("\n", to: STDOUT_FILENO) } }
+    func end() { if isShown { BlockingWrite.text("\n", to: STDOUT_FILENO) } }
 }

@@ -40,6 +40,6 @@ enum SimulatorCommand {
     }
 
     static func complain(_ line: String) {
-        Terminal.write(line + "\n", to: STDERR_FILENO)
+        BlockingWrite.text(line + "\n", to: STDERR_FILENO)
     }
 }

@@ -1,16 +1,8 @@
 import Glibc
+import TorcBase
 
 /// Writing at once, past the buffers of the C library.
 enum Terminal {
-    static func say(_ line: String) { write(line + "\n", to: STDOUT_FILENO) }
-    static func complain(_ line: String) { write("\(TortureCommand.program): \(line)\n", to: STDERR_FILENO) }
-
-    private static func write(_ text: String, to descriptor: Int32) {
-        var rest = Array(text.utf8)[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            guard count > 0 else { return }
-            rest = rest.dropFirst(count)
-        }
-    }
+    static func say(_ line: String) { BlockingWrite.text(line + "\n", to: STDOUT_FILENO) }
+    static func complain(_ line: String) { BlockingWrite.text("\(TortureCommand.program): \(line)\n", to: STDERR_FILENO) }
 }

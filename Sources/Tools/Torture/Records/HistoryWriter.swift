@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import TorcHistory
 
 /// Writes a history as it happens.
@@ -39,16 +40,7 @@ final class HistoryWriter {
     }
 
     func flush() {
-        var rest = buffer[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else {
-                faulted = true
-                break
-            }
-            rest = rest.dropFirst(count)
-        }
+        if !BlockingWrite.all(buffer, to: descriptor) { faulted = true }
         buffer = []
     }
 
