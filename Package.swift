@@ -172,6 +172,7 @@ let package = Package(
             on: ["TorcHistory", "TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcFlags"]),
 
         .target(name: "TorcTestSupport", dependencies: ["TorcProcedures", "TorcEngine", "TorcModel"], path: "Tests/Support"),
+        .target(name: "TorcTestStore", dependencies: ["TorcReplication", "TorcStore"], path: "Tests/Store"),
         .target(name: "TorcTestRandom", path: "Tests/Random"),
         tests("BaseTests", of: ["TorcTestRandom", "TorcBase"]),
         tests("ModelTests", of: ["TorcTestRandom", "TorcModel", "TorcBase"]),
@@ -189,7 +190,9 @@ let package = Package(
         tests(
             "ProceduresTests",
             of: ["TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcProtocol", "TorcModel"]),
-        tests("ClusterTests", of: ["TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
+        tests("ServingTests", of: ["TorcServing", "TorcModel", "TorcBase"]),
+        tests("ReplicationTests", of: ["TorcTestStore", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
+        tests("ClusterTests", of: ["TorcTestStore", "TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
         tests("HistoryTests", of: ["TorcHistory", "TorcBase"]),
         tests("SimulatorTests", of: ["TorcSimulator", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
         tests("StorageTests", of: ["TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),

@@ -39,7 +39,7 @@ extension ReplicationPart {
 
     @inline(__always)
     func has(_ defect: Defect) -> Bool { replicator.has(defect) }
-    func replica(_ slot: Slot) -> Replica { replicator.replica(slot) }
+    func replica(_ shard: ShardID) -> Replica { replicator.replica(shard) }
     func send(_ message: PeerMessage, to node: NodeID) { replicator.send(message, to: node) }
     func notice(_ notice: Notice) { replicator.notice(notice) }
     func attend(_ replica: Replica) { replicator.attend(replica) }

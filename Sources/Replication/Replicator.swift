@@ -33,7 +33,7 @@ package final class Replicator {
     /// The store's `isBeyondMemory` as of the last tick. Until it is set, cold entries cost a request one branch.
     package internal(set) var isBeyondMemory: Bool = false
     /// Commit positions that are not applied yet (`applicable`).
-    var deferredCommits: [Slot: Version] = [:]
+    var deferredCommits: [ShardID: Version] = [:]
     /// It owns the replicator, and so outlives it.
     package unowned(unsafe) var delegate: (any ReplicationDelegate)?
     /// Whether the delegate hears of each entry before it is applied, and of each record that changes.
@@ -59,9 +59,9 @@ package final class Replicator {
     /// What another node understands.
     package var features: (NodeID) -> PeerFeatures = { _ in .own }
 
-    /// By slot; made when something is first heard or asked of it.
-    package private(set) var replicasBySlot: [Replica?] = Array(repeating: nil, count: Slot.count)
-    private var slotsWithReplicas: SlotSet = SlotSet()
+    /// By shard; made when something is first heard or asked of it.
+    package private(set) var replicasByShard: [Replica?] = Array(repeating: nil, count: ShardID.count)
+    private var shardsWithReplicas: ShardSet = ShardSet()
     /// What all of them add up to.
     package let census = SlotCensus()
     package internal(set) var configurations = ConfigurationIndex()
@@ -69,12 +69,12 @@ package final class Replicator {
     package internal(set) var peers = Peers()
     var outgoing = Outgoing()
     /// From when a write leaves for the members to when a majority has it.
-    var rounds = SampledTimes<SlotWrite>()
+    var rounds = SampledTimes<ShardWrite>()
 
     package internal(set) var now = Instant.zero
     /// The ring's time of day, as far as it is known here.
     package private(set) var wallTime = Timestamp(milliseconds: 0)
-    /// Until then no slot is opened: what has expired is judged by the primary.
+    /// Until then no shard is opened: what has expired is judged by the primary.
     package var isTimeKnown = true
     /// The silence of a peer that was never heard counts from here.
     var startedAt: Instant
@@ -83,10 +83,10 @@ package final class Replicator {
     package internal(set) var timeoutClock: Instant = .zero
     package internal(set) var sizeAllowance: SizeAllowance = SizeAllowance()
 
-    var agenda: SlotAgenda
-    var acknowledged = AcknowledgedSlots()
-    var untold = UntoldSlots()
-    var unsaved = UnsavedSlots()
+    var agenda: ShardAgenda
+    var acknowledged = AcknowledgedShards()
+    var untold = UntoldShards()
+    var unsaved = UnsavedShards()
     var unsent: UnsentWrites = UnsentWrites()
     private var fetchNumber: UInt64 = 0
 
@@ -104,7 +104,7 @@ package final class Replicator {
     package internal(set) var isStopping = false
     /// The disk may be older than what the node has said (`DiskGuard`): nothing is decided, not even alone.
     package var isOnTrial = false
-    /// A gateway holds no slot, and only follows who leads each.
+    /// A gateway holds no shard, and only follows who leads each.
     package var isGateway: Bool = false
 
     package init(
@@ -122,7 +122,7 @@ package final class Replicator {
         self.now = now
         startedAt = now
         lastTick = now
-        agenda = SlotAgenda(reviewsPerTurnMax: settings.reviewsPerTurnMax)
+        agenda = ShardAgenda(reviewsPerTurnMax: settings.reviewsPerTurnMax)
         paxos = Paxos(settings)
         reconfigurer = Reconfigurer(settings, now: now)
         spreader = ConfigurationSpreader(now: now)
@@ -138,20 +138,23 @@ package final class Replicator {
         for part in parts { part.attach(to: self) }
     }
 
-    package func replica(_ slot: Slot) -> Replica {
-        if let known = replicasBySlot[slot.index] { return known }
-        let new = Replica(slot: slot, node: census)
-        replicasBySlot[slot.index] = new
-        slotsWithReplicas.insert(slot)
+    package func replica(_ shard: ShardID) -> Replica {
+        if let known = replicasByShard[shard.index] { return known }
+        let new = Replica(shard: shard, node: census)
+        replicasByShard[shard.index] = new
+        shardsWithReplicas.insert(shard)
         return new
     }
 
-    /// Of every slot of which anything was heard, in order.
-    package var replicas: some Sequence<Replica> { slotsWithReplicas.lazy.map { [self] in replica($0) } }
+    /// The replica that has the slot's records.
+    package func replica(_ slot: Slot) -> Replica { replica(slot.shard) }
 
-    package var configuredReplicas: some Sequence<Replica> { configurations.slots.lazy.map { [self] in replica($0) } }
+    /// Of every shard of which anything was heard, in order.
+    package var replicas: some Sequence<Replica> { shardsWithReplicas.lazy.map { [self] in replica($0) } }
 
-    /// Whether this node has a complete copy of a slot that may be read.
+    package var configuredReplicas: some Sequence<Replica> { configurations.shards.lazy.map { [self] in replica($0) } }
+
+    /// Whether this node has a complete copy of a shard that may be read.
     package func isTrusted(_ slot: Slot) -> Bool { replica(slot).isTrusted }
 
     package func configuration(of slot: Slot) -> Configuration? { replica(slot).configuration }
@@ -172,7 +175,7 @@ package final class Replicator {
 
     // MARK: Saying and saving
 
-    package func attend(_ replica: Replica) { agenda.attend(replica.slot) }
+    package func attend(_ replica: Replica) { agenda.attend(replica.shard) }
 
     package func send(_ message: PeerMessage, to node: NodeID) {
         if node == me.node { return ownMessages.append(message) }
@@ -193,7 +196,7 @@ package final class Replicator {
         batch.wait(.send(message, to: node, session: peers[node]?.session ?? 0))
     }
 
-    /// Writes the slot's record, as it is at the end of the turn.
+    /// Writes the shard's record, as it is at the end of the turn.
     func saveRecord(of replica: Replica) {
         batch.sync()
         unsaved.addRecord(of: replica)
@@ -204,8 +207,8 @@ package final class Replicator {
         if has(.declareBeforeDurable) {
             return onHeldDurably(replica, generation: replica.generation, epoch: replica.epoch)
         }
-        batch.wait(.position(replica.slot, generation: replica.generation, version: replica.log.position))
-        batch.wait(.held(replica.slot, generation: replica.generation, epoch: replica.epoch))
+        batch.wait(.position(replica.shard, generation: replica.generation, version: replica.log.position))
+        batch.wait(.held(replica.shard, generation: replica.generation, epoch: replica.epoch))
     }
 
     /// The store is no longer to be trusted: nothing that it has not confirmed is acknowledged.
@@ -216,12 +219,12 @@ package final class Replicator {
         notice(.error(error.message))
     }
 
-    package func watch(_ replica: Replica) { agenda.watch(replica.slot) }
+    package func watch(_ replica: Replica) { agenda.watch(replica.shard) }
     func noteChange() { batch.noteChange() }
     package func unsentBytes(to node: NodeID) -> Int { outbox.unsentBytes(to: node) }
     var hasLeftRing: Bool { isLost(me) }
-    func isConfigured(_ slot: Slot) -> Bool { configurations.slots.contains(slot) }
-    func hurryStream(of replica: Replica) { untold.insert(replica.slot) }
+    func isConfigured(_ shard: ShardID) -> Bool { configurations.shards.contains(shard) }
+    func hurryStream(of replica: Replica) { untold.insert(replica.shard) }
 
     func nextFetchNumber() -> UInt64 {
         fetchNumber += 1
@@ -232,14 +235,14 @@ package final class Replicator {
     @inline(__always)
     package var hasNoPeers: Bool { peers.isEmpty }
 
-    /// Whether any slot has got a new configuration since `takeReconfigured`.
+    /// Whether any shard has got a new configuration since `takeReconfigured`.
     @inline(__always)
     package var isAnyReconfigured: Bool { !configurations.changed.isEmpty }
 
     @inline(__always)
-    package func isReconfigured(_ slot: Slot) -> Bool { configurations.changed.contains(slot) }
+    package func isReconfigured(_ shard: ShardID) -> Bool { configurations.changed.contains(shard) }
 
-    package func takeReconfigured() -> SlotSet {
+    package func takeReconfigured() -> ShardSet {
         defer { configurations.forgetChanges() }
         return configurations.changed
     }
@@ -247,7 +250,7 @@ package final class Replicator {
     @inline(__always)
     package func has(_ defect: Defect) -> Bool { settings.has(defect) }
 
-    /// Whether the slot takes more data, and this node may write.
+    /// Whether the shard takes more data, and this node may write.
     @inline(__always)
     package func takesData(_ replica: Replica) -> Bool {
         takesAtOnce || failure == nil && capacity.firstShortage(in: replica) { _ in true } == nil
@@ -255,7 +258,7 @@ package final class Replicator {
 
     package var isReader: Bool { settings.readerLagMax != nil }
 
-    package var ledSlots: SlotSet { configurations.led.slots(of: me) }
+    package var ledSlots: SlotSet { configurations.led.shards(of: me).slots }
 
     /// Traps if an invariant is broken. Only builds with mutants check, and only while no mutant is switched on.
     @inline(__always)

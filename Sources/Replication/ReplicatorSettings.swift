@@ -18,28 +18,28 @@ package struct ReplicatorSettings: Sendable {
     package var asyncDelay: Duration = .milliseconds(4)
     /// How far an async database may be ahead of its majority: the span of the writes that it can lose, and the age of what it can show.
     package var asyncLagMax: Duration = .milliseconds(500)
-    /// Slots of which a node gets itself a copy at a time.
+    /// Shards of which a node gets itself a copy at a time.
     package var pullsMax = 32
-    /// Slots that a primary has closed for a planned change at a time: each waits for the turns that all of them take.
+    /// Shards that a primary has closed for a planned change at a time: each waits for the turns that all of them take.
     package var closingMax = 16
     /// The same of a node that stops while nobody uses it.
     package var closingMaxAtQuietStop = 128
-    /// Slots a second that a node begins to close for a planned change, or to learn; 0: as many as it can. Nothing is lost
+    /// Shards a second that a node begins to close for a planned change, or to learn; 0: as many as it can. Nothing is lost
     /// while they wait, and clients need the processor meanwhile. A stop does not pause.
     package var changeRate = 2_000
     /// Over what time a node spreads what it learns, as far as `changeRate` allows that: where many nodes learn at
     /// once, because one leaves, each has less to learn.
     package var learningTime = Duration.seconds(6)
-    /// How long a planned change may keep a slot closed before it is put off.
+    /// How long a planned change may keep a shard closed before it is put off.
     package var closingTimeout = Duration.seconds(1)
-    /// Slots for which a node proposes a successor at a time. A restart of a whole ring proposes for every
-    /// slot: all at once, each would time out before its answers are handled, and be begun again.
+    /// Shards for which a node proposes a successor at a time. A restart of a whole ring proposes for every
+    /// shard: all at once, each would time out before its answers are handled, and be begun again.
     package var proposalsMax = 128
     /// Changes of hands that are begun in one turn: whoever waits for something else waits for the turn.
     package var startsPerTurnMax = 64
-    /// Slots that are looked at in one turn since the ring, or a connection, has changed.
+    /// Shards that are looked at in one turn since the ring, or a connection, has changed.
     package var reviewsPerTurnMax = 64
-    /// Groups of 256 slots whose configurations are told in one turn to nodes that know others.
+    /// Groups of 256 shards whose configurations are told in one turn to nodes that know others.
     package var groupsToldPerTurnMax = 8
     /// Copies of which it is asked in one tick whether they may be given up.
     package var dropQueriesPerTickMax = 128
@@ -48,7 +48,7 @@ package struct ReplicatorSettings: Sendable {
     /// The shortest time after which a sealed member that knows no successor proposes one; a random part
     /// of the same length comes on top.
     package var sealedPatience = Duration.milliseconds(300)
-    /// How long it takes to look at every slot once more without a reason.
+    /// How long it takes to look at every shard once more without a reason.
     package var sweepInterval = Duration.seconds(5)
     package var pullTimeout = Duration.seconds(1)
     package var dropQueryInterval = Duration.milliseconds(200)
@@ -65,7 +65,7 @@ package struct ReplicatorSettings: Sendable {
     package var waitingFetchesMax = 4_096
     /// Bytes of log entries that one message carries.
     package var appendBytesMax = 1024 * 1024
-    /// How often a primary compares the digest of each slot with those of the other members.
+    /// How often a primary compares the digest of each shard with those of the other members.
     package var antiEntropyInterval = Duration.seconds(60)
     /// How often, at the most, everything that a node holds is read and counted anew.
     package var scrubInterval = Duration.seconds(600)

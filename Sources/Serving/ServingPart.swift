@@ -63,5 +63,6 @@ extension ServingPart {
     @inline(__always)
     func has(_ defect: Defect) -> Bool { replicator.has(defect) }
     func replica(_ slot: Slot) -> Replica { replicator.replica(slot) }
+    func replica(_ shard: ShardID) -> Replica { replicator.replica(shard) }
     func send(_ message: PeerMessage, to node: NodeID) { replicator.send(message, to: node) }
 }

@@ -60,7 +60,7 @@ package final class MemoryStore: Store {
     package func expiryCount(in slot: Slot, through time: Timestamp) -> Int { table.expiryCount(in: slot, through: time) }
 
     package func loadMeta(_ each: (MetaKey, [UInt8]) throws(StoreError) -> Void) {}
-    package func loadLogs(_ each: (Slot, LogEntry) throws(StoreError) -> Void) {}
+    package func loadLogs(_ each: (ShardID, LogEntry) throws(StoreError) -> Void) {}
 
     package func put(_ entry: Entry, key: [UInt8], in slot: Slot) { table.put(entry, key: key, in: slot) }
     package func exchange(
@@ -77,8 +77,8 @@ package final class MemoryStore: Store {
 
     package func removeAll(in slot: Slot) { table.removeAll(in: slot) }
 
-    package func append(_ entry: LogEntry, to slot: Slot) {}
-    package func removeLogEntry(_ version: Version, of slot: Slot) {}
+    package func append(_ entry: LogEntry, to shard: ShardID) {}
+    package func removeLogEntry(_ version: Version, of shard: ShardID) {}
     package func setMeta(_ key: MetaKey, to value: [UInt8]?) {}
 
     package func commit(mustSync: Bool) -> Ticket {

@@ -92,15 +92,15 @@ enum StorageKey {
         init(_ key: MetaKey) {
             switch key {
             case .ring: append(Tag.ring.rawValue)
-            case .slot(let slot):
+            case .shard(let shard):
                 append(Tag.slot.rawValue)
-                append(slot.rawValue)
-            case .progress(let slot):
+                append(shard.rawValue)
+            case .progress(let shard):
                 append(Tag.progress.rawValue)
-                append(slot.rawValue)
-            case .request(let slot, let version):
+                append(shard.rawValue)
+            case .request(let shard, let version):
                 append(Tag.request.rawValue)
-                append(slot.rawValue)
+                append(shard.rawValue)
                 append(version.rawValue)
             }
         }
@@ -164,9 +164,9 @@ enum StorageKey {
         case .ring:
             return rest.isEmpty ? .ring : nil
         case .slot:
-            return rest.count == 2 ? slot(of: rest).map(MetaKey.slot) : nil
+            return rest.count == 2 ? slot(of: rest).map { .shard($0.shard) } : nil
         case .progress:
-            return rest.count == 2 ? slot(of: rest).map(MetaKey.progress) : nil
+            return rest.count == 2 ? slot(of: rest).map { .progress($0.shard) } : nil
         case .request, .requests:
             return nil
         }

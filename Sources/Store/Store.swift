@@ -15,11 +15,11 @@ package struct StoreError: Error, Equatable {
 /// to the store.
 package enum MetaKey: Hashable, Sendable {
     /// What section "how a slot changes hands" must remember: configuration, promises, completeness.
-    case slot(Slot)
+    case shard(ShardID)
     /// How far the table of a slot is, and what it counts.
-    case progress(Slot)
+    case progress(ShardID)
     /// A recent request id of a slot, under the version of its write.
-    case request(Slot, Version)
+    case request(ShardID, Version)
     /// What the node knows of the ring.
     case ring
 }
@@ -133,7 +133,7 @@ package protocol Store: AnyObject {
     func loadMeta(_ each: (MetaKey, [UInt8]) throws(StoreError) -> Void) throws(StoreError)
 
     /// Every log entry; those of one slot in the order of their versions.
-    func loadLogs(_ each: (Slot, LogEntry) throws(StoreError) -> Void) throws(StoreError)
+    func loadLogs(_ each: (ShardID, LogEntry) throws(StoreError) -> Void) throws(StoreError)
 
     /// The highest version of an entry of the slot; nil: there is none.
     func latestVersion(in slot: Slot) -> Version?
@@ -156,9 +156,9 @@ package protocol Store: AnyObject {
     func putAll(_ run: EntryRun, in slot: Slot)
 
     /// - Parameter entry: of a version that is not in the log.
-    func append(_ entry: LogEntry, to slot: Slot)
+    func append(_ entry: LogEntry, to shard: ShardID)
     /// Takes the entry of that version out of the log; nothing happens where there is none.
-    func removeLogEntry(_ version: Version, of slot: Slot)
+    func removeLogEntry(_ version: Version, of shard: ShardID)
 
     /// Takes every entry and every log entry of the slot away; meta values stay.
     func removeAll(in slot: Slot)

@@ -1,14 +1,14 @@
 import TorcBase
 import TorcModel
 
-/// Paxos 1a on the successor of configuration `epoch` of `slot`.
+/// Paxos 1a on the successor of configuration `epoch` of `shard`.
 package struct Prepare: Equatable, Sendable {
-    package let slot: Slot
+    package let shard: ShardID
     package let epoch: Epoch
     package let ballot: Ballot
 
-    package init(slot: Slot, epoch: Epoch, ballot: Ballot) {
-        self.slot = slot
+    package init(shard: ShardID, epoch: Epoch, ballot: Ballot) {
+        self.shard = shard
         self.epoch = epoch
         self.ballot = ballot
     }
@@ -16,14 +16,14 @@ package struct Prepare: Equatable, Sendable {
 
 extension Prepare: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(epoch)
         writer.write(ballot)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
+        let shard: ShardID = try reader.read()
         let epoch = try reader.readUInt32()
-        self.init(slot: slot, epoch: epoch, ballot: try reader.read())
+        self.init(shard: shard, epoch: epoch, ballot: try reader.read())
     }
 }
 
@@ -51,15 +51,15 @@ extension Acceptance: WireFormat {
 
 /// Paxos 1b. It seals: its sender takes part in nothing of that epoch any more.
 package struct Promise: Equatable, Sendable {
-    package let slot: Slot
+    package let shard: ShardID
     package let epoch: Epoch
     package let ballot: Ballot
     /// Where the promiser's log ends, durably.
     package let position: Version
     package let accepted: Acceptance?
 
-    package init(slot: Slot, epoch: Epoch, ballot: Ballot, position: Version, accepted: Acceptance?) {
-        self.slot = slot
+    package init(shard: ShardID, epoch: Epoch, ballot: Ballot, position: Version, accepted: Acceptance?) {
+        self.shard = shard
         self.epoch = epoch
         self.ballot = ballot
         self.position = position
@@ -69,33 +69,33 @@ package struct Promise: Equatable, Sendable {
 
 extension Promise: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(epoch)
         writer.write(ballot)
         writer.write(position)
         writer.write(accepted)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
+        let shard: ShardID = try reader.read()
         let epoch = try reader.readUInt32()
         let ballot: Ballot = try reader.read()
         let position: Version = try reader.read()
         self.init(
-            slot: slot, epoch: epoch, ballot: ballot, position: position,
+            shard: shard, epoch: epoch, ballot: ballot, position: position,
             accepted: try reader.readOptional())
     }
 }
 
-/// Paxos 2a. An acceptor that does not hold the slot up to the value's base gets it from `holder` first.
+/// Paxos 2a. An acceptor that does not hold the shard up to the value's base gets it from `holder` first.
 package struct Accept: Equatable, Sendable {
-    package let slot: Slot
+    package let shard: ShardID
     package let epoch: Epoch
     package let ballot: Ballot
     package let value: Configuration
     package let holder: Member
 
-    package init(slot: Slot, epoch: Epoch, ballot: Ballot, value: Configuration, holder: Member) {
-        self.slot = slot
+    package init(shard: ShardID, epoch: Epoch, ballot: Ballot, value: Configuration, holder: Member) {
+        self.shard = shard
         self.epoch = epoch
         self.ballot = ballot
         self.value = value
@@ -105,29 +105,29 @@ package struct Accept: Equatable, Sendable {
 
 extension Accept: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(epoch)
         writer.write(ballot)
         writer.write(value)
         writer.write(holder)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
+        let shard: ShardID = try reader.read()
         let epoch = try reader.readUInt32()
         let ballot: Ballot = try reader.read()
         let value: Configuration = try reader.read()
-        self.init(slot: slot, epoch: epoch, ballot: ballot, value: value, holder: try reader.read())
+        self.init(shard: shard, epoch: epoch, ballot: ballot, value: value, holder: try reader.read())
     }
 }
 
 /// Paxos 2b.
 package struct Accepted: Equatable, Sendable {
-    package let slot: Slot
+    package let shard: ShardID
     package let epoch: Epoch
     package let ballot: Ballot
 
-    package init(slot: Slot, epoch: Epoch, ballot: Ballot) {
-        self.slot = slot
+    package init(shard: ShardID, epoch: Epoch, ballot: Ballot) {
+        self.shard = shard
         self.epoch = epoch
         self.ballot = ballot
     }
@@ -135,26 +135,26 @@ package struct Accepted: Equatable, Sendable {
 
 extension Accepted: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(epoch)
         writer.write(ballot)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
+        let shard: ShardID = try reader.read()
         let epoch = try reader.readUInt32()
-        self.init(slot: slot, epoch: epoch, ballot: try reader.read())
+        self.init(shard: shard, epoch: epoch, ballot: try reader.read())
     }
 }
 
 /// The sender has promised a higher ballot.
 package struct Rejection: Equatable, Sendable {
-    package let slot: Slot
+    package let shard: ShardID
     package let epoch: Epoch
     package let ballot: Ballot
     package let promised: Ballot
 
-    package init(slot: Slot, epoch: Epoch, ballot: Ballot, promised: Ballot) {
-        self.slot = slot
+    package init(shard: ShardID, epoch: Epoch, ballot: Ballot, promised: Ballot) {
+        self.shard = shard
         self.epoch = epoch
         self.ballot = ballot
         self.promised = promised
@@ -163,15 +163,15 @@ package struct Rejection: Equatable, Sendable {
 
 extension Rejection: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(epoch)
         writer.write(ballot)
         writer.write(promised)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
+        let shard: ShardID = try reader.read()
         let epoch = try reader.readUInt32()
         let ballot: Ballot = try reader.read()
-        self.init(slot: slot, epoch: epoch, ballot: ballot, promised: try reader.read())
+        self.init(shard: shard, epoch: epoch, ballot: ballot, promised: try reader.read())
     }
 }

@@ -18,7 +18,7 @@ package enum PeerMessage: Equatable, Sendable {
     /// configurations of that group.
     case configurationDigests([UInt64])
     /// Decided configurations. Who knows a later one answers with it.
-    case configurations([SlotConfiguration])
+    case configurations([ShardConfiguration])
 
     // The stream from a primary to members and learners
     case append([Append])
@@ -29,9 +29,9 @@ package enum PeerMessage: Equatable, Sendable {
     case shortage(Shortage?)
     indirect case cache(CacheMessage)
     /// The sender has these slots durably up to there.
-    case acknowledge([SlotPosition])
+    case acknowledge([ShardPosition])
     /// Up to there everything is committed, and every member has it: no log need keep it any longer.
-    case settled([SlotPosition])
+    case settled([ShardPosition])
     /// Asks whether what the receiver declared complete and unsealed on this connection still is.
     case confirmRequest(round: UInt64)
     /// It is, except for what the receiver was told is sealed.
@@ -49,7 +49,7 @@ package enum PeerMessage: Equatable, Sendable {
     case poll(suspect: Member)
     case pollAnswer(suspect: Member, heard: Bool)
     /// Requests wait for a primary of these slots, of which the receiver is the first backup.
-    case awaited([Slot])
+    case awaited([ShardID])
     indirect case prepare(Prepare)
     indirect case promise(Promise)
     indirect case accept(Accept)
@@ -58,7 +58,7 @@ package enum PeerMessage: Equatable, Sendable {
 
     // Sync: the receiver pulls
     /// The primary wants the receiver to get itself a copy.
-    indirect case learn(SlotConfiguration)
+    indirect case learn(ShardConfiguration)
     indirect case fetch(Fetch)
     indirect case supply(Supply)
     /// A node that holds a slot of which it is no member asks whether it may drop its copy.
@@ -72,7 +72,7 @@ package enum PeerMessage: Equatable, Sendable {
     /// The member's own at that position.
     case verdict(Vouch)
     /// What the receiver supplied does not add up to the digest that it keeps: it should count anew.
-    case doubt(Slot)
+    case doubt(ShardID)
     /// A majority has another digest than the receiver.
     case mend(SlotEpoch)
 
@@ -269,8 +269,8 @@ extension PeerMessage: WireFormat {
             self = .shortage(shortage)
         case .cache: self = .cache(try reader.read())
         case .cuts: self = try .cuts(latest: reader.readUInt64(), reader.readArray(elementBytesMin: Cut.wireBytes))
-        case .acknowledge: self = .acknowledge(try reader.readArray(elementBytesMin: SlotPosition.wireBytes))
-        case .settled: self = .settled(try reader.readArray(elementBytesMin: SlotPosition.wireBytes))
+        case .acknowledge: self = .acknowledge(try reader.readArray(elementBytesMin: ShardPosition.wireBytes))
+        case .settled: self = .settled(try reader.readArray(elementBytesMin: ShardPosition.wireBytes))
         case .confirmRequest: self = .confirmRequest(round: try reader.readUInt64())
         case .leaseRequest: self = .leaseRequest(round: try reader.readUInt64())
         case .confirmation: self = .confirmation(round: try reader.readUInt64())

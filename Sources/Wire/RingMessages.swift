@@ -95,24 +95,24 @@ extension RecordExchange: WireFormat {
     }
 }
 
-/// A decided configuration and its slot.
-package struct SlotConfiguration: Hashable, Sendable {
-    package let slot: Slot
+/// A decided configuration and its shard.
+package struct ShardConfiguration: Hashable, Sendable {
+    package let shard: ShardID
     package let configuration: Configuration
 
-    package init(slot: Slot, configuration: Configuration) {
-        self.slot = slot
+    package init(shard: ShardID, configuration: Configuration) {
+        self.shard = shard
         self.configuration = configuration
     }
 }
 
-extension SlotConfiguration: WireFormat {
+extension ShardConfiguration: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(configuration)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
-        self.init(slot: slot, configuration: try reader.read())
+        let shard: ShardID = try reader.read()
+        self.init(shard: shard, configuration: try reader.read())
     }
 }

@@ -1,10 +1,10 @@
 import TorcBase
 import TorcModel
 
-/// Asks for what the sender lacks of a slot: the log beyond its position, or the next piece of a copy.
+/// Asks for what the sender lacks of a shard: the log beyond its position, or the next piece of a copy.
 package struct Fetch: Equatable, Sendable {
     package enum Want: Equatable, Sendable {
-        /// The sender holds the slot as of `position`, gained in `heldEpoch`.
+        /// The sender holds the shard as of `position`, gained in `heldEpoch`.
         case log(heldEpoch: Epoch, position: Version)
         /// The sender takes a copy and has all keys up to and with `after` (nil: none yet).
         case copy(after: [UInt8]?)
@@ -18,15 +18,15 @@ package struct Fetch: Equatable, Sendable {
         }
     }
 
-    package let slot: Slot
-    /// The sender's configuration of the slot; only who is complete in the same one answers.
+    package let shard: ShardID
+    /// The sender's configuration of the shard; only who is complete in the same one answers.
     package let epoch: Epoch
     /// Names this question of its sender; the answer carries it, so that a late one is known as such.
     package let number: UInt64
     package let want: Want
 
-    package init(slot: Slot, epoch: Epoch, number: UInt64, want: Want) {
-        self.slot = slot
+    package init(shard: ShardID, epoch: Epoch, number: UInt64, want: Want) {
+        self.shard = shard
         self.epoch = epoch
         self.number = number
         self.want = want
@@ -35,7 +35,7 @@ package struct Fetch: Equatable, Sendable {
 
 extension Fetch: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(epoch)
         writer.write(number)
         switch want {
@@ -59,10 +59,10 @@ extension Fetch: WireFormat {
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
+        let shard: ShardID = try reader.read()
         let epoch = try reader.readUInt32()
         let number = try reader.readUInt64()
-        self.init(slot: slot, epoch: epoch, number: number, want: try Fetch.readWant(from: &reader))
+        self.init(shard: shard, epoch: epoch, number: number, want: try Fetch.readWant(from: &reader))
     }
 
     private static func readWant(from reader: inout ByteReader) throws(DecodeError) -> Want {
@@ -83,7 +83,7 @@ extension Fetch: WireFormat {
     }
 }
 
-/// A request id that a slot remembers, and how that write was answered.
+/// A request id that a shard remembers, and how that write was answered.
 package struct RememberedRequest: Equatable, Sendable {
     package let request: RequestID
     package let version: Version
@@ -123,7 +123,7 @@ package struct Supply: Equatable, Sendable {
         /// The log does not reach back far enough: take a copy.
         case copyNeeded
         /// What the sender's table held between the key asked for and `through` (nil: the end of the
-        /// slot) when everything up to `applied` was in it.
+        /// shard) when everything up to `applied` was in it.
         case chunk(entries: EntryRun, through: [UInt8]?, applied: Version, tail: CopyTail?)
         /// The sender cannot help now; ask another.
         case refused
@@ -142,14 +142,14 @@ package struct Supply: Equatable, Sendable {
         }
     }
 
-    package let slot: Slot
+    package let shard: ShardID
     package let epoch: Epoch
     /// The number of the question.
     package let number: UInt64
     package let content: Content
 
-    package init(slot: Slot, epoch: Epoch, number: UInt64, content: Content) {
-        self.slot = slot
+    package init(shard: ShardID, epoch: Epoch, number: UInt64, content: Content) {
+        self.shard = shard
         self.epoch = epoch
         self.number = number
         self.content = content
@@ -196,7 +196,7 @@ extension CopyTail: WireFormat {
 
 extension Supply: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(slot)
+        writer.write(shard)
         writer.write(epoch)
         writer.write(number)
         switch content {
@@ -229,10 +229,10 @@ extension Supply: WireFormat {
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let slot: Slot = try reader.read()
+        let shard: ShardID = try reader.read()
         let epoch = try reader.readUInt32()
         let number = try reader.readUInt64()
-        self.init(slot: slot, epoch: epoch, number: number, content: try Supply.readContent(from: &reader))
+        self.init(shard: shard, epoch: epoch, number: number, content: try Supply.readContent(from: &reader))
     }
 
     private static func readContent(from reader: inout ByteReader) throws(DecodeError) -> Content {

@@ -14,13 +14,13 @@ import sys
 from jobs import Job, Runner
 
 # Each class runs once: these on optimized programs, without which they are too slow, and all others in the debug build.
-OPTIMIZED = re.compile(r'(SimulatorTests|Integration)\.|.*\.(KeyHistory(Scale|Property)|DiskStoreCrash|StoreModel|RESPReader)Tests'
-                       r'|ClusterTests\.(Spreading|RingNode|SlotLog|LargeSlot|Order)Tests')
+OPTIMIZED = re.compile(r'(SimulatorTests|Integration)\.|.*\.(KeyHistory(Scale|Property)|DiskStoreCrash|StoreModel|ShardLog|RESPReader)Tests'
+                       r'|ClusterTests\.(Spreading|RingNode|LargeSlot|Order)Tests')
 # The quick run leaves these unit tests to the full one, which makes up for the time that its real nodes take.
 SLOW = re.compile(r'ClusterTests\.(Cut|LongCommand|TargetsProperty|Settings)Tests|ServerTests\.(ClientsLimits|Links|RedisJobs)Tests'
                   r'|StorageTests\.(TableModel|MergingBehind|StoreConformance)Tests|CLITests\.BackupChainTests')
 # These do not look at the clock, so they can live on the processor time that tests of real processes leave.
-VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|HistoryTests|ProtocolTests)\.(?!SweepTests)')
+VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|ReplicationTests|HistoryTests|ProtocolTests)\.(?!SweepTests)')
 # Started first, so that no worker is left alone with one of them at the end.
 LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.

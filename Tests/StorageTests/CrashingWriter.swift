@@ -23,7 +23,7 @@ final class CrashingWriter: XCTestCase {
         var steps: [StoreModel.Step] = [
             .put(entry(version, bytes: number * 37 % 2_000), key: Array("key\(number % 50)".utf8), slot),
             .append(logEntry(version, bytes: number * 53 % 1_000), slot),
-            .setMeta(.request(slot, Version(rawValue: version % 30)), [UInt8(number % 256)]),
+            .setMeta(.request(slot.shard, Version(rawValue: version % 30)), [UInt8(number % 256)]),
         ]
         if number > 70 { steps.append(.removeLogEntry(Version(rawValue: version - 70), slot)) }
         if number % 41 == 0 { steps.append(.removeAll(slots[number % 3])) }

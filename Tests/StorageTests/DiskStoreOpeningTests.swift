@@ -140,7 +140,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         try open(path).close()
         var requests: [MetaKey: [UInt8]] = [:]
         for number in 1...25_000 {
-            requests[.request(slot(number % 7), Version(rawValue: UInt64(number)))] = Array("\(number)".utf8)
+            requests[.request(slot(number % 7).shard, Version(rawValue: UInt64(number)))] = Array("\(number)".utf8)
         }
         try change(
             path,
@@ -149,7 +149,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         for number in UInt64(1)...2 {
             let store = try open(path, mustExist: true)
             XCTAssertEqual(try store.metaValues(), requests)
-            let forgotten = MetaKey.request(slot(Int(number)), Version(rawValue: number))
+            let forgotten = MetaKey.request(slot(Int(number)).shard, Version(rawValue: number))
             store.setMeta(forgotten, to: nil)
             requests[forgotten] = nil
             _ = store.commit(mustSync: true)

@@ -56,7 +56,7 @@ final class DiskStorePreparingTests: XCTestCase {
         try withStore { store in
             let before = store.commit(mustSync: false)
             gate.allow(0)
-            for number in 60..<110 { store.append(logEntry(UInt64(number), key: key(number)), to: place) }
+            for number in 60..<110 { store.append(logEntry(UInt64(number), key: key(number)), to: place.shard) }
             let ticket = store.commit(mustSync: false)
             waitUntil("several read at a time") { gate.reads.load(ordering: .relaxed) > 2 }
             XCTAssertEqual(store.durable, before)
@@ -147,7 +147,7 @@ final class DiskStorePreparingTests: XCTestCase {
             gate.allow(0)
             for number in 1...300 {
                 XCTAssertEqual(store.isOverloaded, number > 256)
-                store.append(logEntry(UInt64(number), key: key(number)), to: place)
+                store.append(logEntry(UInt64(number), key: key(number)), to: place.shard)
             }
             _ = store.commit(mustSync: false)
             gate.open()
@@ -160,7 +160,7 @@ final class DiskStorePreparingTests: XCTestCase {
 
     func test_slotThatIsWhole_needsNoThread() throws {
         try withStore { store in
-            store.append(logEntry(1), to: slot(2))
+            store.append(logEntry(1), to: slot(2).shard)
             XCTAssertEqual(store.commit(mustSync: false), store.durable)
             XCTAssertTrue(store.prepareChunk(of: slot(2), after: key(0)))
             XCTAssertEqual(store.writeLookUps.count, 0)

@@ -292,26 +292,26 @@ final class StoreConformanceTests: XCTestCase {
     func test_loadMeta_afterSetting_hasTheLatestOfEachKey() throws {
         try onEachPersistentStore { store, reopen in
             let keys: [MetaKey] = [
-                .ring, .slot(slot(1)), .slot(slot(16_383)), .progress(slot(1)),
-                .request(slot(1), Version(rawValue: 256)), .request(slot(1), Version(rawValue: .max)),
+                .ring, .shard(slot(1).shard), .shard(slot(16_383).shard), .progress(slot(1).shard),
+                .request(slot(1).shard, Version(rawValue: 256)), .request(slot(1).shard, Version(rawValue: .max)),
             ]
             for key in keys { store.setMeta(key, to: [1]) }
             _ = store.commit(mustSync: false)
             store.setMeta(.ring, to: [])
-            store.setMeta(.progress(slot(1)), to: nil)
-            store.setMeta(.progress(slot(2)), to: nil)
+            store.setMeta(.progress(slot(1).shard), to: nil)
+            store.setMeta(.progress(slot(2).shard), to: nil)
             _ = store.commit(mustSync: false)
             let values = try reopen().metaValues()
             XCTAssertEqual(values[.ring], [])
-            XCTAssertEqual(Set(values.keys), Set(keys).subtracting([.progress(slot(1))]))
+            XCTAssertEqual(Set(values.keys), Set(keys).subtracting([.progress(slot(1).shard)]))
         }
     }
 
     func test_loadLogs_appendedInAnyOrder_comesInOrderOfVersions() throws {
         try onEachPersistentStore { store, reopen in
             let numbers: [UInt64] = [1, 255, 256, 65_536, 1 << 40, .max]
-            for number in numbers.reversed() { store.append(logEntry(number), to: slot(2)) }
-            store.append(logEntry(3), to: slot(3))
+            for number in numbers.reversed() { store.append(logEntry(number), to: slot(2).shard) }
+            store.append(logEntry(3), to: slot(3).shard)
             _ = store.commit(mustSync: false)
             let logs = try reopen().logs()
             XCTAssertEqual(logs[slot(2)], numbers.map { logEntry($0) })
@@ -321,12 +321,12 @@ final class StoreConformanceTests: XCTestCase {
 
     func test_removeLogEntry_whereThereIsNone_changesNothing() throws {
         try onEachPersistentStore { store, reopen in
-            store.append(logEntry(1), to: slot(2))
-            store.append(logEntry(2), to: slot(2))
+            store.append(logEntry(1), to: slot(2).shard)
+            store.append(logEntry(2), to: slot(2).shard)
             _ = store.commit(mustSync: false)
-            store.removeLogEntry(Version(rawValue: 3), of: slot(2))
-            store.removeLogEntry(Version(rawValue: 1), of: slot(3))
-            store.removeLogEntry(Version(rawValue: 1), of: slot(2))
+            store.removeLogEntry(Version(rawValue: 3), of: slot(2).shard)
+            store.removeLogEntry(Version(rawValue: 1), of: slot(3).shard)
+            store.removeLogEntry(Version(rawValue: 1), of: slot(2).shard)
             _ = store.commit(mustSync: false)
             XCTAssertEqual(try reopen().logs(), [slot(2): [logEntry(2)]])
         }
@@ -334,7 +334,7 @@ final class StoreConformanceTests: XCTestCase {
 
     func test_load_ofAStoreThatIsNotPersistent_isNothing() throws {
         let store = MemoryStore()
-        store.append(logEntry(1), to: slot(2))
+        store.append(logEntry(1), to: slot(2).shard)
         store.setMeta(.ring, to: [1])
         _ = store.commit(mustSync: true)
         XCTAssertEqual(try store.logs(), [:])
@@ -382,17 +382,17 @@ final class StoreConformanceTests: XCTestCase {
         for count in [1, DatabaseWriter.keysReadMax + 1, 4_000] {
             try onEachPersistentStore { store, reopen in
                 for number in 0..<UInt64(count) {
-                    for place in 10...12 { store.append(logEntry(number), to: slot(place)) }
+                    for place in 10...12 { store.append(logEntry(number), to: slot(place).shard) }
                     if number == UInt64(count / 2) { _ = store.commit(mustSync: false) }
                 }
-                store.setMeta(.slot(slot(11)), to: [1])
+                store.setMeta(.shard(slot(11).shard), to: [1])
                 store.removeAll(in: slot(11))
-                store.append(logEntry(9_999), to: slot(11))
+                store.append(logEntry(9_999), to: slot(11).shard)
                 _ = store.commit(mustSync: false)
                 let opened = try reopen()
                 XCTAssertEqual(
                     try opened.logs().mapValues(\.count), [slot(10): count, slot(11): 1, slot(12): count])
-                XCTAssertEqual(try opened.metaValues(), [.slot(slot(11)): [1]])
+                XCTAssertEqual(try opened.metaValues(), [.shard(slot(11).shard): [1]])
             }
         }
     }

@@ -30,9 +30,9 @@ final class StoreModelTests: XCTestCase {
         case 50..<70: return .append(logEntry(number, key: key), slot)
         case 70..<80: return .removeLogEntry(Version(rawValue: number), slot)
         case 80..<83: return .removeAll(slot)
-        case 83..<90: return .setMeta(.request(slot, Version(rawValue: number)), [UInt8(number)])
-        case 90..<95: return .setMeta(.request(slot, Version(rawValue: number)), nil)
-        default: return .setMeta(.slot(slot), key)
+        case 83..<90: return .setMeta(.request(slot.shard, Version(rawValue: number)), [UInt8(number)])
+        case 90..<95: return .setMeta(.request(slot.shard, Version(rawValue: number)), nil)
+        default: return .setMeta(.shard(slot.shard), key)
         }
     }
 

@@ -30,8 +30,8 @@ final class TidyingTests: XCTestCase {
                     store.put(entry(UInt64(number), bytes: 16), key: Self.key(number), in: slot)
                 }
                 let log = logEntry(UInt64(number) * 2 + (deleting ? 1 : 0), key: Self.key(number), bytes: 16)
-                store.append(log, to: slot)
-                store.removeLogEntry(log.version, of: slot)
+                store.append(log, to: slot.shard)
+                store.removeLogEntry(log.version, of: slot.shard)
             }
             _ = store.commit(mustSync: false)
         }

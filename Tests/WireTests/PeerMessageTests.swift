@@ -23,7 +23,7 @@ final class PeerMessageTests: XCTestCase {
         let entry = Entry(value: [1, 2, 3], version: version, timestamp: time, expiry: nil)
         let remembered = RememberedRequest(
             request: request, version: version, timestamp: time, answer: BriefAnswer(.written(number: 5)))
-        let news = SlotConfiguration(slot: slot, configuration: configuration)
+        let news = ShardConfiguration(shard: slot.shard, configuration: configuration)
         let supplies: [Supply.Content] = [
             .log(previous: version, entries: [set, lost], commit: version, digest: 5), .copyNeeded, .refused, .later,
             .log(previous: version, entries: [], commit: version, digest: nil),
@@ -64,34 +64,35 @@ final class PeerMessageTests: XCTestCase {
             targets: 1, holds: 2, leads: 3, keys: 4, keysLed: 2, bytes: 5, waiting: [.init(what: "w", waitingFor: "f")])
         var messages: [PeerMessage] = [
             .keepAlive, .configurationDigests([1, 2, 3]), .configurations([news]),
-            .append([Append(slot: slot, epoch: 3, previous: version, entry: set, commit: version, stable: version)]),
-            .memberState(MemberState(slot: slot, epoch: 3, isComplete: true, isSealed: false, position: version)),
+            .append([Append(shard: slot.shard, epoch: 3, previous: version, entry: set, commit: version, stable: version)]),
+            .memberState(MemberState(shard: slot.shard, epoch: 3, isComplete: true, isSealed: false, position: version)),
             .foundingPlan(FoundingPlan(founder: member, records: [], olderNodes: [member.node], replicas: 3, targetsDigest: 7)),
             .cache(.usage([PoolUsage(database: nil), PoolUsage(database: 0)])), .cache(.accessRequest([slot])),
             .cache(.accesses([KeyAccess(slot: slot, part: 3, record: 1 << 40)])),
             .stopping, .shortage(nil), .shortage(.disk), .shortage(.memory),
             .addressReport(AddressReport(address: NodeAddress(host: "web3", port: 8081), problem: "nobody answers")),
-            .acknowledge([SlotPosition(slot: slot, epoch: 3, position: version)]),
-            .settled([SlotPosition(slot: slot, epoch: 3, position: version)]),
+            .acknowledge([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),
+            .settled([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),
             .gateway(.records([])), .gateway(.arrived([member.node])), .gateway(.departed(member.node)),
             .gateway(
                 .segment(TunnelSegment(from: member.node, to: member.node, generation: 1, acknowledged: 2, offset: 3, bytes: [4]))
             ),
             .confirmRequest(round: 4), .leaseRequest(round: 6), .confirmation(round: 5), .poll(suspect: member),
-            .pollAnswer(suspect: member, heard: true), .awaited([slot]), .prepare(Prepare(slot: slot, epoch: 3, ballot: ballot)),
+            .pollAnswer(suspect: member, heard: true), .awaited([slot.shard]),
+            .prepare(Prepare(shard: slot.shard, epoch: 3, ballot: ballot)),
             .promise(
                 Promise(
-                    slot: slot, epoch: 3, ballot: ballot, position: version,
+                    shard: slot.shard, epoch: 3, ballot: ballot, position: version,
                     accepted: Acceptance(ballot: ballot, value: configuration))),
-            .accept(Accept(slot: slot, epoch: 3, ballot: ballot, value: configuration, holder: member)),
-            .accepted(Accepted(slot: slot, epoch: 3, ballot: ballot)),
-            .rejected(Rejection(slot: slot, epoch: 3, ballot: ballot, promised: ballot)), .learn(news),
+            .accept(Accept(shard: slot.shard, epoch: 3, ballot: ballot, value: configuration, holder: member)),
+            .accepted(Accepted(shard: slot.shard, epoch: 3, ballot: ballot)),
+            .rejected(Rejection(shard: slot.shard, epoch: 3, ballot: ballot, promised: ballot)), .learn(news),
 
-            .vouch(Vouch(slot: slot, epoch: 3, position: version, digest: 1)),
-            .verdict(Vouch(slot: slot, epoch: 3, position: version, digest: 2)),
-            .doubt(slot), .mend(SlotEpoch(slot: slot, epoch: 3)),
+            .vouch(Vouch(shard: slot.shard, epoch: 3, position: version, digest: 1)),
+            .verdict(Vouch(shard: slot.shard, epoch: 3, position: version, digest: 2)),
+            .doubt(slot.shard), .mend(SlotEpoch(slot: slot, epoch: 3)),
             .dropQuery(DropQuery(item, copy: nil)),
-            .dropQuery(DropQuery(item, copy: Vouch(slot: slot, epoch: 3, position: version, digest: 1))),
+            .dropQuery(DropQuery(item, copy: Vouch(shard: slot.shard, epoch: 3, position: version, digest: 1))),
             .cuts(latest: 9, [Cut(number: 8, slotsDone: 256)]),
             .dropGranted(item), .dropDelayed(DropDelay(item, .incomplete, nodes: [member.node])), .farewell, .farewellHeard,
             .channels(.interest(Topic(.pattern, [42]), subscribers: 3)), .channels(.publication(Topic(.shard, [1]), [2])),
@@ -134,8 +135,8 @@ final class PeerMessageTests: XCTestCase {
             .clock(ClockWord(asked: 7, wall: Timestamp(milliseconds: 8), ring: nil)),
             .clock(ClockWord(asked: 0, wall: Timestamp(milliseconds: 8), ring: Timestamp(milliseconds: 9))),
         ]
-        messages += supplies.map { .supply(Supply(slot: slot, epoch: 3, number: 8, content: $0)) }
-        messages += wants.map { .fetch(Fetch(slot: slot, epoch: 3, number: 8, want: $0)) }
+        messages += supplies.map { .supply(Supply(shard: slot.shard, epoch: 3, number: 8, content: $0)) }
+        messages += wants.map { .fetch(Fetch(shard: slot.shard, epoch: 3, number: 8, want: $0)) }
         messages += results.map { .response(ForwardedResponse(number: 6, result: $0)) }
         for operation in operations {
             let forwarded = ForwardedRequest(

@@ -15,13 +15,13 @@ struct ControlAdapter: SystemRecords, SlotDirectory {
         coordinator.ask(operation, of: name, completion)
     }
 
-    func isConfigured(_ slot: Slot) -> Bool { replicator.configurations.slots.contains(slot) }
+    func isConfigured(_ slot: Slot) -> Bool { replicator.configurations.shards.contains(slot.shard) }
     func leads(_ slot: Slot) -> Bool { replicator.replica(slot).leadership?.phase == .open }
     func localEntry(_ name: [UInt8], in slot: Slot) -> Entry? { try? store.entry(in: slot, key: name) }
-    func verify(_ name: [UInt8], in slot: Slot) -> Bool { replicator.integrity.verifyRecord(name, in: slot) }
+    func verify(_ name: [UInt8], in slot: Slot) -> Bool { replicator.integrity.verifyRecord(name, in: slot.shard) }
     func isDurable(_ batch: UInt64) -> Bool { store.durable >= batch }
 
-    var configurations: [SlotConfiguration] { replicator.reporter.slotConfigurations }
+    var configurations: [ShardConfiguration] { replicator.reporter.slotConfigurations }
     func configuration(of slot: Slot) -> Configuration? { replicator.configuration(of: slot) }
     func preferredLeader(of slot: Slot) -> Member? { replicator.targets[slot].first }
     func timeToReceive(copies: Int) -> Duration { replicator.reporter.learningTime(of: copies) }

@@ -19,7 +19,12 @@ extension RingNode {
         chooseFirstSettings()
         let epoch: FirstEpoch? = planFirstEpoch()
         foundingPlan = epoch?.plan
-        if let epoch { replicator.bootstrap.found(slots, members: epoch.members) } else { replicator.bootstrap.found(slots) }
+        let shards: [ShardID] = slots.map(\.shard)
+        if let epoch {
+            replicator.bootstrap.found(shards) { epoch.members(of: $0.slot) }
+        } else {
+            replicator.bootstrap.found(shards)
+        }
         store.setMeta(.ring, to: RingMemory(replicas: replicas, records: foundingPlan?.records ?? [], history: nil).bytes)
         service.endTurn()
     }

@@ -59,19 +59,19 @@ package struct MovePlan: Equatable, Sendable {
     private var leadPlaces: [Way: Int] = [:]
 
     /// - Parameter sizes: of the slots that are known.
-    init(_ configurations: [SlotConfiguration], to targets: Targets, sizes: [SlotSize]) {
+    init(_ configurations: [ShardConfiguration], to targets: Targets, sizes: [SlotSize]) {
         var known = [SlotSize?](repeating: nil, count: Slot.count)
         for size in sizes { known[size.slot.index] = size }
         for item in configurations {
-            if known[item.slot.index] == nil { unknownSlots += 1 }
-            let size = known[item.slot.index] ?? SlotSize(slot: item.slot, keys: 0, bytes: 0)
-            let (present, wanted) = (item.configuration.members, targets[item.slot])
+            if known[item.shard.slot.index] == nil { unknownSlots += 1 }
+            let size = known[item.shard.slot.index] ?? SlotSize(slot: item.shard.slot, keys: 0, bytes: 0)
+            let (present, wanted) = (item.configuration.members, targets[item.shard.slot])
             count(present, size, \.now)
             // Without an active node nothing moves.
             count(wanted.isEmpty ? present : wanted, size, \.then)
             guard let leader = wanted.first else { continue }
             move(size, from: present, to: wanted)
-            if leader != present[0] { handOver(item.slot, from: present[0].node, to: leader.node) }
+            if leader != present[0] { handOver(item.shard.slot, from: present[0].node, to: leader.node) }
         }
         moves.sort { ($0.from?.text ?? "", $0.to?.text ?? "") < ($1.from?.text ?? "", $1.to?.text ?? "") }
         leads.sort { ($0.from, $0.to) < ($1.from, $1.to) }

@@ -3,7 +3,7 @@ import TorcWire
 
 /// What PLAN and REPAIR need from replication.
 package protocol SlotDirectory {
-    var configurations: [SlotConfiguration] { get }
+    var configurations: [ShardConfiguration] { get }
     func configuration(of slot: Slot) -> Configuration?
     /// The member that placement wants as the slot's leader.
     func preferredLeader(of slot: Slot) -> Member?

@@ -18,7 +18,7 @@ extension Coordinator {
             return request.target == primary.node && !replicator.isAlive(primary)
         }
         for number in numbers {
-            if let slot = inFlight[number]?.slot { replicator.failover.awaitPrimary(of: slot) }
+            if let slot = inFlight[number]?.slot { replicator.failover.awaitPrimary(of: slot.shard) }
         }
     }
 
@@ -27,12 +27,14 @@ extension Coordinator {
         let seconds = Double(replicator.settings.requestTimeout.wholeMicroseconds) / 1e6
         let who = request.consistency == .all && request.isWrite ? "not every member" : "no majority"
         var reason = "\(who) of slot \(request.slot) answered in \(seconds) s"
-        if let silence = replicator.reporter.silentPrimaryWords(in: request.slot) { reason = "\(silence) in \(seconds) s" }
-        if let absence = replicator.reporter.absence(in: request.slot) {
+        if let silence = replicator.reporter.silentPrimaryWords(in: request.slot.shard) { reason = "\(silence) in \(seconds) s" }
+        if let absence = replicator.reporter.absence(in: request.slot.shard) {
             reason = isHopeless(request) ? absence : "\(reason): \(absence)"
         }
         if let cutOff = cutOffReason(for: request.slot, needsMajority: request.isInOrder) { reason = cutOff }
-        if request.consistency == .one, let lag = replicator.readReplicas.lagReason(in: request.slot) { reason += "; \(lag)" }
+        if request.consistency == .one, let lag = replicator.readReplicas.lagReason(in: request.slot.shard) {
+            reason += "; \(lag)"
+        }
         let mayBeDone = request.isWrite && request.firstEpoch != nil
         complete(request, with: mayBeDone ? .unknown(reason) : .unavailable(reason), servedBy: replicator.me.node)
     }

@@ -172,7 +172,7 @@ package final class Coordinator: LocalCoordinator {
     }
 
     func hasWaiting(in slot: Slot, before token: UInt64) -> Bool {
-        replicator.isReconfigured(slot) || (!stalled.isEmpty && stalled[slot] != nil)
+        replicator.isReconfigured(slot.shard) || (!stalled.isEmpty && stalled[slot] != nil)
             || service.parking.isBehindParked(Lane(ofToken: token), of: .coordinator, in: slot)
     }
 
@@ -185,7 +185,7 @@ package final class Coordinator: LocalCoordinator {
 
     /// Sends those of a slot that wait for nothing but those before them.
     private func goOn(in slot: Slot) {
-        guard !stalled.isEmpty, let waiting = stalled[slot], !replicator.isReconfigured(slot) else { return }
+        guard !stalled.isEmpty, let waiting = stalled[slot], !replicator.isReconfigured(slot.shard) else { return }
         for next in waiting.sorted() {
             guard retryAt[next] == nil, inFlight[next].map({ send(next, $0) }) ?? true else { return }
         }
@@ -195,7 +195,7 @@ package final class Coordinator: LocalCoordinator {
     /// to another primary.
     private func isBehindAnother(_ number: UInt64, _ request: RequestInFlight) -> Bool {
         guard request.isInOrder, !replicator.has(.sendInAnyOrder) else { return false }
-        if replicator.isReconfigured(request.slot) { return true }
+        if replicator.isReconfigured(request.slot.shard) { return true }
         guard !stalled.isEmpty else { return false }
         return stalled[request.slot]?.contains { $0 < number } ?? false
     }
@@ -215,7 +215,7 @@ package final class Coordinator: LocalCoordinator {
         let replica = replicator.replica(request.slot)
         guard let server = server(for: request, replica) else {
             stall(number, request)
-            replicator.failover.awaitPrimary(of: request.slot)
+            replicator.failover.awaitPrimary(of: request.slot.shard)
             return false
         }
         if case .query(let query) = request.operation, server != replicator.me.node,
@@ -373,7 +373,7 @@ package final class Coordinator: LocalCoordinator {
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         guard replicator.isAnyReconfigured else { return }
-        let changed: SlotSet = replicator.takeReconfigured()
+        let changed: SlotSet = replicator.takeReconfigured().slots
         routes.remove(changed)
         sequels.mayBeMisplaced = true
         sendAgain(inFlight.numbers { changed.contains($0.slot) })

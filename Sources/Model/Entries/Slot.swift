@@ -5,7 +5,7 @@ import TorcBase
 ///
 /// A key's slot is CRC16-XMODEM of the key modulo 16,384, or of the part between the first `{` and the
 /// next `}` where that part is not empty: Redis Cluster's rule, so that its clients route by themselves.
-package struct Slot: Hashable, Comparable, Sendable {
+package struct Slot: SmallID, Hashable, Comparable {
     /// How many slots a ring has.
     package static let count = 16_384
 

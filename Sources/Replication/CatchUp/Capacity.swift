@@ -7,7 +7,7 @@ import TorcWire
 /// What happens where a node has no room for more data.
 ///
 /// Invariants: a primary enters no client's write that a member in reach has told it that it has no room for; what deletes it
-/// enters. A node without room begins no copy, and no slot takes it in. So what clients fill ends where a node still has what it
+/// enters. A node without room begins no copy, and no shard takes it in. So what clients fill ends where a node still has what it
 /// needs to go on, and no node is lost to the ring by it.
 package final class Capacity: ReplicationPart {
     private var shortages = Shortages()
@@ -38,7 +38,7 @@ package final class Capacity: ReplicationPart {
 
     func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
         for member in replica.configuration?.members ?? [] {
-            // A node may have come with another disk than the one that the slot has data on.
+            // A node may have come with another disk than the one that the shard has data on.
             if let shortage = shortages[member.node], matches(shortage), isReachable(member) { return (member.node, shortage) }
         }
         return nil
@@ -61,7 +61,7 @@ package final class Capacity: ReplicationPart {
 
     // MARK: Copies
 
-    /// Whether this node may get itself a slot's table, or go on with that. A member had it: what it lacks is little, and others
+    /// Whether this node may get itself a shard's table, or go on with that. A member had it: what it lacks is little, and others
     /// count on it.
     func hasRoomForTable(of replica: Replica) -> Bool {
         guard !shortages.areNone, let shortage = shortages[me.node] else { return true }
@@ -70,14 +70,14 @@ package final class Capacity: ReplicationPart {
 
     /// The copy waits for room.
     func putOff(_ replica: Replica) {
-        shortages.putOff(replica.slot)
+        shortages.putOff(replica.shard)
         if replica.pull != nil { copier.endPull(of: replica) }
     }
 
-    /// Whether `member` may be taken in by slots.
+    /// Whether `member` may be taken in by shards.
     func hasRoom(_ member: Member) -> Bool { shortages.areNone || shortages[member.node] == nil }
 
-    func isPutOff(_ slot: Slot) -> Bool { shortages.isPutOff(slot) }
+    func isPutOff(_ shard: ShardID) -> Bool { shortages.isPutOff(shard) }
 
     func onSessionOpened(with node: NodeID) { if shortages[me.node] != nil { tellOfShortage(to: node) } }
 

@@ -2,7 +2,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Sync by comparison: a node that has any data of a slot, however old, fetches only what differs.
+/// Sync by comparison: a node that has any data of a shard, however old, fetches only what differs.
 ///
 /// It walks its table in key order and sends the digest of each chunk. If the source's differs, it sends the names of the entries,
 /// and the source answers with the entries to add and those to remove. A range without local entries is copied plainly. The log
@@ -82,10 +82,10 @@ extension Copier {
         sync.counters.copiesTaken += 1
         guard replica.tally.digest != digest else { return true }
         // Either side may be wrong, so the source recounts and this copy is compared again.
-        send(.doubt(replica.slot), to: pull.source.node)
+        send(.doubt(replica.shard), to: pull.source.node)
         notice(
             .contradiction(
-                "slot \(replica.slot): the copy from \(pull.source) has digest \(replica.tally.digest) at \(commit), "
+                "slot \(replica.shard): the copy from \(pull.source) has digest \(replica.tally.digest) at \(commit), "
                     + "it should be \(digest); it is compared once more"))
         return false
     }

@@ -81,7 +81,7 @@ extension Copier {
             }
             reached = entry.version
         }
-        replica.log = SlotLog(at: reached)
+        replica.log = ShardLog(at: reached)
         replica.generation &+= 1
         replica.pull?.phase = .copying(after: after, start: reached)
         replicator.markProgress(of: replica)
@@ -115,10 +115,10 @@ extension Copier {
     /// From here on the table mixes old and new data, and is unusable until the copy is whole.
     private func beginCopy(of replica: Replica, at start: Version) {
         for entry in replica.log.entries(after: replica.log.start) {
-            store.removeLogEntry(entry.version, of: replica.slot)
+            store.removeLogEntry(entry.version, of: replica.shard)
         }
         if replica.isHeld { replica.floor = max(replica.floor, replica.log.position) }
-        replica.log = SlotLog(at: start)
+        replica.log = ShardLog(at: start)
         replica.tally = Tally(of: replica.slot)
         integrity.forgetScrub(of: replica)
         replica.generation &+= 1
@@ -135,7 +135,7 @@ extension Copier {
 
     private func takeRequests(_ tail: CopyTail, into replica: Replica) {
         for old in replica.requests?.kept ?? [] {
-            store.setMeta(.request(replica.slot, old.version), to: nil)
+            store.setMeta(.request(replica.shard, old.version), to: nil)
         }
         replica.forgetRequests(through: tail.forgotten, unmarked: tail.unmarked)
         if has(.copyWithoutRequestIDs) { return }
@@ -143,7 +143,7 @@ extension Copier {
             replica.remember(request, now: now) { _ in }
             var writer = ByteWriter()
             writer.write(request)
-            store.setMeta(.request(replica.slot, request.version), to: writer.bytes)
+            store.setMeta(.request(replica.shard, request.version), to: writer.bytes)
         }
     }
 }

@@ -4,7 +4,7 @@ import TorcWire
 /// A long copy goes no faster than the disk of the node that takes it: an answer of the source is put aside while the store is
 /// behind, or fetches the entries that the answer changes. The next question waits with it; the loop and its clients do not.
 ///
-/// Invariants: only answers in the midst of a copy are parked, where nothing else changes the slot, so it is as if they had come
+/// Invariants: only answers in the midst of a copy are parked, where nothing else changes the shard, so it is as if they had come
 /// later; none for longer than `parkingMax` and a tick, so a copy goes on under any load and neither side gives it up.
 extension Copier {
     private var parkingMax: Duration { settings.pullTimeout / 10 }
@@ -34,7 +34,7 @@ extension Copier {
 
     private func waitsForStore(_ supply: Supply) -> Bool {
         switch supply.content {
-        case .log: store.isPreparing(supply.slot)
+        case .log: store.isPreparing(supply.shard.slot)
         case .chunk: store.isBehind
         case .difference(let difference): !difference.entries.isEmpty && store.isBehind
         case .later, .refused, .copyNeeded, .differs: false

@@ -4,8 +4,8 @@ import TorcWire
 /// Starts and ends pulls, and applies the log that a source sends.
 extension Copier {
     /// The primary invites this node to become a learner.
-    func onLearn(_ invitation: SlotConfiguration, from node: NodeID) {
-        let replica = replica(invitation.slot)
+    func onLearn(_ invitation: ShardConfiguration, from node: NodeID) {
+        let replica = replica(invitation.shard)
         epochs.adopt(invitation.configuration, of: replica)
         guard replica.epoch == invitation.configuration.epoch else {
             return spreader.reconcile(replica, epoch: invitation.configuration.epoch, with: node)
@@ -32,19 +32,19 @@ extension Copier {
     func startPull(of replica: Replica) {
         guard replica.pull == nil else { return }
         // A whole copy may lack only the log, which needs no room, unless an earlier attempt has shown otherwise.
-        let mayLackLogOnly = replica.holding == .whole && !capacity.isPutOff(replica.slot)
+        let mayLackLogOnly = replica.holding == .whole && !capacity.isPutOff(replica.shard)
         guard mayLackLogOnly || capacity.hasRoomForTable(of: replica) else { return capacity.putOff(replica) }
         // A member's copy makes writes safe. A learner's does not yet, so it can wait.
         let isLesson = !replica.isMember(me)
         guard places.mayBegin(isLesson: isLesson) else {
-            return places.wait(replica.slot, isLesson: isLesson, copies: replicator.livingCopies(of: replica))
+            return places.wait(replica.shard, isLesson: isLesson, copies: replicator.livingCopies(of: replica))
         }
         guard let source = nextSource(for: replica), let session = replicator.session(with: source.node)
         else {
             watch(replica)
             return
         }
-        places.begin(replica.slot, isLesson: isLesson)
+        places.begin(replica.shard, isLesson: isLesson)
         replica.pull = Pull(source: source, session: session, lastHeard: now)
         watch(replica)
         if replica.holding == .whole {
@@ -72,7 +72,7 @@ extension Copier {
     func fetch(_ want: Fetch.Want, of replica: Replica, from source: Member) {
         let number: UInt64 = replicator.nextFetchNumber()
         replica.pull?.number = number
-        let fetch = Fetch(slot: replica.slot, epoch: replica.epoch, number: number, want: want)
+        let fetch = Fetch(shard: replica.shard, epoch: replica.epoch, number: number, want: want)
         send(.fetch(fetch), to: source.node)
     }
 
@@ -84,7 +84,7 @@ extension Copier {
     func endPull(of replica: Replica) {
         guard replica.pull != nil else { return }
         replica.pull = nil
-        places.end(replica.slot)
+        places.end(replica.shard)
         attend(replica)
     }
 
@@ -93,12 +93,12 @@ extension Copier {
         replica.pullAttempts += 1
         guard replica.pull != nil else { return }
         replica.pull = nil
-        places.end(replica.slot)
+        places.end(replica.shard)
         watch(replica)
     }
 
     func onSupply(_ supply: Supply, from member: Member, mayPark: Bool = true) {
-        let replica = replica(supply.slot)
+        let replica = replica(supply.shard)
         guard var pull = replica.pull, pull.source == member,
             pull.session == replicator.session(with: member.node), pull.number == supply.number
         else { return }

@@ -2,7 +2,7 @@ import TorcMembership
 import TorcModel
 import TorcStore
 
-/// Fetches what this node lacks of a slot from a node that has it: the log where that reaches back far enough, else the table by copy or
+/// Fetches what this node lacks of a shard from a node that has it: the log where that reaches back far enough, else the table by copy or
 /// comparison (docs/design/sync.md).
 ///
 /// Invariant: a copy counts as whole only once it adds up to its source's digest at the same position.
@@ -14,7 +14,7 @@ package final class Copier: ReplicationPart {
     }
 
     /// The shards whose copies may start now.
-    func takeWaiting() -> [Slot] { places.takeWaiting(now: now) }
+    func takeWaiting() -> [ShardID] { places.takeWaiting(now: now) }
     func endTurn() { places.endTurn() }
 
     func step(_ replica: Replica) {

@@ -1,13 +1,13 @@
 import TorcBase
 import TorcModel
 
-/// Limits how many slots this node copies at a time. Of those that wait, the ones with the fewest copies elsewhere come first.
+/// Limits how many shards this node copies at a time. Of those that wait, the ones with the fewest copies elsewhere come first.
 ///
 /// Invariant: never more than `countMax`. Where this node is a member already, its copy makes writes safe: it begins as soon as
-/// there is a place. Copies of slots that it is only about to join are *lessons*, and begin in batches.
+/// there is a place. Copies of shards that it is only about to join are *lessons*, and begin in batches.
 struct CopyPlaces: ~Copyable {
     private let countMax: Int
-    private(set) var underWay = SlotSet()
+    private(set) var underWay = ShardSet()
     private var waiting = RiskQueue()
     private var waitingLessons = RiskQueue()
     private var lessons: Batches
@@ -33,34 +33,34 @@ struct CopyPlaces: ~Copyable {
     /// How long it takes at least until so many lessons have begun.
     func time(forLessons count: Int) -> Duration { lessons.time(for: count) }
 
-    /// Whether a copy of the slot may begin now.
+    /// Whether a copy of the shard may begin now.
     func mayBegin(isLesson: Bool) -> Bool { !isFull && (!isLesson || lessons.left > 0) }
 
-    /// - Parameter copies: how many other nodes have the slot.
-    mutating func wait(_ slot: Slot, isLesson: Bool, copies: Int) {
-        if isLesson { waitingLessons.insert(slot, copies: copies) } else { waiting.insert(slot, copies: copies) }
+    /// - Parameter copies: how many other nodes have the shard.
+    mutating func wait(_ shard: ShardID, isLesson: Bool, copies: Int) {
+        if isLesson { waitingLessons.insert(shard, copies: copies) } else { waiting.insert(shard, copies: copies) }
     }
 
-    mutating func begin(_ slot: Slot, isLesson: Bool) {
+    mutating func begin(_ shard: ShardID, isLesson: Bool) {
         if isLesson { _ = lessons.take() }
-        underWay.insert(slot)
+        underWay.insert(shard)
     }
 
-    mutating func end(_ slot: Slot) {
-        underWay.remove(slot)
-        parked.removeAll { $0.supply.slot == slot }
+    mutating func end(_ shard: ShardID) {
+        underWay.remove(shard)
+        parked.removeAll { $0.supply.shard == shard }
     }
 
     /// Takes those for which there are places now.
-    mutating func takeWaiting(now: Instant) -> [Slot] {
+    mutating func takeWaiting(now: Instant) -> [ShardID] {
         lessons.begin(now: now, underWay: underWay.count, waiting: waitingLessons.count)
         guard areWaiting else { return [] }
         let free = max(0, countMax - underWay.count)
-        var slots: [Slot] = []
-        while slots.count < free, let slot = waiting.removeFirst() { slots.append(slot) }
-        let most = slots.count + min(free, lessons.left)
-        while slots.count < most, let slot = waitingLessons.removeFirst() { slots.append(slot) }
-        return slots
+        var shards: [ShardID] = []
+        while shards.count < free, let shard = waiting.removeFirst() { shards.append(shard) }
+        let most = shards.count + min(free, lessons.left)
+        while shards.count < most, let shard = waitingLessons.removeFirst() { shards.append(shard) }
+        return shards
     }
 
     mutating func endTurn() { lessons.endTurn() }

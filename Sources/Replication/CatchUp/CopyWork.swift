@@ -1,6 +1,6 @@
 import TorcWire
 
-/// What is under way to get a slot's copy, to supply one, or to give it up.
+/// What is under way to get a shard's copy, to supply one, or to give it up.
 final class CopyWork: SparseState {
     var pull: Pull?
     var pullAttempts = 0
@@ -25,7 +25,7 @@ extension Replica {
         set { CopyWork.change(&copyWork, isNeeded: newValue != 0) { $0.pullAttempts = newValue } }
     }
 
-    /// One for each node that copies the slot from here.
+    /// One for each node that copies the shard from here.
     var logPins: [LogPin] {
         get { copyWork?.logPins ?? [] }
         set { CopyWork.change(&copyWork, isNeeded: !newValue.isEmpty) { $0.logPins = newValue } }

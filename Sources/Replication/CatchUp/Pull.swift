@@ -3,7 +3,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// A node getting itself what it lacks of a slot from `source`: the log beyond its position, or, where that
+/// A node getting itself what it lacks of a shard from `source`: the log beyond its position, or, where that
 /// does not reach back far enough, a copy in key order, and between its pieces and after them the log written meanwhile.
 ///
 ///     log ──▶ done

@@ -1,7 +1,7 @@
 import TorcModel
 
 extension Replica {
-    /// Whether all that the slot had up to `version` has belonged to it ever since. Not so where writes were lost with their disks, or
+    /// Whether all that the shard had up to `version` has belonged to it ever since. Not so where writes were lost with their disks, or
     /// by an operator's word; nor where the bases of the epochs between are not known here any more.
     package func goesOn(from version: Version) -> Bool {
         var end = log.commit

@@ -1,22 +1,22 @@
 import TorcModel
 
-/// Slots that wait, those with the fewest copies first.
+/// Shards that wait, those with the fewest copies first.
 struct RiskQueue {
-    private var slots: [SlotSet] = []
+    private var shards: [ShardSet] = []
 
-    var isEmpty: Bool { slots.allSatisfy(\.isEmpty) }
-    var count: Int { slots.reduce(0) { $0 + $1.count } }
+    var isEmpty: Bool { shards.allSatisfy(\.isEmpty) }
+    var count: Int { shards.reduce(0) { $0 + $1.count } }
 
-    /// Puts `slot` into the queue, or to another place in it.
+    /// Puts `shard` into the queue, or to another place in it.
     /// - Parameter copies: how many living nodes hold it.
-    mutating func insert(_ slot: Slot, copies: Int) {
-        for index in slots.indices where index != copies { slots[index].remove(slot) }
-        while slots.count <= copies { slots.append(SlotSet()) }
-        slots[copies].insert(slot)
+    mutating func insert(_ shard: ShardID, copies: Int) {
+        for index in shards.indices where index != copies { shards[index].remove(shard) }
+        while shards.count <= copies { shards.append(ShardSet()) }
+        shards[copies].insert(shard)
     }
 
-    mutating func removeFirst() -> Slot? {
-        for index in slots.indices { if let slot = slots[index].removeFirst() { return slot } }
+    mutating func removeFirst() -> ShardID? {
+        for index in shards.indices { if let shard = shards[index].removeFirst() { return shard } }
         return nil
     }
 }

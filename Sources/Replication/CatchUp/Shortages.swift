@@ -3,8 +3,8 @@ import TorcModel
 /// Nodes in reach that have no room for more data, this one included, and what waits here for room.
 struct Shortages {
     private var byNode: [NodeID: Shortage] = [:]
-    /// Slots of which this node wants a copy once it has room.
-    private var putOff = SlotSet()
+    /// Shards of which this node wants a copy once it has room.
+    private var putOff = ShardSet()
 
     var areNone: Bool { byNode.isEmpty }
     var nodes: some Collection<NodeID> { byNode.keys }
@@ -14,7 +14,7 @@ struct Shortages {
         set { byNode[node] = newValue }
     }
 
-    mutating func putOff(_ slot: Slot) { putOff.insert(slot) }
-    func isPutOff(_ slot: Slot) -> Bool { putOff.contains(slot) }
-    mutating func takePutOff() -> SlotSet { putOff.take() }
+    mutating func putOff(_ shard: ShardID) { putOff.insert(shard) }
+    func isPutOff(_ shard: ShardID) -> Bool { putOff.contains(shard) }
+    mutating func takePutOff() -> ShardSet { putOff.take() }
 }

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Keeps a slot's log for the nodes that copy it. Each pin moves with its receiver, so even a long copy holds little log.
+/// Keeps a shard's log for the nodes that copy it. Each pin moves with its receiver, so even a long copy holds little log.
 ///
 /// Invariant: `Replica.pinnedUntil` is no earlier than the end of any pin. Pins matter only for progress: a receiver that finds the
 /// log trimmed compares again.
@@ -14,7 +14,7 @@ extension Supplier {
     /// How much longer the two sides of a copy wait for each other: a second for each 64 MiB that would be compared again.
     func patience(withCopyOf replica: Replica) -> Duration { .seconds(min(replica.bytes >> 26, 10)) }
 
-    /// A node that copies the slot needs its log from now on. For a reader it is kept no further than `-backlog` allows.
+    /// A node that copies the shard needs its log from now on. For a reader it is kept no further than `-backlog` allows.
     func pinLog(of replica: Replica, for member: Member) {
         guard replicator.targets.readers.contains(member) else { return renewPin(of: replica, for: member.node) }
         replica.keptUntil = max(replica.keptUntil, now + Self.pin)

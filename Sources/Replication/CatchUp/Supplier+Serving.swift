@@ -1,17 +1,17 @@
 import TorcModel
 import TorcWire
 
-/// Answers a fetch with a piece of the slot's log or table.
+/// Answers a fetch with a piece of the shard's log or table.
 extension Supplier {
     func onFetch(_ fetch: Fetch, from member: Member) {
         if fetch.want.isLog { return serve(fetch, from: member) }
         // The receiver is still copying the table, so it cannot use the stream yet.
-        if let flow = replica(fetch.slot).leadership?.flow(to: member), !flow.isDeclared { flow.sent = nil }
+        if let flow = replica(fetch.shard).leadership?.flow(to: member), !flow.isDeclared { flow.sent = nil }
         enqueue(fetch, from: member)
     }
 
     func serve(_ fetch: Fetch, from member: Member) {
-        let replica = replica(fetch.slot)
+        let replica = replica(fetch.shard)
         guard replica.epoch == fetch.epoch, replica.isHeld else {
             spreader.reconcile(replica, epoch: fetch.epoch, with: member.node)
             return supply(.refused, of: replica, epoch: fetch.epoch, number: fetch.number, to: member)
@@ -35,7 +35,7 @@ extension Supplier {
         _ content: Supply.Content, of replica: Replica, epoch: Epoch? = nil, number: UInt64, to member: Member
     ) {
         let supply = Supply(
-            slot: replica.slot, epoch: epoch ?? replica.epoch, number: number, content: content)
+            shard: replica.shard, epoch: epoch ?? replica.epoch, number: number, content: content)
         send(.supply(supply), to: member.node)
     }
 

@@ -2,16 +2,16 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Serves the fetches of nodes that copy or compare a slot, without starving clients.
+/// Serves the fetches of nodes that copy or compare a shard, without starving clients.
 ///
-/// Pieces of tables wait in a queue, the slots with the fewest copies first. A turn sends as much as the rate allows, but no more than
+/// Pieces of tables wait in a queue, the shards with the fewest copies first. A turn sends as much as the rate allows, but no more than
 /// `supplyBytesPerTurnMax` and one piece, and nothing to a peer that has not taken what it was sent. Logs skip the queue: they are
 /// short, and they are all that their receiver lacks.
 package final class Supplier: ReplicationPart {
     /// How often a waiting receiver is told to keep waiting.
     private var tellInterval: Duration { settings.pullTimeout * 3 / 10 }
 
-    /// The least that a piece counts against a turn's budget: an empty slot takes time too.
+    /// The least that a piece counts against a turn's budget: an empty shard takes time too.
     private static let supplyBytesMin = 32 * 1024
 
     private var supplies: SupplyQueue
@@ -27,7 +27,7 @@ package final class Supplier: ReplicationPart {
 
     func enqueue(_ fetch: Fetch, from member: Member) {
         guard !supplies.append(fetch, from: member, now: now) else { return }
-        supply(.refused, of: replica(fetch.slot), epoch: fetch.epoch, number: fetch.number, to: member)
+        supply(.refused, of: replica(fetch.shard), epoch: fetch.epoch, number: fetch.number, to: member)
     }
 
     /// Once a turn.
@@ -42,20 +42,20 @@ package final class Supplier: ReplicationPart {
         }
     }
 
-    /// The number of complete copies of the slot, as the fetch's priority. Nil if the receiver's connection is backed up, or the
+    /// The number of complete copies of the shard, as the fetch's priority. Nil if the receiver's connection is backed up, or the
     /// piece is still being read from disk.
     private func copiesThatTake(_ waiting: WaitingFetch) -> Int? {
         guard replicator.unsentBytes(to: waiting.member.node) < settings.supplyUnsentBytesMax else { return nil }
-        if let key = waiting.fetch.want.cursor, !store.prepareChunk(of: waiting.fetch.slot, after: key) { return nil }
+        if let key = waiting.fetch.want.cursor, !store.prepareChunk(of: waiting.fetch.shard.slot, after: key) { return nil }
         // Read replicas come last: no write depends on them.
         let isForReader = replicator.targets.readers.contains(waiting.member)
-        return completeCopies(of: replica(waiting.fetch.slot)) + (isForReader ? Configuration.membersMax : 0)
+        return completeCopies(of: replica(waiting.fetch.shard)) + (isForReader ? Configuration.membersMax : 0)
     }
 
     /// Keeps waiting receivers from timing out, and pins the log that they will need.
     func tellWaiting() {
         for waiting in supplies.takeUntold(now: now, for: tellInterval) {
-            let replica = replica(waiting.fetch.slot)
+            let replica = replica(waiting.fetch.shard)
             pinLog(of: replica, for: waiting.member)
             supply(.later, of: replica, epoch: waiting.fetch.epoch, number: waiting.fetch.number, to: waiting.member)
         }

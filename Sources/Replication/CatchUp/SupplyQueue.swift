@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// A member's question for a piece of a slot's table that has not been answered yet.
+/// A member's question for a piece of a shard's table that has not been answered yet.
 struct WaitingFetch {
     let fetch: Fetch
     let member: Member
@@ -12,7 +12,7 @@ struct WaitingFetch {
 
 /// Questions of other nodes that wait to be answered with a piece of a table, so that copying keeps to its rate.
 ///
-/// Invariants: of each member and slot only the latest question is kept; in the long run no more leaves than the rate allows.
+/// Invariants: of each member and shard only the latest question is kept; in the long run no more leaves than the rate allows.
 struct SupplyQueue {
     private let countMax: Int
     private var waiting: [WaitingFetch] = []
@@ -29,7 +29,7 @@ struct SupplyQueue {
 
     /// - Returns: false: there are too many.
     mutating func append(_ fetch: Fetch, from member: Member, now: Instant) -> Bool {
-        waiting.removeAll { $0.member == member && $0.fetch.slot == fetch.slot }
+        waiting.removeAll { $0.member == member && $0.fetch.shard == fetch.shard }
         guard waiting.count < countMax else { return false }
         waiting.append(WaitingFetch(fetch: fetch, member: member, toldAt: now))
         return true

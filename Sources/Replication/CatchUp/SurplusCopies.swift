@@ -4,10 +4,10 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Giving up a copy of which the slot has no need any more: the node was a member before, or should have become one.
+/// Giving up a copy of which the shard has no need any more: the node was a member before, or should have become one.
 ///
 /// Invariants:
-/// - a copy is given up only by word of the slot's primary, in the epoch that both know: every member has been
+/// - a copy is given up only by word of the shard's primary, in the epoch that both know: every member has been
 ///   complete in it, and at one position of it the digests of all members that are there, a majority at the least,
 ///   were equal;
 /// - where the copy that is to go stands at a position of which the primary knows the digest, its own was the same.
@@ -15,18 +15,18 @@ import TorcWire
 ///   one.
 package final class SurplusCopies: ReplicationPart {
     /// Copies that are to be given up, once their primaries say so.
-    private var surplus = SlotQueue()
+    private var surplus = ShardQueue()
 
     func step(_ replica: Replica) {
         guard isSuperfluous(replica) else { return }
         askToDrop(replica)
-        surplus.append(replica.slot)
+        surplus.append(replica.shard)
     }
 
     // MARK: At the node that has the copy
 
     /// Whether there is a copy here that no configuration names and nobody asked this node to keep. An
-    /// invitation lapses when the ring does not want the slot here any more: a primary that heard of that
+    /// invitation lapses when the ring does not want the shard here any more: a primary that heard of that
     /// later may have invited this node meanwhile, and does not say so when it thinks better of it. To ask is
     /// safe in any case: no copy is given up that the primary still counts on. After a start nothing is known of what the
     /// ring wants, for a moment.
@@ -47,42 +47,42 @@ package final class SurplusCopies: ReplicationPart {
     /// Once a tick: of those that wait it is the turn of some.
     func askForDrops() {
         for _ in 0..<settings.dropQueriesPerTickMax {
-            guard let slot = surplus.first, now >= replica(slot).nextDropQueryAt else { return }
+            guard let shard = surplus.first, now >= replica(shard).nextDropQueryAt else { return }
             surplus.removeFirst()
-            replicator.step(replica(slot))
+            replicator.step(replica(shard))
         }
     }
 
-    /// All copies here that no slot needs: such a slot is never at rest.
+    /// All copies here that no shard needs: such a shard is never at rest.
     package var superfluousCopies: [Replica] { replicator.census.unsettled.map(replica).filter(isSuperfluous) }
 
     /// They are asked for as soon as it is their turn, and not some time after the last question.
     package func hurryDrops() {
         for replica in superfluousCopies {
             replica.nextDropQueryAt = .zero
-            surplus.append(replica.slot)
+            surplus.append(replica.shard)
         }
     }
 
     func onDropGranted(_ item: SlotEpoch, from member: Member) {
-        let replica = replica(item.slot)
+        let replica = replica(item.shard)
         guard replica.epoch == item.epoch, replica.configuration?.primary == member, isSuperfluous(replica)
         else { return }
         sync.counters.copiesDropped += 1
         sync.counters.keysDropped += replica.keys
         sync.counters.bytesDropped += replica.bytes
-        sync.provenDrops.insert(replica.slot)
+        sync.provenDrops.insert(replica.shard)
         replicator.drop(replica)
     }
 
     func onDropDelayed(_ delay: DropDelay, from member: Member) {
-        let replica = replica(delay.item.slot)
+        let replica = replica(delay.item.shard)
         guard replica.epoch == delay.item.epoch, replica.configuration?.primary == member, isSuperfluous(replica)
         else { return }
         if delay.obstacle == .unlike, replica.dropDelay?.obstacle != .unlike {
             notice(
                 .contradiction(
-                    "slot \(replica.slot) has digest \(replica.tally.digest) here, and another one at its new members; "
+                    "slot \(replica.shard) has digest \(replica.tally.digest) here, and another one at its new members; "
                         + "this copy stays until it is known which is wrong"))
             integrity.hurryScrub(of: replica)
         }
@@ -92,7 +92,7 @@ package final class SurplusCopies: ReplicationPart {
     // MARK: At the primary
 
     func onDropQuery(_ query: DropQuery, from member: Member) {
-        let replica = replica(query.item.slot)
+        let replica = replica(query.item.shard)
         guard replica.epoch == query.item.epoch else {
             return spreader.reconcile(replica, epoch: query.item.epoch, with: member.node)
         }
@@ -121,7 +121,7 @@ package final class SurplusCopies: ReplicationPart {
         return obstacleToProof(replica, leadership, configuration)
     }
 
-    /// What the slot's copies have been seen to add up to at one position of this epoch; nil: they were equal.
+    /// What the shard's copies have been seen to add up to at one position of this epoch; nil: they were equal.
     private func obstacleToProof(
         _ replica: Replica, _ leadership: Leadership, _ configuration: Configuration
     ) -> (DropDelay.Obstacle, [NodeID])? {
@@ -140,7 +140,7 @@ package final class SurplusCopies: ReplicationPart {
         let isNew = silent.contains { votes?.asked.contains($0) != true && leadership.isDeclared($0) }
         if isNew || votes.map({ now.since($0.since) > settings.pullTimeout }) ?? true {
             replica.owesVouch = true
-            replicator.untold.insert(replica.slot)
+            replicator.untold.insert(replica.shard)
         }
         return differing.isEmpty ? (.uncompared, silent.map(\.node)) : (.differing, differing.map(\.node))
     }

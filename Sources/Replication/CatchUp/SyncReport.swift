@@ -4,10 +4,10 @@ import TorcModel
 package final class SyncReport {
     var counters = SyncCounters()
     private var reported = SyncCounters()
-    /// Slots whose copies here were given up on the word of their primaries, since this node began to leave.
-    package var provenDrops = SlotSet()
+    /// Shards whose copies here were given up on the word of their primaries, since this node began to leave.
+    package var provenDrops = ShardSet()
 
-    /// What there is to say since it was said last; nil: no slot was copied.
+    /// What there is to say since it was said last; nil: no shard was copied.
     func takeWords() -> String? {
         guard counters.copiesTaken > reported.copiesTaken else { return nil }
         defer { reported = counters }

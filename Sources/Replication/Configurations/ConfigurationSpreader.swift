@@ -5,17 +5,17 @@ import TorcStore
 import TorcWire
 
 /// Spreading configurations: what is decided is told at once; what somebody missed is found by digests of the epochs of
-/// 256 slots each.
+/// 256 shards each.
 package final class ConfigurationSpreader: ReplicationPart {
     private(set) var spreading: Spreading
 
     init(now: Instant) { spreading = Spreading(now: now) }
 
     /// Tells the shard's leader where this member stands, at the end of the turn.
-    func declare(_ slot: Slot) { spreading.declare(slot) }
+    func declare(_ shard: ShardID) { spreading.declare(shard) }
     /// Tells the shard's members that this node leads it, at the end of the turn.
-    func introduce(_ slot: Slot) { spreading.introduce(slot) }
-    func forgetIntroduction(_ slot: Slot) { spreading.forgetIntroduction(slot) }
+    func introduce(_ shard: ShardID) { spreading.introduce(shard) }
+    func forgetIntroduction(_ shard: ShardID) { spreading.forgetIntroduction(shard) }
 
     func onTick() {
         guard spreading.mayCompare(now: now, interval: settings.digestInterval), let peer = replicator.randomConnectedPeer()
@@ -41,7 +41,7 @@ package final class ConfigurationSpreader: ReplicationPart {
         spreading.tell(peer, of: own.indices.filter { own[$0] != digests[$0] })
     }
 
-    /// Once a turn: who joins differs in all groups, and to tell it of 16,384 slots at once would hold up the clients.
+    /// Once a turn: who joins differs in all groups, and to tell it of 16,384 shards at once would hold up the clients.
     func tellOfConfigurations() {
         for _ in 0..<settings.groupsToldPerTurnMax {
             guard let (node, group) = spreading.nextGroup() else { return }
@@ -50,21 +50,21 @@ package final class ConfigurationSpreader: ReplicationPart {
     }
 
     private func tell(_ node: NodeID, of group: Int) {
-        let slots = (group * ConfigurationIndex.groupSize)..<((group + 1) * ConfigurationIndex.groupSize)
-        let known = slots.compactMap(Slot.init).filter(replicator.configurations.slots.contains).compactMap { slot in
-            replica(slot).configuration.map { SlotConfiguration(slot: slot, configuration: $0) }
+        let shards = (group * ConfigurationIndex.groupSize)..<((group + 1) * ConfigurationIndex.groupSize)
+        let known = shards.compactMap(ShardID.init).filter(replicator.configurations.shards.contains).compactMap { shard in
+            replica(shard).configuration.map { ShardConfiguration(shard: shard, configuration: $0) }
         }
-        // Where ours are the older ones the answer brings the later; of slots that only the other side
+        // Where ours are the older ones the answer brings the later; of shards that only the other side
         // knows we hear when it gets our digests.
         if !known.isEmpty { send(.configurations(known), to: node) }
     }
 
-    func onConfigurations(_ list: [SlotConfiguration], from node: NodeID) {
-        var later: [SlotConfiguration] = []
+    func onConfigurations(_ list: [ShardConfiguration], from node: NodeID) {
+        var later: [ShardConfiguration] = []
         for item in list {
-            let known = replica(item.slot)
+            let known = replica(item.shard)
             if let configuration = known.configuration, configuration.epoch > item.configuration.epoch {
-                later.append(SlotConfiguration(slot: item.slot, configuration: configuration))
+                later.append(ShardConfiguration(shard: item.shard, configuration: configuration))
             } else if known.epoch < item.configuration.epoch {
                 epochs.adopt(item.configuration, of: known)
             } else if item.configuration.primary.node == node, known.isComplete {
@@ -79,13 +79,13 @@ package final class ConfigurationSpreader: ReplicationPart {
         guard epoch != replica.epoch, let configuration = replica.configuration else { return }
         // Where ours is the older one the answer brings the later one.
         send(
-            .configurations([SlotConfiguration(slot: replica.slot, configuration: configuration)]),
+            .configurations([ShardConfiguration(shard: replica.shard, configuration: configuration)]),
             to: node)
     }
 
     /// Tells everybody, with all else that is decided in this turn.
-    func spread(_ configuration: Configuration, of slot: Slot) {
-        spreading.add(SlotConfiguration(slot: slot, configuration: configuration))
+    func spread(_ configuration: Configuration, of shard: ShardID) {
+        spreading.add(ShardConfiguration(shard: shard, configuration: configuration))
     }
 
     private func sendNews() {
@@ -103,12 +103,12 @@ package final class ConfigurationSpreader: ReplicationPart {
 
     /// Members that knew of it earlier have declared themselves to a primary that was none yet.
     private func introduceAsPrimary() {
-        var missing: [NodeID: [SlotConfiguration]] = [:]
-        for slot in spreading.takeIntroductions() {
-            let replica = replica(slot)
+        var missing: [NodeID: [ShardConfiguration]] = [:]
+        for shard in spreading.takeIntroductions() {
+            let replica = replica(shard)
             guard let configuration = replica.configuration, let leadership = replica.leadership else { continue }
             for flow in leadership.flows where !flow.isDeclared && isReachable(flow.member) {
-                let news = SlotConfiguration(slot: slot, configuration: configuration)
+                let news = ShardConfiguration(shard: shard, configuration: configuration)
                 missing[flow.member.node, default: []].append(news)
             }
         }
@@ -117,6 +117,6 @@ package final class ConfigurationSpreader: ReplicationPart {
 
     /// Behind the decisions of this turn, so that who leads by one of them knows it.
     private func sendDeclarations() {
-        for slot in spreading.takeDeclarations() { replicator.declare(replica(slot)) }
+        for shard in spreading.takeDeclarations() { replicator.declare(replica(shard)) }
     }
 }

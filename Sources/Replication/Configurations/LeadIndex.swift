@@ -1,29 +1,29 @@
 import TorcModel
 
-/// The slots of each primary: a takeover looks at those of one node only, of thousands that there are.
+/// The shards of each primary: a takeover looks at those of one node only, of thousands that there are.
 ///
-/// Invariant: a slot is under at most one primary, that of the latest configuration known here.
+/// Invariant: a shard is under at most one primary, that of the latest configuration known here.
 package struct LeadIndex {
-    private var slotsByPrimary: [Member: SlotSet] = [:]
+    private var shardsByPrimary: [Member: ShardSet] = [:]
     /// In a fixed order, for every decision that walks over them.
     private(set) var primaries: [Member] = []
 
-    package func slots(of primary: Member) -> SlotSet { slotsByPrimary[primary] ?? SlotSet() }
+    package func shards(of primary: Member) -> ShardSet { shardsByPrimary[primary] ?? ShardSet() }
 
-    mutating func move(_ slot: Slot, from old: Member?, to new: Member) {
+    mutating func move(_ shard: ShardID, from old: Member?, to new: Member) {
         guard old != new else { return }
-        if let old { remove(slot, from: old) }
-        if slotsByPrimary[new] == nil {
+        if let old { remove(shard, from: old) }
+        if shardsByPrimary[new] == nil {
             primaries.append(new)
             primaries.sort()
         }
-        slotsByPrimary[new, default: SlotSet()].insert(slot)
+        shardsByPrimary[new, default: ShardSet()].insert(shard)
     }
 
-    private mutating func remove(_ slot: Slot, from primary: Member) {
-        slotsByPrimary[primary]?.remove(slot)
-        guard slotsByPrimary[primary]?.isEmpty == true else { return }
-        slotsByPrimary[primary] = nil
+    private mutating func remove(_ shard: ShardID, from primary: Member) {
+        shardsByPrimary[primary]?.remove(shard)
+        guard shardsByPrimary[primary]?.isEmpty == true else { return }
+        shardsByPrimary[primary] = nil
         primaries.removeAll { $0 == primary }
     }
 }

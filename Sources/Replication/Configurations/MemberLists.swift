@@ -1,8 +1,8 @@
 import TorcModel
 
-/// The member lists of slots, so that those with the same one share it: a ring has few, and 16,384 slots.
+/// The member lists of shards, so that those with the same one share it: a ring has few, and 16,384 shards.
 struct MemberLists {
-    /// More than any ring that has come to rest has in one node's slots, but for very large ones: then some are there twice.
+    /// More than any ring that has come to rest has in one node's shards, but for very large ones: then some are there twice.
     private static let countMax = 1_024
 
     private var known: Set<[Member]> = []

@@ -7,11 +7,11 @@ import TorcWire
 /// What is decided in a turn goes to everybody when it ends, and before anything that rests on it. What a node has missed all
 /// the same is found by digests, and told a part in each turn.
 struct Spreading {
-    private var news: [SlotConfiguration] = []
-    /// Slots that this node came to lead in this turn by a decision of another one.
-    private var newlyLed = SlotSet()
-    /// Slots of which the primary is to hear in this turn, once it knows that it is that, where this node stands.
-    private var undeclared = SlotSet()
+    private var news: [ShardConfiguration] = []
+    /// Shards that this node came to lead in this turn by a decision of another one.
+    private var newlyLed = ShardSet()
+    /// Shards of which the primary is to hear in this turn, once it knows that it is that, where this node stands.
+    private var undeclared = ShardSet()
     /// Those that lack configurations (`PeerConnection.unlikeGroups`).
     private var lagging: [PeerConnection] = []
     private var nextDigestAt: Instant
@@ -21,20 +21,20 @@ struct Spreading {
     /// Whether something is to be said in this turn.
     var isDue: Bool { !news.isEmpty || !newlyLed.isEmpty || !undeclared.isEmpty }
 
-    mutating func add(_ decided: SlotConfiguration) { news.append(decided) }
-    mutating func takeNews() -> [SlotConfiguration] {
+    mutating func add(_ decided: ShardConfiguration) { news.append(decided) }
+    mutating func takeNews() -> [ShardConfiguration] {
         guard !news.isEmpty else { return [] }
         defer { news.removeAll(keepingCapacity: true) }
         return news
     }
 
-    mutating func introduce(_ slot: Slot) { newlyLed.insert(slot) }
+    mutating func introduce(_ shard: ShardID) { newlyLed.insert(shard) }
     /// All members know it.
-    mutating func forgetIntroduction(_ slot: Slot) { newlyLed.remove(slot) }
-    mutating func takeIntroductions() -> SlotSet { newlyLed.take() }
+    mutating func forgetIntroduction(_ shard: ShardID) { newlyLed.remove(shard) }
+    mutating func takeIntroductions() -> ShardSet { newlyLed.take() }
 
-    mutating func declare(_ slot: Slot) { undeclared.insert(slot) }
-    mutating func takeDeclarations() -> SlotSet { undeclared.take() }
+    mutating func declare(_ shard: ShardID) { undeclared.insert(shard) }
+    mutating func takeDeclarations() -> ShardSet { undeclared.take() }
 
     // MARK: What was missed
 
@@ -54,7 +54,7 @@ struct Spreading {
         if isNew, !groups.isEmpty { lagging.append(peer) }
     }
 
-    /// Takes the next group of slots that a node is to be told of.
+    /// Takes the next group of shards that a node is to be told of.
     mutating func nextGroup() -> (node: NodeID, group: Int)? {
         while let peer = lagging.first {
             let group = peer.unlikeGroups.popLast()

@@ -10,8 +10,8 @@ import TorcWire
 /// lasts, it stands in for the member's confirmation, and reads need no message.
 ///
 /// Invariant: no member accepts a successor of a configuration while its leader may count on that member's lease. Leases are per node,
-/// so the member fixes the end for a slot when it seals it: the leader hears of the seal before any later confirmation, and stops
-/// counting that member for that slot.
+/// so the member fixes the end for a shard when it seals it: the leader hears of the seal before any later confirmation, and stops
+/// counting that member for that shard.
 ///
 /// This rests on the rates of two monotonic clocks differing by less than a tenth. Writes never rest on it.
 ///
@@ -69,9 +69,9 @@ package final class Confirmations: ReplicationPart {
 
     private var usableLeaseTime: Duration { has(.leaseWithoutMargin) ? settings.leaseTime : settings.leaseTime * 9 / 10 }
 
-    /// Whether a read of the slot that came at `time` would rest on the lease of `member`. For the simulator.
-    package func countsOnLease(of member: Member, in slot: Slot, at time: Instant) -> Bool {
-        let replica: Replica = replica(slot)
+    /// Whether a read of the shard that came at `time` would rest on the lease of `member`. For the simulator.
+    package func countsOnLease(of member: Member, in shard: ShardID, at time: Instant) -> Bool {
+        let replica: Replica = replica(shard)
         guard leases.isOn, !replica.isSealed, let flow = replica.leadership?.flow(to: member) else { return false }
         return flow.isDeclared && flow.peer.lease.holds(at: time)
     }
@@ -83,13 +83,13 @@ package final class Confirmations: ReplicationPart {
         send(.confirmation(round: round), to: node)
     }
 
-    /// When a slot that is sealed now will be free of leases.
+    /// When a shard that is sealed now will be free of leases.
     func endOfLeases(on replica: Replica) -> Instant {
         guard let leader = replica.primary, !has(.acceptDuringLease) else { return .zero }
         return leases.end(for: leader.node)
     }
 
-    /// A leader that proposes its own successor has sealed the slot before, so that proposal never waits.
+    /// A leader that proposes its own successor has sealed the shard before, so that proposal never waits.
     /// - Returns: true if `accept` has to wait for a lease; it is then taken up again by `releaseHeldAccepts`.
     func holdForLease(_ accept: Accept, of replica: Replica) -> Bool {
         guard replica.primary != me, replica.primary != accept.ballot.proposer else { return false }
@@ -100,7 +100,7 @@ package final class Confirmations: ReplicationPart {
     }
 
     func releaseHeldAccepts() {
-        for accept in leases.takeDue(now: now) where accept.epoch == replica(accept.slot).epoch {
+        for accept in leases.takeDue(now: now) where accept.epoch == replica(accept.shard).epoch {
             paxos.onAccept(accept, from: accept.ballot.proposer.node)
         }
     }
@@ -120,7 +120,7 @@ package final class Confirmations: ReplicationPart {
         for flow in leadership.flows where flow.isDeclared && !flow.isReader { readRounds.want(flow.peer) }
     }
 
-    /// One question to each peer, for all reads of the turn and for all slots that are about to lose a member.
+    /// One question to each peer, for all reads of the turn and for all shards that are about to lose a member.
     package func ask() {
         let unheard: [NodeID] = readRounds.takeUnheard()
         for node in unheard { readRounds.want(replicator.knownPeer(node)) }
@@ -155,7 +155,7 @@ package final class Confirmations: ReplicationPart {
         return confirmed > replica.memberCount / 2
     }
 
-    /// The other slots of this leader have other members.
+    /// The other shards of this leader have other members.
     package func wantAllPeers() {
         for peer in replicator.peers.all where peer.isConnected && !peer.isReader { readRounds.want(peer) }
     }

@@ -2,7 +2,7 @@ import TorcModel
 
 /// Numbers the questions by which a primary makes sure that it still leads, before it answers reads.
 ///
-/// One question, a *round*, is for all reads that began before it, in all slots. So an answer to a later round confirms the earlier
+/// One question, a *round*, is for all reads that began before it, in all shards. So an answer to a later round confirms the earlier
 /// reads as well, and a member is asked once a turn however many reads there are.
 struct ReadRounds {
     /// The latest round that was asked, and the latest that any member has confirmed.

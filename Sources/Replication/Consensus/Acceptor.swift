@@ -2,14 +2,14 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What a member has promised and accepted about the successor of its slot's configuration: the acceptor of Paxos.
+/// What a member has promised and accepted about the successor of its shard's configuration: the acceptor of Paxos.
 ///
 /// Invariants:
 /// - once it has promised a ballot it promises and accepts nothing under a lower one;
 /// - who has promised is *sealed*: it takes part in nothing of its epoch any more, until that has a successor;
 /// - others hear what stands here only once it is on disk.
 ///
-/// It knows nothing of the slot's log and of connections: `Paxos` asks it, and does what follows.
+/// It knows nothing of the shard's log and of connections: `Paxos` asks it, and does what follows.
 package struct Acceptor {
     /// The highest; nil: none.
     package private(set) var promised: Ballot?
@@ -19,7 +19,7 @@ package struct Acceptor {
     private(set) var isAcceptedDurably = false
     /// What is to be accepted once the log here reaches its base.
     private(set) var parked: Accept?
-    /// The end of the read leases that the primary had been granted when the slot was sealed. Nothing is accepted before.
+    /// The end of the read leases that the primary had been granted when the shard was sealed. Nothing is accepted before.
     var leasedUntil: Instant = .zero
 
     init() {}

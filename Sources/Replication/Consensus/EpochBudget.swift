@@ -1,13 +1,13 @@
 import TorcModel
 
-/// Keeps a slot from running out of versions (docs/design/handover.md#counters).
+/// Keeps a shard from running out of versions (docs/design/handover.md#counters).
 ///
 /// Invariant: an epoch ends long before its writes reach the sequence numbers of tickets, and before a ticket repeats. The leader
-/// ends it by proposing the same members again. That takes only a majority, so a slot that can commit writes can renew its epoch.
+/// ends it by proposing the same members again. That takes only a majority, so a shard that can commit writes can renew its epoch.
 package struct EpochBudget {
     /// Just below 2^32, above which a version no longer fits the short form of an entry in memory.
     package static let writesMax: UInt64 = 4_000_000_000
-    /// Half of the distinct tickets. A node numbers the tickets of all its slots with one counter.
+    /// Half of the distinct tickets. A node numbers the tickets of all its shards with one counter.
     package static let ticketsMax: UInt64 = 1 << 38
     /// The epoch after this one marks unknown versions in session tokens.
     package static let lastEpoch: Epoch = Version.epochMax - 1

@@ -30,7 +30,7 @@ package final class Epochs: ReplicationPart {
         replica.mustReopen = false
         replica.repairSource = nil
         replica.pullSource = nil
-        failover.stopAwaiting(replica.slot)
+        failover.stopAwaiting(replica.shard)
         replica.hasGap = false
         finish(replica)
         replicator.saveRecord(of: replica)
@@ -42,12 +42,12 @@ package final class Epochs: ReplicationPart {
             handOverTimes.add(.given, since: closedSince, now: now)
         }
         if isRemembered, replica.isComplete { takePart(in: replica) }
-        replicator.configurations.noteChange(of: replica.slot)
+        replicator.configurations.noteChange(of: replica.shard)
         delegate?.onNewEpoch(of: replica)
         attend(replica)
     }
 
-    /// Whatever this node did for the slot in the epoch that has ended.
+    /// Whatever this node did for the shard in the epoch that has ended.
     /// - Returns: since when it had been closed for a planned change.
     private func stepDown(_ replica: Replica) -> Instant? {
         var closedSince: Instant?
@@ -76,7 +76,7 @@ package final class Epochs: ReplicationPart {
         if replica.leadership != nil {
             openIfPossible(replica)
         } else {
-            spreader.declare(replica.slot)
+            spreader.declare(replica.shard)
         }
     }
 
@@ -97,7 +97,7 @@ package final class Epochs: ReplicationPart {
         let isLeft = !replica.previousMembers.allSatisfy(configuration.members.contains)
         replica.nextVouchAt = now + (isLeft ? settings.dropQueryInterval / 2 : settings.antiEntropyInterval)
         if replica.isDisputed { replica.nextVouchAt = now }
-        spreader.introduce(replica.slot)
+        spreader.introduce(replica.shard)
     }
 
     /// This node goes on to lead. Who has durably accepted that has all up to the base, and is complete when the decision
@@ -121,7 +121,7 @@ package final class Epochs: ReplicationPart {
     /// what is here reaches them.
     ///
     /// A log of epoch h is a prefix of the order of h. What of it lies beyond the base of h + 1 never
-    /// happened; all before that base belongs to the slot for ever, and so is committed. A log that ends
+    /// happened; all before that base belongs to the shard for ever, and so is committed. A log that ends
     /// exactly at that base is complete in h + 1.
     private func finish(_ replica: Replica) {
         guard replica.holding == .whole else { return }
@@ -131,7 +131,7 @@ package final class Epochs: ReplicationPart {
             }
             if !has(.keepBeyondTheBase) { replicator.truncate(replica, after: base) }
             replicator.advanceCommit(of: replica, to: replica.log.position)
-            if has(.completeWithoutTheBase), replica.log.position < base { replica.log = SlotLog(at: base) }
+            if has(.completeWithoutTheBase), replica.log.position < base { replica.log = ShardLog(at: base) }
             guard replica.log.position == base || has(.keepBeyondTheBase) else { return }
             replica.heldEpoch = next
         }
@@ -139,7 +139,7 @@ package final class Epochs: ReplicationPart {
 
     /// What must never be: the copy here contradicts what was decided. It is not used any more.
     func fault(_ replica: Replica, _ what: String) {
-        notice(.contradiction("slot \(replica.slot) \(what); its copy here is replaced"))
+        notice(.contradiction("slot \(replica.shard) \(what); its copy here is replaced"))
         replica.holding = .partial
         replica.heldEpoch = 0
     }
@@ -159,12 +159,12 @@ package final class Epochs: ReplicationPart {
         if let (kind, since) = leadership.handOver { handOverTimes.add(kind, since: since, now: now) }
         leadership.handOver = nil
         leadership.opened = integrity.ownVouch(of: replica)
-        replicator.untold.insert(replica.slot)
+        replicator.untold.insert(replica.shard)
         delegate?.onResume(of: replica)
         attend(replica)
     }
 
-    /// Says for how long slots were closed, once none has changed hands for `span`.
+    /// Says for how long shards were closed, once none has changed hands for `span`.
     package func reportHandOvers(quietFor span: Duration) {
         if let words = handOverTimes.takeWords(now: now, quietFor: span) { notice(.info("hand-over: \(words)")) }
     }
@@ -172,7 +172,7 @@ package final class Epochs: ReplicationPart {
     /// All that a gateway does with a new configuration: its requests go to the new primary.
     func route(_ replica: Replica, by configuration: Configuration) {
         replicator.configurations.set(configuration, of: replica)
-        replicator.configurations.noteChange(of: replica.slot)
-        failover.stopAwaiting(replica.slot)
+        replicator.configurations.noteChange(of: replica.shard)
+        failover.stopAwaiting(replica.shard)
     }
 }

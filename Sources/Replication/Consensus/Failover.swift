@@ -4,20 +4,20 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Noticing that a primary is out of reach, and taking its slots over.
+/// Noticing that a primary is out of reach, and taking its shards over.
 package final class Failover: ReplicationPart {
     private(set) var suspicions = Suspicions()
-    private(set) var awaited = AwaitedSlots()
+    private(set) var awaited = AwaitedShards()
 
     var isIdle: Bool { !awaited.isAnyUntold && !suspicions.isLookDue }
     func suspects(_ leader: Member) -> Bool { suspicions.contains(leader) }
     func noteProgress(from leader: Member) { suspicions.noteProgress(from: leader, now: now) }
-    func stopAwaiting(_ slot: Slot) { awaited.remove(slot) }
+    func stopAwaiting(_ shard: ShardID) { awaited.remove(shard) }
     func onSessionOpened(with member: Member) { suspicions.end(member) }
     func onRefused() { suspicions.hurry() }
     func onOwnPause() { suspicions.endAll() }
 
-    /// Looks at every primary that this node backs up; the first living backup of a slot proposes itself,
+    /// Looks at every primary that this node backs up; the first living backup of a shard proposes itself,
     /// the others later, by rank. Nobody is bound before a majority says that it has not heard from the
     /// primary either.
     func watchPrimaries() {
@@ -38,13 +38,13 @@ package final class Failover: ReplicationPart {
         var later: [Replica] = []
         var last: [Replica] = []
         var isAny = false
-        for slot in replicator.configurations.led.slots(of: primary) {
-            let replica = replica(slot)
+        for shard in replicator.configurations.led.shards(of: primary) {
+            let replica = replica(shard)
             guard !replica.isSealed, replica.proposer.proposal == nil, replica.isComplete, replica.isMember(me) else { continue }
             if !isAny { suspicions.begin(primary, since: since) }
             isAny = true
             // First what somebody waits for, then what somebody may soon ask for.
-            if awaited.contains(slot) {
+            if awaited.contains(shard) {
                 takeOverIfAgreed(replica, from: primary)
             } else if replica.keys > 0 || replica.log.count > 0 {
                 later.append(replica)
@@ -111,23 +111,23 @@ package final class Failover: ReplicationPart {
         return [primary] + configuration.members.filter { $0 != primary }
     }
 
-    /// A request waits here for a primary of `slot` that can be reached.
-    package func awaitPrimary(of slot: Slot) {
-        guard let primary = replica(slot).primary, primary != me, !awaited.contains(slot) else { return }
-        awaited.insert(slot)
-        guard let successor = firstBackup(of: replica(slot)), successor != me else { return }
-        awaited.tell(successor.node, of: slot)
+    /// A request waits here for a primary of `shard` that can be reached.
+    package func awaitPrimary(of shard: ShardID) {
+        guard let primary = replica(shard).primary, primary != me, !awaited.contains(shard) else { return }
+        awaited.insert(shard)
+        guard let successor = firstBackup(of: replica(shard)), successor != me else { return }
+        awaited.tell(successor.node, of: shard)
     }
 
     /// Requests wait at another node, which takes this one for the first backup.
-    func onAwaited(_ slots: [Slot]) {
-        for slot in slots where replica(slot).configuration != nil { awaited.insert(slot) }
+    func onAwaited(_ shards: [ShardID]) {
+        for shard in shards where replica(shard).configuration != nil { awaited.insert(shard) }
         if !suspicions.isEmpty { suspicions.hurry() }
     }
 
     /// Once a turn, for all that began to wait in it.
     func sendAwaited() {
-        for (node, slots) in awaited.takeUntold() { send(.awaited(slots), to: node) }
+        for (node, shards) in awaited.takeUntold() { send(.awaited(shards), to: node) }
     }
 
     private func firstBackup(of replica: Replica) -> Member? {

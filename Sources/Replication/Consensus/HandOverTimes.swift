@@ -1,6 +1,6 @@
 import TorcBase
 
-/// How long slots were closed to clients while they changed hands, since that was said last and since the start.
+/// How long shards were closed to clients while they changed hands, since that was said last and since the start.
 package struct HandOverTimes {
     package enum Kind: String, CaseIterable {
         /// Led by this node before and after: until it was open again.

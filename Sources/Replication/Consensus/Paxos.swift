@@ -4,10 +4,10 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Has the successor of a slot's configuration decided by its members, in single-decree Paxos.
+/// Has the successor of a shard's configuration decided by its members, in single-decree Paxos.
 ///
 /// What may be promised, accepted and proposed is for `Acceptor` and `Proposer` to say. Here stands what that has to do with the
-/// slot's log, with the disk and with other nodes.
+/// shard's log, with the disk and with other nodes.
 ///
 /// Source: Lamport, Paxos Made Simple, 2001; the value carries a base as in Vertical Paxos (Lamport, Malkhi, Zhou, 2009).
 package final class Paxos: ReplicationPart {
@@ -20,7 +20,7 @@ package final class Paxos: ReplicationPart {
     func beginTurn() { proposals.beginTurn() }
 
     /// The shards whose proposals may start now.
-    func takeWaiting() -> [Slot] { proposals.takeWaiting(preferring: failover.awaited.slots) }
+    func takeWaiting() -> [ShardID] { proposals.takeWaiting(preferring: failover.awaited.shards) }
 
     // MARK: Proposing
 
@@ -28,13 +28,13 @@ package final class Paxos: ReplicationPart {
     /// - Parameter lost: members that an operator has given up, a majority.
     func propose(_ members: [Member], for replica: Replica, lost: [Member] = []) {
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
-        guard proposals.mayStart else { return proposals.wait(replica.slot) }
+        guard proposals.mayStart else { return proposals.wait(replica.shard) }
         proposals.begin()
         let ballot = replica.proposer.begin(
             members, after: configuration, lost: lost, quorum: quorum(of: configuration, lost: lost), by: me,
             above: replica.acceptor.promised, now: now)
         watch(replica)
-        let prepare = Prepare(slot: replica.slot, epoch: replica.epoch, ballot: ballot)
+        let prepare = Prepare(shard: replica.shard, epoch: replica.epoch, ballot: ballot)
         onPrepare(prepare, from: me.node)
         // While the own promise is being synced. A crash may forget this ballot and use it again: the answers
         // to it do not outlive the connections, and nothing was proposed under it (`Proposer`).
@@ -57,13 +57,13 @@ package final class Paxos: ReplicationPart {
     func proposeAsPrimary(_ members: [Member], for replica: Replica, _ leadership: Leadership) {
         guard !leadership.hasProposed else { return propose(members, for: replica) }
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
-        guard proposals.hasPlace else { return proposals.wait(replica.slot) }
+        guard proposals.hasPlace else { return proposals.wait(replica.shard) }
         leadership.hasProposed = true
         proposals.begin(asPrimary: true)
         watch(replica)
         let value = Configuration(epoch: replica.epoch + 1, members: members, base: replica.log.position)
         let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byPrimary: me, now: now)
-        let accept = Accept(slot: replica.slot, epoch: replica.epoch, ballot: ballot, value: value, holder: me)
+        let accept = Accept(shard: replica.shard, epoch: replica.epoch, ballot: ballot, value: value, holder: me)
         onAccept(accept, from: me.node)
         sendToOthers(.accept(accept), of: replica)
     }
@@ -81,14 +81,14 @@ package final class Paxos: ReplicationPart {
     }
 
     func onPromise(_ promise: Promise, from member: Member) {
-        let replica = replica(promise.slot)
+        let replica = replica(promise.shard)
         guard promise.epoch == replica.epoch, replica.isMember(member), promise.position.epoch <= replica.epoch,
             let promises = replica.proposer.take(promise, of: member), let furthest = furthest(promises)
         else { return }
         guard let value = value(following: replica, promises, base: furthest.position) else { return giveUpProposal(of: replica) }
         replica.proposer.propose(value)
         let accept = Accept(
-            slot: replica.slot, epoch: replica.epoch, ballot: promise.ballot, value: value, holder: furthest.holder)
+            shard: replica.shard, epoch: replica.epoch, ballot: promise.ballot, value: value, holder: furthest.holder)
         for member in replica.configuration?.members ?? [] where isReachable(member) { send(.accept(accept), to: member.node) }
     }
 
@@ -110,7 +110,7 @@ package final class Paxos: ReplicationPart {
     }
 
     func onAccepted(_ accepted: Accepted, from member: Member) {
-        let replica = replica(accepted.slot)
+        let replica = replica(accepted.shard)
         guard accepted.epoch == replica.epoch, replica.isMember(member),
             let proposal = replica.proposer.take(accepted, of: member)
         else { return }
@@ -118,13 +118,13 @@ package final class Paxos: ReplicationPart {
         guard let value = proposal.decided else { return }
         let former = replica.leadership?.flows.filter { $0.accepted == proposal.ballot && !$0.isAhead }.map(\.member) ?? []
         epochs.adopt(value, of: replica)
-        spreader.spread(value, of: replica.slot)
-        spreader.forgetIntroduction(replica.slot)
+        spreader.spread(value, of: replica.shard)
+        spreader.forgetIntroduction(replica.shard)
         epochs.countAcceptors(former, of: replica)
     }
 
     func onRejection(_ rejection: Rejection) {
-        let replica = replica(rejection.slot)
+        let replica = replica(rejection.shard)
         if rejection.epoch == replica.epoch, replica.proposer.take(rejection) { giveUpProposal(of: replica) }
     }
 
@@ -143,7 +143,7 @@ package final class Paxos: ReplicationPart {
     // MARK: Promising and accepting
 
     func onPrepare(_ prepare: Prepare, from node: NodeID) {
-        let replica = replica(prepare.slot)
+        let replica = replica(prepare.shard)
         guard prepare.epoch == replica.epoch else {
             return spreader.reconcile(replica, epoch: prepare.epoch, with: node)
         }
@@ -152,7 +152,7 @@ package final class Paxos: ReplicationPart {
         guard !hasRejected(prepare.ballot, of: replica, from: node) else { return }
         seal(replica, for: prepare.ballot)
         let promise = Promise(
-            slot: replica.slot, epoch: replica.epoch, ballot: prepare.ballot,
+            shard: replica.shard, epoch: replica.epoch, ballot: prepare.ballot,
             position: replica.log.position, accepted: replica.acceptor.accepted)
         replicator.sendDurably(.promise(promise), to: node)
     }
@@ -160,7 +160,7 @@ package final class Paxos: ReplicationPart {
     /// Says no to `node` where this member has promised a higher ballot.
     private func hasRejected(_ ballot: Ballot, of replica: Replica, from node: NodeID) -> Bool {
         guard let promised = replica.acceptor.objection(to: ballot), !has(.promiseLowerBallots) else { return false }
-        let rejection = Rejection(slot: replica.slot, epoch: replica.epoch, ballot: ballot, promised: promised)
+        let rejection = Rejection(shard: replica.shard, epoch: replica.epoch, ballot: ballot, promised: promised)
         send(.rejected(rejection), to: node)
         return true
     }
@@ -181,7 +181,7 @@ package final class Paxos: ReplicationPart {
     }
 
     func onAccept(_ accept: Accept, from node: NodeID) {
-        let replica = replica(accept.slot)
+        let replica = replica(accept.shard)
         guard accept.epoch == replica.epoch else {
             return spreader.reconcile(replica, epoch: accept.epoch, with: node)
         }
@@ -189,7 +189,7 @@ package final class Paxos: ReplicationPart {
             forced.repairs.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
             !hasRejected(accept.ballot, of: replica, from: node)
         else { return }
-        // Only who durably holds the slot up to the base vouches for it.
+        // Only who durably holds the shard up to the base vouches for it.
         guard replica.isComplete, replica.log.position >= accept.value.base || has(.acceptWithoutTheBase) else {
             replica.acceptor.park(accept)
             return attend(replica)
@@ -199,8 +199,8 @@ package final class Paxos: ReplicationPart {
         let acceptance = Acceptance(ballot: accept.ballot, value: accept.value)
         replica.acceptor.accept(acceptance)
         replicator.saveRecord(of: replica)
-        replicator.batch.wait(.accepted(replica.slot, generation: replica.generation, acceptance))
-        let accepted = Accepted(slot: replica.slot, epoch: replica.epoch, ballot: accept.ballot)
+        replicator.batch.wait(.accepted(replica.shard, generation: replica.generation, acceptance))
+        let accepted = Accepted(shard: replica.shard, epoch: replica.epoch, ballot: accept.ballot)
         replicator.sendDurably(.accepted(accepted), to: accept.ballot.proposer.node)
     }
 
@@ -233,8 +233,8 @@ package final class Paxos: ReplicationPart {
             failover.takeOverIfAgreed(replica, from: configuration.primary)
         }
         guard replica.mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
-        // After a start 16,384 slots wait for their turn: each is looked at when it comes (`Replicator.stepShards`), not in every tick.
-        if !proposals.mayStart, proposals.waiting.contains(replica.slot) { return }
+        // After a start 16,384 shards wait for their turn: each is looked at when it comes (`Replicator.stepShards`), not in every tick.
+        if !proposals.mayStart, proposals.waiting.contains(replica.shard) { return }
         watch(replica)
         guard now >= replica.proposer.nextAt, replica.isComplete, !replicator.isOnTrial,
             replicator.reachesMajority(of: configuration)

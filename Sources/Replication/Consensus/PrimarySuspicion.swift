@@ -1,10 +1,10 @@
 import TorcBase
 import TorcModel
 
-/// A primary that this node believes to be out of reach: when to take its slots over, and on whose word.
+/// A primary that this node believes to be out of reach: when to take its shards over, and on whose word.
 ///
-/// The first living backup of a slot begins at once, each further one later: else they would get in each other's way. And nobody
-/// begins before a majority of the slot's members says that it has not heard from the primary either.
+/// The first living backup of a shard begins at once, each further one later: else they would get in each other's way. And nobody
+/// begins before a majority of the shard's members says that it has not heard from the primary either.
 struct PrimarySuspicion {
     let since: Instant
     var lastPoll: Instant?
@@ -19,7 +19,7 @@ struct PrimarySuspicion {
     ) -> Bool {
         let backups = configuration.members.dropFirst()
         let rank = backups.prefix { $0 != me }.count(where: isAlive)
-        // While those before it get on with so many slots, a later rank does not get in their way.
+        // While those before it get on with so many shards, a later rank does not get in their way.
         let begin = rank == 0 ? since : max(since, lastProgress)
         guard now >= begin + settings.failoverRankDelay * rank else { return false }
         let agreeing = backups.count { member in

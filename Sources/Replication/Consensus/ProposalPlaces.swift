@@ -1,6 +1,6 @@
 import TorcModel
 
-/// How many proposals may be under way, and which slots wait to begin one.
+/// How many proposals may be under way, and which shards wait to begin one.
 ///
 /// Invariant: there are no more than `countMax`, and in one turn no more begin than `startsPerTurnMax`, but for those of a
 /// primary that goes on.
@@ -10,7 +10,7 @@ struct ProposalPlaces {
     private(set) var underWay = 0
     /// How many may still begin in this turn.
     private var startsLeft: Int
-    private(set) var waiting = SlotSet()
+    private(set) var waiting = ShardSet()
 
     init(countMax: Int, startsPerTurnMax: Int) {
         self.countMax = countMax
@@ -32,11 +32,11 @@ struct ProposalPlaces {
 
     mutating func end() { underWay -= 1 }
 
-    mutating func wait(_ slot: Slot) { waiting.insert(slot) }
+    mutating func wait(_ shard: ShardID) { waiting.insert(shard) }
 
     /// Takes those for which there are places now.
     /// - Parameter awaited: come first.
-    mutating func takeWaiting(preferring awaited: SlotSet) -> [Slot] {
+    mutating func takeWaiting(preferring awaited: ShardSet) -> [ShardID] {
         guard !waiting.isEmpty else { return [] }
         let free = max(0, min(countMax - underWay, startsLeft))
         return (0..<min(free, waiting.count)).compactMap { _ in waiting.removeFirst(preferring: awaited) }

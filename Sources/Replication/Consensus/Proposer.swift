@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// A member's attempts to have the successor of its slot's configuration decided: the proposer of Paxos.
+/// A member's attempts to have the successor of its shard's configuration decided: the proposer of Paxos.
 ///
 /// Invariants:
 /// - there is one attempt at a time, each under a higher ballot than this member has used, promised or been refused for;
@@ -10,7 +10,7 @@ import TorcWire
 ///   values are ever proposed under one ballot;
 /// - after each failure the next attempt waits longer, for a random time: two proposers do not duel for ever.
 ///
-/// It knows nothing of the slot's log and of connections: `Paxos` tells it what was heard, and does what follows.
+/// It knows nothing of the shard's log and of connections: `Paxos` tells it what was heard, and does what follows.
 struct Proposer {
     /// The present attempt; nil: there is none.
     private(set) var proposal: Proposal?

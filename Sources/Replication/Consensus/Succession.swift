@@ -1,4 +1,4 @@
-/// What a node has to do with the successor of a slot's configuration: it falls away with that.
+/// What a node has to do with the successor of a shard's configuration: it falls away with that.
 final class Succession: SparseState {
     var acceptor = Acceptor()
     var proposer = Proposer()

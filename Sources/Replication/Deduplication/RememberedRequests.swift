@@ -4,7 +4,7 @@ import TorcWire
 
 /// A queue of remembered requests, versions ascending.
 ///
-/// Every slot keeps 64 and more of them, and each write touches the first and the last. So an item has 40 bytes and no
+/// Every shard keeps 64 and more of them, and each write touches the first and the last. So an item has 40 bytes and no
 /// reference: what most writes are answered, nothing or a number, is in it, the rest beside it.
 struct RememberedRequests: ~Copyable {
     // Not private: an optimized build of the tests refers to it from their module.

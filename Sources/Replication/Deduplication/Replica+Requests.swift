@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What is remembered of requests: most slots have no table of them.
+/// What is remembered of requests: most shards have no table of them.
 extension Replica {
     /// - Parameter drop: is given what is not to be kept any more.
     func remember(_ request: RememberedRequest, now: Instant, _ drop: (RememberedRequest) -> Void) {

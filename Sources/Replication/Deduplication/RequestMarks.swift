@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What is left of request ids that a slot no longer remembers: for each origin the highest forgotten id, its *mark*.
+/// What is left of request ids that a shard no longer remembers: for each origin the highest forgotten id, its *mark*.
 ///
 /// Invariant: where an id was forgotten, its origin has a mark at or above it, or its write is not later than `unmarked`.
 /// An origin numbers its requests upwards. So an id beyond the mark of its origin was never forgotten.

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// The recent request ids of a slot with their answers, so that a write takes effect at most once.
+/// The recent request ids of a shard with their answers, so that a write takes effect at most once.
 ///
 /// Invariants:
 /// - an answer is kept for as long as the write may be sent again by whoever asked for it;
@@ -102,7 +102,7 @@ package final class RequestTable {
         guard request.version > forgotten else { return mark(request, drop) }
         if let latest = requests.latestVersion, latest >= request.version { return }
         highest.note(request.request)
-        // First, so that the new one finds a free place: most slots have just as many as their ring of memory holds.
+        // First, so that the new one finds a free place: most shards have just as many as their ring of memory holds.
         if now >= agesAt { growOlder(now) }
         while mustForget { forgetOldest(drop) }
         requests.append(request)

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What the members of a slot say that their copies add up to at one position.
+/// What the members of a shard say that their copies add up to at one position.
 final class DigestVotes {
     /// The primary's own.
     let own: Vouch

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// What is under way to find out whether a slot's table is what was written to it, and to mend it.
+/// What is under way to find out whether a shard's table is what was written to it, and to mend it.
 final class Examination: SparseState {
     var scrub: Scrub?
     var mendSource: Member?

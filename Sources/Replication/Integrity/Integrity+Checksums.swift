@@ -7,7 +7,7 @@ import TorcModel
 /// Invariant: a primary enters nothing in its log, and takes no step of a relocation, on the strength of an entry that fails its checksum
 /// (`Store.isCorrupt`). It discards the computation and becomes unsound; the request is held until the copy is repaired.
 ///
-/// Plain reads are not verified. Neither is the data of a slot with a single copy, which could not be repaired.
+/// Plain reads are not verified. Neither is the data of a shard with a single copy, which could not be repaired.
 extension Integrity {
     /// Whether the table's entry under `name`, if any, may be used. A failure is only recorded here, because the caller may be in the
     /// middle of a walk or a script; `stopIfCorrupt` acts on it.
@@ -23,29 +23,29 @@ extension Integrity {
     package func verifiesData(of replica: Replica) -> Bool { replica.memberCount > 1 && !has(.computeFromCorruptEntries) }
 
     /// Whether one of the ring's own records may be read from the table. Nodes spread these, and write them back.
-    package func verifyRecord(_ name: [UInt8], in slot: Slot) -> Bool {
+    package func verifyRecord(_ name: [UInt8], in shard: ShardID) -> Bool {
         guard OwnEntry.isName(name) else { return true }
-        let replica = replica(slot)
+        let replica = replica(shard)
         return !verifiesData(of: replica) || verify(name, in: replica)
     }
 
     package func noteCorruptEntry(in replica: Replica) {
-        if !replica.isUnsound, !hasCorruptEntry(replica) { corruptSlots.append(replica.slot) }
+        if !replica.isUnsound, !hasCorruptEntry(replica) { corruptSlots.append(replica.shard) }
     }
 
     /// Whether a corrupt entry was found that `stopIfCorrupt` has not dealt with yet.
-    package func hasCorruptEntry(_ replica: Replica) -> Bool { !corruptSlots.isEmpty && corruptSlots.contains(replica.slot) }
+    package func hasCorruptEntry(_ replica: Replica) -> Bool { !corruptSlots.isEmpty && corruptSlots.contains(replica.shard) }
 
     /// The answer to a read that met a corrupt entry.
     package func corruption(in replica: Replica) -> Outcome {
-        .unavailable("the copy of slot \(replica.slot) at \(me.node) has a corrupt entry, and is being repaired")
+        .unavailable("the copy of slot \(replica.shard) at \(me.node) has a corrupt entry, and is being repaired")
     }
 
     /// - Returns: true if the copy has a corrupt entry; whatever was just computed from it must be discarded.
     @discardableResult
     package func stopIfCorrupt(_ replica: Replica) -> Bool {
         guard hasCorruptEntry(replica) else { return false }
-        corruptSlots.removeAll { $0 == replica.slot }
+        corruptSlots.removeAll { $0 == replica.shard }
         // The version of the discarded write will be given to another.
         delegate?.onEntryDiscarded(in: replica)
         if replica.holding == .whole { becomeUnsound(replica, "has an entry that fails its checksum") }
@@ -54,6 +54,6 @@ extension Integrity {
 
     /// Every tick, for what was found outside a client's write.
     package func stopCorruptCopies() {
-        for slot in corruptSlots { stopIfCorrupt(replica(slot)) }
+        for shard in corruptSlots { stopIfCorrupt(replica(shard)) }
     }
 }

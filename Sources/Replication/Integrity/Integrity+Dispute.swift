@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// Stops a slot whose copies differ while no digest has a majority, so that the right copy cannot be told.
+/// Stops a shard whose copies differ while no digest has a majority, so that the right copy cannot be told.
 ///
 /// Invariant: from when its primary knows that until a majority has the same digest again, it takes no write and answers
 /// no read at `quorum` or `all`; both are refused at once, with the reason. Its log goes on to be followed. A member
@@ -25,11 +25,11 @@ extension Integrity {
     func settle(_ replica: Replica) {
         guard replica.isDisputed else { return }
         mark(replica, isDisputed: false)
-        notice(.warning("slot \(replica.slot) goes on: a majority of its copies has the same digest again"))
+        notice(.warning("slot \(replica.shard) goes on: a majority of its copies has the same digest again"))
         if replica.leadership != nil { delegate?.onResume(of: replica) }
     }
 
-    /// Why the slot serves nothing, in words for an operator; nil: it serves.
+    /// Why the shard serves nothing, in words for an operator; nil: it serves.
     package func stopReason(_ replica: Replica) -> String? {
         guard replica.isUnsound || replica.isDisputed else { return nil }
         return replica.isUnsound ? unsoundWords(replica) : stopWords(replica)
@@ -41,11 +41,11 @@ extension Integrity {
             ? "waits to be mended from another member; see STATUS"
             : "there is no other; restart \(me.node) to read it from disk again"
         return
-            "slot \(replica.slot) is stopped: the copy at its primary \(me.node) holds what was not written so, and \(remedy)"
+            "slot \(replica.shard) is stopped: the copy at its primary \(me.node) holds what was not written so, and \(remedy)"
     }
 
     private func stopWords(_ replica: Replica) -> String {
-        "slot \(replica.slot) is stopped: its copies differ, and no digest has a majority "
+        "slot \(replica.shard) is stopped: its copies differ, and no digest has a majority "
             + "(\(votesWords(replica))); see REPAIR"
     }
 
@@ -69,7 +69,7 @@ extension Integrity {
             becomeUnsound(replica, "has digest \(replica.tally.digest); an operator takes the copy of \(source.node)")
             return mark(replica, isUnsound: true, isDisputed: false, source: source)
         }
-        notice(.warning("slot \(replica.slot): an operator takes the copy here for the right one"))
+        notice(.warning("slot \(replica.shard): an operator takes the copy here for the right one"))
         forgetScrub(of: replica)
         takeAsItIs(replica)
         replica.nextVouchAt = now

@@ -15,7 +15,7 @@ import TorcWire
 extension Integrity {
     func becomeUnsound(_ replica: Replica, _ what: String) {
         guard !replica.isUnsound else { return }
-        notice(.contradiction("slot \(replica.slot) \(what); it answers nothing until it is mended from another member"))
+        notice(.contradiction("slot \(replica.shard) \(what); it answers nothing until it is mended from another member"))
         mark(replica, isUnsound: true, isDisputed: replica.isDisputed, source: nil)
         replica.leadership?.becameUnsound = true
         // They compared the copy as it was before.
@@ -23,7 +23,7 @@ extension Integrity {
         // Waiting reads may have seen what was never written: they are read anew (`answerReads`).
         delegate?.onConfirmationsChanged()
         replica.scrub = nil
-        scrubs.calm(replica.slot)
+        scrubs.calm(replica.shard)
         attend(replica)
         if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
@@ -95,12 +95,12 @@ extension Integrity {
         let number: UInt64 = replicator.nextFetchNumber()
         replica.scrub?.number = number
         send(
-            .fetch(Fetch(slot: replica.slot, epoch: replica.epoch, number: number, want: want)), to: source.node)
+            .fetch(Fetch(shard: replica.shard, epoch: replica.epoch, number: number, want: want)), to: source.node)
     }
 
     /// - Returns: whether the answer was to a question of a mend.
     func onMendSupply(_ supply: Supply, from member: Member) -> Bool {
-        let replica = replica(supply.slot)
+        let replica = replica(supply.shard)
         guard let scrub = replica.scrub, scrub.source == member, scrub.number == supply.number,
             replicator.session(with: member.node) == scrub.session
         else { return false }
@@ -184,7 +184,7 @@ extension Integrity {
         let what = scrub.tally == replica.tally ? "as it was kept" : "no longer \(replica.tally.digest)"
         notice(
             .warning(
-                "slot \(replica.slot) is mended: \(scrub.mended) entries were taken from \(source) or removed; "
+                "slot \(replica.shard) is mended: \(scrub.mended) entries were taken from \(source) or removed; "
                     + "its digest is \(scrub.tally.digest), \(what)"))
         sync.counters.entriesMended += scrub.mended
         replica.tally = scrub.tally

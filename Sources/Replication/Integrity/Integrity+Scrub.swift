@@ -4,7 +4,7 @@ import TorcWire
 
 /// The scrub checks, at a bounded rate, that the tables hold what was written to them.
 ///
-/// Each slot's tally is kept write by write. The scrub reads every entry again, bounded in bytes per second, and adds
+/// Each shard's tally is kept write by write. The scrub reads every entry again, bounded in bytes per second, and adds
 /// up: where that is not what was kept, something has changed without a write. Such a copy is *unsound*: it goes on
 /// to keep the log, acknowledge and vote, for all of that rests on the log; but it answers no read, computes no
 /// write and supplies no copy until it is mended from another member (`Integrity+Mend`).
@@ -15,21 +15,21 @@ extension Integrity {
     func scrubSome(after elapsed: Duration) {
         guard replicator.failure == nil, settings.scrubBytesPerSecond > 0, !has(.skipTheScrub) else { return }
         scrubs.earn(elapsed)
-        while scrubs.isOpen, replicator.failure == nil, let slot = scrubs.next(now: now, mayScrub) {
-            if let key = replica(slot).scrub?.cursor, !store.prepareChunk(of: slot, after: key) { return }
-            scrubs.spend(scrubPiece(of: replica(slot)) + Self.seekCost)
+        while scrubs.isOpen, replicator.failure == nil, let shard = scrubs.next(now: now, mayScrub) {
+            if let key = replica(shard).scrub?.cursor, !store.prepareChunk(of: shard.slot, after: key) { return }
+            scrubs.spend(scrubPiece(of: replica(shard)) + Self.seekCost)
         }
     }
 
-    /// Scrubs the slot before all others.
+    /// Scrubs the shard before all others.
     func hurryScrub(of replica: Replica) {
         guard replica.scrub == nil, !replica.isUnsound else { return }
-        scrubs.hurry(replica.slot)
+        scrubs.hurry(replica.shard)
     }
 
-    private func mayScrub(_ slot: Slot) -> Bool {
-        guard replicator.isConfigured(slot) else { return false }
-        let replica = replica(slot)
+    private func mayScrub(_ shard: ShardID) -> Bool {
+        guard replicator.isConfigured(shard) else { return false }
+        let replica = replica(shard)
         return replica.holding == .whole && replica.pull == nil && !replica.isUnsound
     }
 
@@ -62,11 +62,11 @@ extension Integrity {
 
     private func endScrub(of replica: Replica, _ tally: Tally) {
         replica.scrub = nil
-        scrubs.end(replica.slot)
+        scrubs.end(replica.shard)
         guard tally != replica.tally else { return }
         let what = "holds what was not written so: its digest is \(tally.digest), it should be \(replica.tally.digest)"
         guard replica.configuration?.members != [me] else {
-            notice(.contradiction("slot \(replica.slot) \(what); there is no other copy to mend it from, it stays as it is"))
+            notice(.contradiction("slot \(replica.shard) \(what); there is no other copy to mend it from, it stays as it is"))
             takeAsItIs(replica)
             replicator.noteChange()
             return replicator.markProgress(of: replica)

@@ -2,16 +2,16 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Compares the digests of a slot's members at one position: the primary puts its own into the stream, right behind
+/// Compares the digests of a shard's members at one position: the primary puts its own into the stream, right behind
 /// the commit position that it is of, and each member says what its own is there.
 ///
 /// A member that is outvoted, even the primary, is repaired from one of the others. Where no digest has
-/// a majority the slot stops (`Integrity+Dispute`), and all count anew what they hold: a copy that rotted finds that
+/// a majority the shard stops (`Integrity+Dispute`), and all count anew what they hold: a copy that rotted finds that
 /// out by itself.
 extension Integrity {
     /// What the copy here adds up to.
     func ownVouch(of replica: Replica) -> Vouch {
-        Vouch(slot: replica.slot, epoch: replica.epoch, position: replica.log.commit, digest: replica.tally.digest)
+        Vouch(shard: replica.shard, epoch: replica.epoch, position: replica.log.commit, digest: replica.tally.digest)
     }
 
     // MARK: At the primary
@@ -48,7 +48,7 @@ extension Integrity {
     }
 
     func onVerdict(_ vouch: Vouch, from member: Member) {
-        let replica = replica(vouch.slot)
+        let replica = replica(vouch.shard)
         guard replica.epoch == vouch.epoch, replica.leadership != nil, replica.isMember(member), !replica.isUnsound,
             let votes = replica.votes, votes.position == vouch.position
         else { return }
@@ -82,7 +82,7 @@ extension Integrity {
     // MARK: At a member
 
     func onVouch(_ vouch: Vouch, from member: Member) {
-        let replica = replica(vouch.slot)
+        let replica = replica(vouch.shard)
         guard replica.epoch == vouch.epoch, replica.configuration?.primary == member, member != me,
             replica.isComplete, replica.pull == nil, !replica.isUnsound, replica.log.commit == vouch.position
         else { return }
@@ -100,15 +100,15 @@ extension Integrity {
         guard own != vouch else { return }
         notice(
             .contradiction(
-                "slot \(vouch.slot) has digest \(own.digest) here at \(vouch.position), and \(vouch.digest) at its "
+                "slot \(vouch.shard) has digest \(own.digest) here at \(vouch.position), and \(vouch.digest) at its "
                     + "primary \(member.node)"))
         hurryScrub(of: replica)
     }
 
     /// A majority has another digest than this copy had when it was asked. Where it has been mended since, or was found
     /// equal, that is over: to mend a sound copy could only bring rot from another one into it.
-    func onMend(_ slot: Slot, epoch: Epoch, from member: Member) {
-        let replica = replica(slot)
+    func onMend(_ shard: ShardID, epoch: Epoch, from member: Member) {
+        let replica = replica(shard)
         guard replica.epoch == epoch, replica.configuration?.primary == member, member != me, replica.isComplete,
             replica.isDisputed
         else { return }
@@ -116,5 +116,5 @@ extension Integrity {
     }
 
     /// A copy that was taken from this node did not match its digest.
-    func onDoubt(_ slot: Slot) { hurryScrub(of: replica(slot)) }
+    func onDoubt(_ shard: ShardID) { hurryScrub(of: replica(shard)) }
 }

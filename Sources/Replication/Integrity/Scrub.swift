@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// A walk through the table of a slot, in key order, that counts anew what it holds: what the disk has, not what was
+/// A walk through the table of a shard, in key order, that counts anew what it holds: what the disk has, not what was
 /// once written to it. With a source it also makes every entry what the source has (a *mend*).
 ///
 ///     counting ──▶ as it was kept: sound

@@ -1,9 +1,9 @@
 import TorcBase
 import TorcModel
 
-/// Which slot the scrub looks at next, and how much it may read.
+/// Which shard the scrub looks at next, and how much it may read.
 ///
-/// Invariants: in each round every slot that is held has its turn once, those in a hurry before all others; in the long run no
+/// Invariants: in each round every shard that is held has its turn once, those in a hurry before all others; in the long run no
 /// more is read than the rate allows.
 struct ScrubRound {
     /// A tick that comes late earns no more than this: to make up for all that it missed would make its turn a long one.
@@ -13,10 +13,10 @@ struct ScrubRound {
     private let interval: Duration
     /// Bytes that may be read.
     private var credit = 0
-    /// The index of the slot that the round has come to.
+    /// The index of the shard that the round has come to.
     private var cursor = 0
     private var nextAt: Instant
-    private var hurried = SlotSet()
+    private var hurried = ShardSet()
 
     /// - Parameters:
     ///   - bytesPerSecond: 0: nothing is read.
@@ -38,21 +38,21 @@ struct ScrubRound {
 
     mutating func spend(_ bytes: Int) { credit -= bytes }
 
-    /// The slot is looked at before all others.
-    mutating func hurry(_ slot: Slot) { hurried.insert(slot) }
+    /// The shard is looked at before all others.
+    mutating func hurry(_ shard: ShardID) { hurried.insert(shard) }
 
     /// There is no hurry any more.
-    mutating func calm(_ slot: Slot) { hurried.remove(slot) }
+    mutating func calm(_ shard: ShardID) { hurried.remove(shard) }
 
-    /// The slot whose turn it is; nil: the round is over.
-    /// - Parameter isReady: whether the slot can be looked at now; else its turn is over.
-    mutating func next(now: Instant, _ isReady: (Slot) -> Bool) -> Slot? {
-        while let slot = hurried.first(where: { _ in true }) {
-            if isReady(slot) { return slot }
-            hurried.remove(slot)
+    /// The shard whose turn it is; nil: the round is over.
+    /// - Parameter isReady: whether the shard can be looked at now; else its turn is over.
+    mutating func next(now: Instant, _ isReady: (ShardID) -> Bool) -> ShardID? {
+        while let shard = hurried.first(where: { _ in true }) {
+            if isReady(shard) { return shard }
+            hurried.remove(shard)
         }
-        while cursor < Slot.count {
-            if let slot = Slot(cursor), isReady(slot) { return slot }
+        while cursor < ShardID.count {
+            if let shard = ShardID(cursor), isReady(shard) { return shard }
             cursor += 1
         }
         guard now >= nextAt else { return nil }
@@ -61,11 +61,11 @@ struct ScrubRound {
         return nil
     }
 
-    /// All of the slot has been looked at.
-    mutating func end(_ slot: Slot) {
-        if hurried.contains(slot) {
-            hurried.remove(slot)
-        } else if cursor == slot.index {
+    /// All of the shard has been looked at.
+    mutating func end(_ shard: ShardID) {
+        if hurried.contains(shard) {
+            hurried.remove(shard)
+        } else if cursor == shard.index {
             cursor += 1
         }
     }

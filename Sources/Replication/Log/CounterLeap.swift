@@ -6,7 +6,7 @@ package enum CounterLeap {
     package static func advance(_ slot: Slot, to position: Version, in replicator: Replicator) {
         let replica: Replica = replicator.replica(slot)
         guard replica.holding == .whole else { return }
-        replica.log = SlotLog(at: position)
+        replica.log = ShardLog(at: position)
         replica.leadership?.stable = position
         for flow in replica.leadership?.flows ?? [] where flow.isDeclared {
             (flow.sent, flow.acknowledged) = (position, position)

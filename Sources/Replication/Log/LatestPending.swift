@@ -5,7 +5,7 @@ import TorcModel
 /// The version of the latest pending change of each key, by the key's hash. It is brought up to date only when somebody asks, so
 /// that a log nobody asks pays nothing for it, and a question costs little however long the log is.
 struct LatestPending: ~Copyable {
-    /// In an object of its own, which most slots never need.
+    /// In an object of its own, which most shards never need.
     private final class Contents {
         var versions: VersionsByHash = VersionsByHash()
         var covered = Version.zero

@@ -24,10 +24,10 @@ extension Replicator {
         addToLog(entry, of: replica)
         guard sending != .delayed else {
             leadership.earlyWindow.note(entry.version, commit: replica.log.commit, now: now)
-            return unsent.add(bytes: entry.size, of: replica.slot, now: now, delay: settings.asyncDelay)
+            return unsent.add(bytes: entry.size, of: replica.shard, now: now, delay: settings.asyncDelay)
         }
         awaitDurability(of: replica)
-        if sending == .now { stream(entry, after: previous, of: replica, leadership) } else { untold.insert(replica.slot) }
+        if sending == .now { stream(entry, after: previous, of: replica, leadership) } else { untold.insert(replica.shard) }
     }
 
     /// Proposes a change that no client has asked for.
@@ -42,7 +42,7 @@ extension Replicator {
     }
 
     /// Sends the shard's delayed entries in this turn, since a read waits for their commit.
-    package func hurryDelayed(in replica: Replica) { unsent.hurry(replica.slot, now: now) }
+    package func hurryDelayed(in replica: Replica) { unsent.hurry(replica.shard, now: now) }
 
     /// Whether so few writes are under way that one more may begin.
     package func hasRoom(_ replica: Replica) -> Bool {
@@ -56,7 +56,7 @@ extension Replicator {
     func sendUnsentWrites() {
         for replica in unsent.take().map(replica) {
             if replica.log.durable < replica.log.position { awaitDurability(of: replica) }
-            untold.insert(replica.slot)
+            untold.insert(replica.shard)
         }
     }
 

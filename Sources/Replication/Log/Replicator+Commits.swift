@@ -20,25 +20,25 @@ extension Replicator {
         }
     }
 
-    /// What each of them makes of its slot is seen when the turn ends: by then other members may have said the same.
-    func onAcknowledgements(_ list: [SlotPosition], from member: Member) {
+    /// What each of them makes of its shard is seen when the turn ends: by then other members may have said the same.
+    func onAcknowledgements(_ list: [ShardPosition], from member: Member) {
         forEachAhead(list, isBrief: true) { onAcknowledgement($0, from: member) }
     }
 
-    private func onAcknowledgement(_ acknowledgement: SlotPosition, from member: Member) {
-        let replica = replica(acknowledgement.slot)
+    private func onAcknowledgement(_ acknowledgement: ShardPosition, from member: Member) {
+        let replica = replica(acknowledgement.shard)
         guard replica.epoch == acknowledgement.epoch, let leadership = replica.leadership,
             let flow = leadership.flow(to: member), flow.isDeclared
         else { return }
         flow.acknowledged = max(flow.acknowledged, min(acknowledgement.position, replica.log.position))
         if case .closing = leadership.phase { attend(replica) }
-        acknowledged.insert(replica.slot)
+        acknowledged.insert(replica.shard)
     }
 
-    /// Looks at the slots of which members have acknowledged something.
+    /// Looks at the shards of which members have acknowledged something.
     package func commitAcknowledged() {
         guard !acknowledged.isEmpty else { return }
-        forEachAhead(acknowledged.take()) { updateCommit(of: replica($0.slot)) }
+        forEachAhead(acknowledged.take()) { updateCommit(of: replica($0.shard)) }
     }
 
     /// Commits what a majority of the complete members has, and answers who waited for it.
@@ -49,9 +49,9 @@ extension Replicator {
         let reached = reached(replica, leadership)
         if let committed = reached.majority, committed > replica.log.commit {
             advanceCommit(of: replica, to: applicable(of: replica, committed: committed))
-            untold.insertCommit(of: replica.slot)
+            untold.insertCommit(of: replica.shard)
         }
-        if reached.least >= replica.log.commit, untold.hasCommit(of: replica.slot) || leadership.isAnyLeftUnsettled {
+        if reached.least >= replica.log.commit, untold.hasCommit(of: replica.shard) || leadership.isAnyLeftUnsettled {
             tellWhatIsSettled(of: replica, leadership)
         }
         delegate?.onCommit(in: replica, leadership, everywhere: reached.all ?? .zero)
@@ -96,7 +96,7 @@ extension Replicator {
     }
 
     func onMemberState(_ state: MemberState, from member: Member) {
-        let replica = replica(state.slot)
+        let replica = replica(state.shard)
         guard replica.epoch == state.epoch else {
             if state.epoch > replica.epoch { replica.leadership?.flow(to: member)?.isAhead = true }
             return spreader.reconcile(replica, epoch: state.epoch, with: member.node)
@@ -129,7 +129,7 @@ extension Replicator {
         flow.sent =
             replica.log.reaches(state.position) ? state.position : replica.log.position
         flow.knows(base: base, isAllForgotten: replica.log.isEmpty)
-        untold.insert(replica.slot)
+        untold.insert(replica.shard)
         epochs.openIfPossible(replica)
         updateCommit(of: replica)
     }

@@ -17,14 +17,14 @@ extension Replicator {
         guard committed > replica.log.durable, replica.log.pendingCount < Self.deferredWritesMax, !isReader, replica.isComplete,
             store.isPreparing(replica.slot)
         else { return false }
-        if replica.leadership == nil { deferredCommits[replica.slot] = committed }
+        if replica.leadership == nil { deferredCommits[replica.shard] = committed }
         return true
     }
 
-    /// At a follower, when more of the slot's log is durable.
+    /// At a follower, when more of the shard's log is durable.
     @inline(never)
     func applyDeferredCommit(of replica: Replica) {
-        guard let committed = deferredCommits.removeValue(forKey: replica.slot), committed.epoch == replica.epoch,
+        guard let committed = deferredCommits.removeValue(forKey: replica.shard), committed.epoch == replica.epoch,
             committed <= replica.log.position
         else { return }
         advanceCommit(of: replica, to: applicable(of: replica, committed: committed))

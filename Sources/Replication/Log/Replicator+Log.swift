@@ -3,7 +3,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Changing a slot's log and table: the only places that do.
+/// Changing a shard's log and table: the only places that do.
 extension Replicator {
     /// Appends at the end of the log; durable, and thereby acknowledged, at the end of the turn. Where nothing outlives
     /// the process it is at once what it can be.
@@ -18,7 +18,7 @@ extension Replicator {
     @inline(__always)
     func addToLog(_ entry: LogEntry, of replica: Replica) {
         replica.log.append(entry)
-        store.append(entry, to: replica.slot)
+        store.append(entry, to: replica.shard)
         if entry.size >= SizeAllowance.bytesMin { onTransfer(of: entry.size) }
         if replica.mustRemember(entry) { remember(entry.remembered, in: replica) }
     }
@@ -30,16 +30,16 @@ extension Replicator {
         if !isPersistent || has(.acknowledgeBeforeDurable) {
             return onDurablePosition(replica, generation: replica.generation, version: replica.log.position)
         }
-        batch.wait(position: replica.log.position, of: replica.slot, generation: replica.generation)
+        batch.wait(position: replica.log.position, of: replica.shard, generation: replica.generation)
     }
 
-    /// Enters it in the slot's table of requests, and has the store forget what that forgets.
+    /// Enters it in the shard's table of requests, and has the store forget what that forgets.
     func remember(_ request: RememberedRequest, in replica: Replica) {
         let last = replica.requestsForgotten
         var isAnyDropped = false
         replica.remember(request, now: now) {
             isAnyDropped = true
-            store.setMeta(.request(replica.slot, $0.version), to: nil)
+            store.setMeta(.request(replica.shard, $0.version), to: nil)
         }
         if isAnyDropped || replica.requestsForgotten != last { markProgress(of: replica) }
     }
@@ -61,7 +61,7 @@ extension Replicator {
         guard version < replica.log.position else { return }
         check(replica.leadership?.isOpening != false || !replica.isHeld, "a serving leader never truncates its log")
         for entry in replica.log.truncate(after: version) {
-            store.removeLogEntry(entry.version, of: replica.slot)
+            store.removeLogEntry(entry.version, of: replica.shard)
         }
         if !has(.keepRequestIDsOfUndoneWrites) { replica.requests?.undo(after: version) }
         replica.generation &+= 1
@@ -75,7 +75,7 @@ extension Replicator {
         guard version > previous else { return }
         let committed = replica.log.advanceCommit(to: version)
         guard !committed.isEmpty else { return }
-        // Where nobody else has a part in the slot it is trimmed at once, too.
+        // Where nobody else has a part in the shard it is trimmed at once, too.
         let isKept = !(isSettled || isAlone(replica)) || replica.keepsLog(at: now)
         for index in committed {
             if committed.count > 1, (index - committed.lowerBound).isMultiple(of: Self.aheadMax) {
@@ -86,13 +86,13 @@ extension Replicator {
                 delegate?.willApply(entry, after: Swift.exchange(&previous, with: entry.version), in: replica)
             }
             apply(entry, to: replica)
-            if isKept { backlog.add(entry, of: replica.slot) }
+            if isKept { backlog.add(entry, of: replica.shard) }
         }
         markProgress(of: replica)
         if isKept { boundBacklog() }
     }
 
-    /// Whether this node leads the slot, and nobody else is or becomes a member.
+    /// Whether this node leads the shard, and nobody else is or becomes a member.
     func isAlone(_ replica: Replica) -> Bool {
         replica.memberCount == 1 && replica.leadership?.flows.isEmpty == true
     }
@@ -103,7 +103,7 @@ extension Replicator {
         guard isPersistent, replica.mustRemember(entry),
             replica.requests?.keeps(entry.request.general, of: entry.version) == true
         else { return }
-        setMeta(.request(replica.slot, entry.version)) { $0.write(entry.remembered) }
+        setMeta(.request(replica.shard, entry.version)) { $0.write(entry.remembered) }
     }
 
     /// Encodes the value in a buffer that is used again and again.
@@ -117,7 +117,7 @@ extension Replicator {
     /// As `applyChanges`, from where the changes lie.
     /// - Returns: false if nothing was done.
     private func applyInPlace(_ entry: LogEntry, to replica: Replica) -> Bool {
-        if entry.keyCount > 1 { prefetchKeys(of: entry, in: replica.slot) }
+        if entry.keyCount > 1 { prefetchKeys(of: entry, in: replica.shard) }
         let (version, timestamp): (Version, Timestamp) = (entry.version, entry.timestamp)
         return entry.forEachView { change in
             if let value = change.value {
@@ -182,7 +182,7 @@ extension Replicator {
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica, expiry: inout Timestamp?
     ) -> Bool {
         guard replica.examination?.scrub?.followsWritesInPlace != false else { return false }
-        // A scrub takes minutes in a large slot: what it has counted already must follow the write.
+        // A scrub takes minutes in a large shard: what it has counted already must follow the write.
         var (tally, counted): (Tally, Tally?) = (replica.tally, replica.examination?.scrub?.tally(ifCounted: key))
         let isPut: Bool = store.exchange(
             entry, key: key, in: replica.slot,
@@ -245,9 +245,9 @@ extension Replicator {
     func trim(_ replica: Replica, through version: Version, isFull: Bool = false) {
         guard version > replica.log.start else { return }
         let version = replica.keepsLog(at: now) ? supplier.unpinned(of: replica, through: version, isFull: isFull) : version
-        let slot = replica.slot
+        let shard = replica.shard
         replica.log.trim(through: version) { old in
-            store.removeLogEntry(old, of: slot)
+            store.removeLogEntry(old, of: shard)
             batch.noteChange()
         }
     }
@@ -258,19 +258,19 @@ extension Replicator {
         backlog.shrink(to: settings.backlogBytesMax, prefetch: prefetchLog) { trim(replica($0), through: $1, isFull: true) }
     }
 
-    /// Takes every trace of the slot's data away; what was decided and promised stays.
+    /// Takes every trace of the shard's data away; what was decided and promised stays.
     func drop(_ replica: Replica) {
         check(!replica.isMember(me), "a member never drops its copy")
         replica.invitedEpoch = 0
         copier.endPull(of: replica)
         store.removeAll(in: replica.slot)
         for request in replica.requests?.kept ?? [] {
-            store.setMeta(.request(replica.slot, request.version), to: nil)
+            store.setMeta(.request(replica.shard, request.version), to: nil)
         }
-        store.setMeta(.progress(replica.slot), to: nil)
+        store.setMeta(.progress(replica.shard), to: nil)
         replica.holding = .nothing
         replica.heldEpoch = 0
-        replica.log = SlotLog()
+        replica.log = ShardLog()
         replica.requests = nil
         replica.tally = Tally(of: replica.slot)
         replica.soonestExpiry = Timestamp(milliseconds: 0)

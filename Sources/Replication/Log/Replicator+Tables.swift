@@ -2,7 +2,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Reads a slot's table in chunks, for copies, comparisons and the scrub.
+/// Reads a shard's table in chunks, for copies, comparisons and the scrub.
 extension Replicator {
     /// Calls `each` with the entries here beyond `after`, up to and with `through`.
     func walk(

@@ -8,24 +8,24 @@ struct UnsentWrites {
     private static let countMax: Int = 256
     private static let bytesMax: Int = 256 << 10
 
-    private var slots: SlotSet = SlotSet()
+    private var shards: ShardSet = ShardSet()
     private var count: Int = 0
     private var bytes: Int = 0
     /// Nil if there are none.
     private(set) var dueAt: Instant?
 
-    mutating func add(bytes size: Int, of slot: Slot, now: Instant, delay: Duration) {
-        slots.insert(slot)
+    mutating func add(bytes size: Int, of shard: ShardID, now: Instant, delay: Duration) {
+        shards.insert(shard)
         (count, bytes) = (count + 1, bytes + size)
         dueAt = count >= Self.countMax || bytes >= Self.bytesMax ? now : dueAt ?? now + delay
     }
 
-    /// Somebody waits for the commit of what the slot has pending.
-    mutating func hurry(_ slot: Slot, now: Instant) { if slots.contains(slot) { dueAt = now } }
+    /// Somebody waits for the commit of what the shard has pending.
+    mutating func hurry(_ shard: ShardID, now: Instant) { if shards.contains(shard) { dueAt = now } }
 
-    /// - Returns: the slots that had some.
-    mutating func take() -> SlotSet {
+    /// - Returns: the shards that had some.
+    mutating func take() -> ShardSet {
         (count, bytes, dueAt) = (0, 0, nil)
-        return slots.take()
+        return shards.take()
     }
 }

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Writes of one slot that are in the log and wait to be answered.
+/// Writes of one shard that are in the log and wait to be answered.
 ///
 /// Those at `quorum` are kept by version, so that what a commit answers is taken from the front, however many wait.
 package struct WaitingWrites: ~Copyable {

@@ -3,16 +3,16 @@ import TorcModel
 
 /// How old the copies of a reader may be.
 ///
-/// Invariant: the copy of a slot shows all that was committed, and that clients had heard of, when `latest` says. So what is read
+/// Invariant: the copy of a shard shows all that was committed, and that clients had heard of, when `latest` says. So what is read
 /// in it is at most as old as the time since.
 struct CopyAges {
     /// How often the others are asked.
     private static let questionInterval = Duration.milliseconds(500)
 
-    private var latest = [Instant](repeating: .zero, count: Slot.count)
-    /// When the reader began to follow the slot's stream: an answer to a question from before says nothing of what was missed
+    private var latest = [Instant](repeating: .zero, count: ShardID.count)
+    /// When the reader began to follow the shard's stream: an answer to a question from before says nothing of what was missed
     /// until then.
-    private var followedSince = [Instant](repeating: .zero, count: Slot.count)
+    private var followedSince = [Instant](repeating: .zero, count: ShardID.count)
     private var nextQuestionAt = Instant.zero
 
     /// Whether to ask now.
@@ -22,26 +22,26 @@ struct CopyAges {
         return true
     }
 
-    mutating func follow(_ slot: Slot, since now: Instant) { followedSince[slot.index] = now }
+    mutating func follow(_ shard: ShardID, since now: Instant) { followedSince[shard.index] = now }
 
     /// The copy has all that there was then.
-    mutating func freshen(_ slot: Slot, askedAt: Instant) {
-        guard askedAt > followedSince[slot.index] else { return }
-        latest[slot.index] = max(latest[slot.index], askedAt)
+    mutating func freshen(_ shard: ShardID, askedAt: Instant) {
+        guard askedAt > followedSince[shard.index] else { return }
+        latest[shard.index] = max(latest[shard.index], askedAt)
     }
 
     /// Nil: nothing is known of it yet.
-    func age(of slot: Slot, now: Instant) -> Duration? {
-        latest[slot.index] == .zero ? nil : now.since(latest[slot.index])
+    func age(of shard: ShardID, now: Instant) -> Duration? {
+        latest[shard.index] == .zero ? nil : now.since(latest[shard.index])
     }
 
     /// That of the oldest copy; nil: of one nothing is known yet.
-    func oldest(of slots: SlotSet, now: Instant) -> Duration? {
+    func oldest(of shards: ShardSet, now: Instant) -> Duration? {
         var oldest = Duration.zero
-        for slot in slots {
-            guard let age = age(of: slot, now: now) else { return nil }
+        for shard in shards {
+            guard let age = age(of: shard, now: now) else { return nil }
             oldest = max(oldest, age)
         }
-        return slots.isEmpty ? nil : oldest
+        return shards.isEmpty ? nil : oldest
     }
 }

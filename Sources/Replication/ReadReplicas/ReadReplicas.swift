@@ -19,7 +19,7 @@ package final class ReadReplicas: ReplicationPart {
     init(_ settings: ReplicatorSettings) { copyAges = settings.readerLagMax.map { _ in CopyAges() } }
 
     var hasQuestions: Bool { !readerQuestions.isEmpty }
-    func onFollow(_ slot: Slot) { copyAges?.follow(slot, since: now) }
+    func onFollow(_ shard: ShardID) { copyAges?.follow(shard, since: now) }
 
     func onTick() {
         askForFreshness()
@@ -38,12 +38,13 @@ package final class ReadReplicas: ReplicationPart {
         }
         for question in readerQuestions.take(through: confirmed, now: now) {
             guard let reader = replicator.peers[question.node], reader.isConnected, let member = reader.member else { continue }
-            var followed = SlotSet()
-            replicator.forEachAhead(replicator.configurations.led.slots(of: me).map(AcknowledgedSlots.Item.init), isBrief: true) {
+            var followed = ShardSet()
+            replicator.forEachAhead(replicator.configurations.led.shards(of: me).map(AcknowledgedShards.Item.init), isBrief: true)
+            {
                 item in
-                if follows(member, replica(item.slot), question.round) { followed.insert(item.slot) }
+                if follows(member, replica(item.shard), question.round) { followed.insert(item.shard) }
             }
-            readerQuestions.answer(question.node, Freshness(askedAt: question.askedAt, slots: followed.words))
+            readerQuestions.answer(question.node, Freshness(askedAt: question.askedAt, shards: followed.words))
         }
     }
 
@@ -53,7 +54,7 @@ package final class ReadReplicas: ReplicationPart {
             let flow = leadership.flow(to: reader), flow.isDeclared, flow.sent != nil,
             has(.freshenUnconfirmed) || confirmations.isConfirmed(round, replica, leadership)
         else { return false }
-        if flow.commitSent < replica.log.commit { replicator.untold.insert(replica.slot) }
+        if flow.commitSent < replica.log.commit { replicator.untold.insert(replica.shard) }
         return true
     }
 
@@ -62,25 +63,25 @@ package final class ReadReplicas: ReplicationPart {
     }
 
     package func isYoung(_ replica: Replica) -> Bool {
-        guard let lagMax = settings.readerLagMax, let lag = lag(of: replica.slot) else { return false }
+        guard let lagMax = settings.readerLagMax, let lag = lag(of: replica.shard) else { return false }
         return lag <= lagMax
     }
 
-    /// How far a reader may be behind in that slot; nil: that is not known yet, or this is none.
-    package func lag(of slot: Slot) -> Duration? { copyAges?.age(of: slot, now: now) }
+    /// How far a reader may be behind in that shard; nil: that is not known yet, or this is none.
+    package func lag(of shard: ShardID) -> Duration? { copyAges?.age(of: shard, now: now) }
 
-    /// The same of the slot in which it is most behind.
-    package var lag: Duration? { copyAges?.oldest(of: replicator.configurations.slots, now: now) }
+    /// The same of the shard in which it is most behind.
+    package var lag: Duration? { copyAges?.oldest(of: replicator.configurations.shards, now: now) }
 
     package var lagWarnings: [String] {
         guard let lagMax = settings.readerLagMax, let lag, lag > lagMax else { return [] }
         return ["\(lagWords(lag, lagMax)): it asks others for what is read here at one"]
     }
 
-    /// Why the copy of that slot is not shown, where that is its age; nil: it is another reason.
-    package func lagReason(in slot: Slot) -> String? {
-        guard let lagMax = settings.readerLagMax, replica(slot).isTrusted else { return nil }
-        guard let lag = lag(of: slot) else { return "this reader does not know yet how old its copy is" }
+    /// Why the copy of that shard is not shown, where that is its age; nil: it is another reason.
+    package func lagReason(in shard: ShardID) -> String? {
+        guard let lagMax = settings.readerLagMax, replica(shard).isTrusted else { return nil }
+        guard let lag = lag(of: shard) else { return "this reader does not know yet how old its copy is" }
         return lag > lagMax ? lagWords(lag, lagMax) : nil
     }
 
@@ -98,11 +99,11 @@ package final class ReadReplicas: ReplicationPart {
 
     func onFreshness(_ word: Freshness, from member: Member) {
         let askedAt = Instant(microseconds: word.askedAt)
-        guard copyAges != nil, askedAt <= now, let followed = SlotSet(words: word.slots) else { return }
-        for slot in replicator.configurations.led.slots(of: member) where followed.contains(slot) {
-            let replica = replica(slot)
+        guard copyAges != nil, askedAt <= now, let followed = ShardSet(words: word.shards) else { return }
+        for shard in replicator.configurations.led.shards(of: member) where followed.contains(shard) {
+            let replica = replica(shard)
             guard replica.isComplete, !replica.hasGap, replica.pull == nil else { continue }
-            copyAges?.freshen(slot, askedAt: askedAt)
+            copyAges?.freshen(shard, askedAt: askedAt)
         }
     }
 }

@@ -1,14 +1,14 @@
 import TorcModel
 import TorcWire
 
-/// Slots of which no complete copy is left: the lost members alone had all with which their epoch began.
+/// Shards of which no complete copy is left: the lost members alone had all with which their epoch began.
 ///
 /// On an operator's word one of the copies that are left, however much of it is missing, counts as complete from then
-/// on: at a position beyond everything that any node names, so that the order of the slot goes on and never back. All
+/// on: at a position beyond everything that any node names, so that the order of the shard goes on and never back. All
 /// else is as in any repair: the members that are left get themselves what that copy has, and decide together.
 ///
 /// Invariants:
-/// - it is done for a slot that lost its majority, of which this copy is not complete, and for no other;
+/// - it is done for a shard that lost its majority, of which this copy is not complete, and for no other;
 /// - the copy counts once that is durable; the configuration that follows names it (`Repair.source`) for ever;
 /// - of no request that is sent again is it believed that it was not done; what was forgotten of each client, as far
 ///   as this copy knows, stays so.
@@ -21,10 +21,10 @@ extension ForcedReconfiguration {
         // What is only in the log may have been acknowledged.
         replicator.advanceCommit(of: replica, to: replica.log.position)
         for entry in replica.log.entries(after: replica.log.start) {
-            store.removeLogEntry(entry.version, of: replica.slot)
+            store.removeLogEntry(entry.version, of: replica.shard)
         }
         let requests = replica.requests?.kept ?? []
-        replica.log = SlotLog(at: max(position, replica.log.position, replica.floor))
+        replica.log = ShardLog(at: max(position, replica.log.position, replica.floor))
         let end = replica.log.position
         replica.forgetRequests(through: end, unmarked: UnmarkedRequests(clients: end, coordinators: end))
         for request in requests { replicator.remember(request, in: replica) }
@@ -38,7 +38,7 @@ extension ForcedReconfiguration {
         replica.begunAnew = (replica.epoch, replica.log.position)
         notice(
             .warning(
-                "slot \(replica.slot) begins anew with the copy here, which is not complete: \(replica.keys) keys; "
+                "slot \(replica.shard) begins anew with the copy here, which is not complete: \(replica.keys) keys; "
                     + "it counts as all up to \(replica.log.position)"))
         replicator.saveRecord(of: replica)
         replicator.markProgress(of: replica)
@@ -51,6 +51,6 @@ extension ForcedReconfiguration {
         guard replica.repairSource == me, let value = repairs.successor(of: configuration, base: replica.log.position)
         else { return }
         epochs.adopt(value, of: replica)
-        spreader.spread(value, of: replica.slot)
+        spreader.spread(value, of: replica.shard)
     }
 }

@@ -4,12 +4,12 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Slots that have lost their majority for ever: what an operator hears of them, and has them do (`Repairs`).
+/// Shards that have lost their majority for ever: what an operator hears of them, and has them do (`Repairs`).
 package final class ForcedReconfiguration: ReplicationPart {
     /// Until then who has forgotten an operator's word is told again (`OperatorsWord`).
     private var repeatsRepairsUntil = Instant.zero
 
-    /// How long the operator's word holds, and how much longer for each slot that it is about: a busy machine begins some hundred anew
+    /// How long the operator's word holds, and how much longer for each shard that it is about: a busy machine begins some hundred anew
     /// in a second.
     private static let patience = Duration.seconds(30)
     private static let patienceForSlot = Duration.milliseconds(20)
@@ -22,13 +22,13 @@ package final class ForcedReconfiguration: ReplicationPart {
 
     // MARK: The operator's word
 
-    /// What this node says before a repair: of every slot that cannot go on by itself.
+    /// What this node says before a repair: of every shard that cannot go on by itself.
     package func repairReport() -> RepairReport {
         RepairReport(digests: replicator.configurations.digests(), copies: replicator.configuredReplicas.compactMap(reportedCopy))
     }
 
     private func reportedCopy(of replica: Replica) -> SlotCopy? {
-        // A reader is never a member, not for a slot that has no other copy either.
+        // A reader is never a member, not for a shard that has no other copy either.
         guard !replicator.isReader, let configuration = replica.configuration, replica.holding != .nothing || replica.isMember(me)
         else {
             return nil
@@ -55,12 +55,12 @@ package final class ForcedReconfiguration: ReplicationPart {
         }
     }
 
-    /// An operator says how these slots go on.
+    /// An operator says how these shards go on.
     package func onRepair(_ orders: [RepairOrder]) {
         guard !replicator.isReader else { return }
         let end = now + Self.patience + Self.patienceForSlot * orders.count
         for order in orders {
-            let replica = replica(order.item.slot)
+            let replica = replica(order.item.shard)
             guard replica.epoch == order.item.epoch else { continue }
             switch order.kind {
             case .take:
@@ -103,10 +103,10 @@ package final class ForcedReconfiguration: ReplicationPart {
     /// told.
     func step(_ replica: Replica) {
         guard mayRepair(replica), let configuration = replica.configuration else { return }
-        // An order for all slots holds for minutes. Those that are repaired, or wait for their turn, must not cost every tick.
+        // An order for all shards holds for minutes. Those that are repaired, or wait for their turn, must not cost every tick.
         let isRepaired: Bool =
             replica.repairOrder.map { $0.item.epoch < replica.epoch } == true && !hasLostMajority(configuration)
-        guard !isRepaired, !paxos.proposals.waiting.contains(replica.slot) else { return }
+        guard !isRepaired, !paxos.proposals.waiting.contains(replica.shard) else { return }
         watch(replica)
         let lost = repairs.lostMembers(of: configuration)
         let left = configuration.members.filter { !lost.contains($0) }

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What an operator's commands have said of a slot that has lost members, and what came of it.
+/// What an operator's commands have said of a shard that has lost members, and what came of it.
 final class OperatorsWord: SparseState {
     var repairUntil = Instant.zero
     /// As it was given last.
@@ -15,7 +15,7 @@ final class OperatorsWord: SparseState {
 }
 
 extension Replica {
-    /// Until when an operator's word holds that this slot goes on without its lost members.
+    /// Until when an operator's word holds that this shard goes on without its lost members.
     var repairUntil: Instant {
         get { operatorsWord?.repairUntil ?? .zero }
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != .zero) { $0.repairUntil = newValue } }
@@ -27,7 +27,7 @@ extension Replica {
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != nil) { $0.order = newValue } }
     }
 
-    /// Whose copy, though it was not complete, the slot begins anew with in the epoch after the present one.
+    /// Whose copy, though it was not complete, the shard begins anew with in the epoch after the present one.
     var repairSource: Member? {
         get { operatorsWord?.repairSource }
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != nil) { $0.repairSource = newValue } }

@@ -1,17 +1,17 @@
 import TorcModel
 
-/// Brings the members of a slot, step by step, to those that the ring wishes for (`Targets`).
+/// Brings the members of a shard, step by step, to those that the ring wishes for (`Targets`).
 ///
 /// Invariants:
 /// - a step takes one member in, puts one out, or both at once. Only a single member takes in all that are wanted and there, since
 ///   of two both are needed;
-/// - nobody is taken in, or leads, who does not have the slot's data;
-/// - once a step is decided a majority of its members can open the slot: else it might stay closed for ever, where the disk of one
+/// - nobody is taken in, or leads, who does not have the shard's data;
+/// - once a step is decided a majority of its members can open the shard: else it might stay closed for ever, where the disk of one
 ///   that is away is lost.
 ///
 /// It knows nothing of connections and logs: it is told how each member stands.
 struct Planner {
-    /// How a node stands to a slot, as the slot's primary sees it.
+    /// How a node stands to a shard, as the shard's primary sees it.
     struct Standing: OptionSet {
         let rawValue: UInt8
         /// It was heard of late.
@@ -26,11 +26,11 @@ struct Planner {
         static let hasEverything = Standing(rawValue: 16)
     }
 
-    /// The slot's primary.
+    /// The shard's primary.
     let me: Member
-    /// Whether it is about to stop, or cannot serve the slot.
+    /// Whether it is about to stop, or cannot serve the shard.
     let isStopping: Bool
-    /// The slot's targets, first the one that should lead.
+    /// The shard's targets, first the one that should lead.
     let wanted: [Member]
 
     /// The members that shall follow, the primary first; nil while no change is wanted or possible.

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Who leads a large slot while a copy of it is mended. An unsound primary serves nothing, and a mend reads all of the slot: so it
+/// Who leads a large shard while a copy of it is mended. An unsound primary serves nothing, and a mend reads all of the shard: so it
 /// hands over first, as one that stops does.
 ///
 /// Invariant: the lead does not go round. Only who became unsound while it led gives way, and a primary that may stay gives the lead

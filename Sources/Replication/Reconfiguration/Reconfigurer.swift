@@ -4,12 +4,12 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// What brings each slot from its configuration to what the ring records wish for.
+/// What brings each shard from its configuration to what the ring records wish for.
 package final class Reconfigurer: ReplicationPart {
     private(set) var closings: Closings
     private(set) var use: ClientUse
     /// That of `sweep`.
-    private var sweepRound = SlotRound()
+    private var sweepRound = ShardRound()
 
     init(_ settings: ReplicatorSettings, now: Instant) {
         use = ClientUse(now: now)
@@ -17,28 +17,28 @@ package final class Reconfigurer: ReplicationPart {
     }
 
     /// The shards that may close now.
-    func takeWaiting() -> [Slot] { closings.takeWaiting(now: now) }
+    func takeWaiting() -> [ShardID] { closings.takeWaiting(now: now) }
     func endClosing() { closings.end() }
     func endTurn() { closings.endTurn() }
-    func onConfirmation() { for slot in closings.takeUnheard() { replicator.agenda.attend(slot) } }
+    func onConfirmation() { for shard in closings.takeUnheard() { replicator.agenda.attend(shard) } }
 
     /// The ring records changed.
     package func onTargets(_ targets: Targets) {
         self.replicator.targets = targets
         replicator.peers.note(targets.readers)
-        replicator.census.unsettled.formUnion(replicator.configurations.slots)
+        replicator.census.unsettled.formUnion(replicator.configurations.shards)
         for replica in replicator.configuredReplicas
         where replica.leadership != nil || replica.holding != .nothing || replica.invitedEpoch == replica.epoch {
-            replicator.agenda.review(replica.slot)
+            replicator.agenda.review(replica.shard)
         }
     }
 
-    /// Looks at a few slots that this node leads, all of them within `sweepInterval`: whether somebody is
+    /// Looks at a few shards that this node leads, all of them within `sweepInterval`: whether somebody is
     /// alive and ready changes with time, without any event.
     func sweep() {
         let ticks = max(1, Int(settings.sweepInterval.wholeMicroseconds / 50_000))
-        for slot in sweepRound.next(Slot.count / ticks + 1, of: replicator.configurations.slots) {
-            let replica = replica(slot)
+        for shard in sweepRound.next(ShardID.count / ticks + 1, of: replicator.configurations.shards) {
+            let replica = replica(shard)
             if let leadership = replica.leadership, !isUneventful(replica, leadership) { attend(replica) }
             if replica.pinnedUntil != .zero, now >= replica.pinnedUntil {
                 replica.pinnedUntil = .zero
@@ -48,15 +48,15 @@ package final class Reconfigurer: ReplicationPart {
         }
     }
 
-    /// True if a step would find nothing to do: the slot is where it belongs, all its members follow, and no comparison is due.
+    /// True if a step would find nothing to do: the shard is where it belongs, all its members follow, and no comparison is due.
     private func isUneventful(_ replica: Replica, _ leadership: Leadership) -> Bool {
-        !replicator.census.unsettled.contains(replica.slot) && now < replica.nextVouchAt && !replicator.isStopping
+        !replicator.census.unsettled.contains(replica.shard) && now < replica.nextVouchAt && !replicator.isStopping
             && replicator.targets.readers.isEmpty
             && replica.sparse == nil && leadership.sparse == nil && leadership.flows.allSatisfy { $0.isMember && $0.isDeclared }
             && !isEpochSpent(in: replica) && delegate?.isIdle(replica) != false
     }
 
-    /// True if this node leads the slot and should start a new epoch, even with the same members.
+    /// True if this node leads the shard and should start a new epoch, even with the same members.
     package func isEpochSpent(in replica: Replica) -> Bool {
         replica.leadership?.budget.isSpent(
             in: replica.epoch, position: replica.log.position, ticketCount: delegate?.ticketCount ?? 0) ?? false
@@ -95,7 +95,7 @@ package final class Reconfigurer: ReplicationPart {
         for flow in leadership.flows where !flow.isMember && !flow.isInvited && isReachable(flow.member) {
             flow.isInvited = true
             send(
-                .learn(SlotConfiguration(slot: replica.slot, configuration: configuration)),
+                .learn(ShardConfiguration(shard: replica.shard, configuration: configuration)),
                 to: flow.member.node)
         }
     }
@@ -109,7 +109,7 @@ package final class Reconfigurer: ReplicationPart {
         let renewal: [Member]? = isEpochSpent(in: replica) && !has(.neverRenewEpochs) ? present : nil
         guard let next = renewal ?? planner(for: replica).successors(of: present, { standing(of: $0, in: replica, leadership) })
         else { return }
-        // A slot must not lose a copy because this node has yet to hear of a member. New targets bring it here again.
+        // A shard must not lose a copy because this node has yet to hear of a member. New targets bring it here again.
         guard next.count >= present.count || present.allSatisfy({ next.contains($0) || replicator.areTargetsCurrent($0) }) else {
             return
         }
@@ -120,7 +120,7 @@ package final class Reconfigurer: ReplicationPart {
             return
         }
         // Looked at again when a place becomes free: thousands that wait must not cost every tick.
-        guard closings.begin(replica.slot) else { return }
+        guard closings.begin(replica.shard) else { return }
         leadership.phase = .closing(next: next, since: now)
         if next.count < replica.memberCount {
             for member in next where member != me { confirmations.wantAnswer(from: member.node) }
@@ -151,7 +151,7 @@ package final class Reconfigurer: ReplicationPart {
         return standing
     }
 
-    /// Whose copy lacks fewer writes has them before clients notice that the slot is closed.
+    /// Whose copy lacks fewer writes has them before clients notice that the shard is closed.
     private static let lagMax = 64
 
     /// Under thousands of writes a second more than `lagMax` are always on their way: then it counts how old the first of them is.
@@ -169,7 +169,7 @@ package final class Reconfigurer: ReplicationPart {
         watch(replica)
         guard replica.proposer.proposal == nil, !replica.isSealed else { return }
         if next.count < replica.memberCount, !haveSpoken(next, since: since) {
-            closings.waitForWord(replica.slot)
+            closings.waitForWord(replica.shard)
         } else if isSettled(next, replica, leadership) {
             return paxos.proposeAsPrimary(next, for: replica, leadership)
         }
@@ -186,7 +186,7 @@ package final class Reconfigurer: ReplicationPart {
         return planner(for: replica).mayFollow(next, present) { standing(of: $0, in: replica, leadership) }
     }
 
-    /// Fewer members bear fewer losses, so where a slot shrinks those that stay must have been heard from since:
+    /// Fewer members bear fewer losses, so where a shard shrinks those that stay must have been heard from since:
     /// one whose machine is gone is only missed after a while. `plan` has asked them for a word.
     private func haveSpoken(_ members: [Member], since: Instant) -> Bool {
         members.allSatisfy { $0 == me || !isAlive($0) || replicator.knownPeer($0.node).lastWord > since }
@@ -212,11 +212,11 @@ package final class Reconfigurer: ReplicationPart {
     /// In every tick. Writes make batches, reads at `quorum` and above rounds of confirmations.
     func noteUse() { use.note(store.durable &+ confirmations.roundsForReads, now: now) }
 
-    /// Whether a slot is on its way to another primary.
+    /// Whether a shard is on its way to another primary.
     package var isGivingAway: Bool { closings.areAny }
 
     /// Looks at all that this node still leads: somebody may be ready for it now.
     package func giveLeadsAway() {
-        for replica in replicator.configuredReplicas where replica.leadership != nil { closings.wait(replica.slot) }
+        for replica in replicator.configuredReplicas where replica.leadership != nil { closings.wait(replica.shard) }
     }
 }

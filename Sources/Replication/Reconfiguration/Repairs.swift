@@ -1,9 +1,9 @@
 import TorcBase
 import TorcModel
 
-/// How a slot goes on that has lost its majority for ever.
+/// How a shard goes on that has lost its majority for ever.
 ///
-/// A member is *lost* when the ring has put its disk out (`gone`), or knows its node with another disk. A slot that
+/// A member is *lost* when the ring has put its disk out (`gone`), or knows its node with another disk. A shard that
 /// has lost a majority of its members can decide nothing by itself. On an operator's word, and never without, the
 /// next configuration may be decided by *all members that are left*, in the same instance of Paxos as any other
 /// successor of that epoch, with the same promises, which seal.
@@ -15,7 +15,7 @@ import TorcModel
 ///   the epoch: of committed writes nothing is lost but what only lost members had;
 /// - an acceptor itself holds all members that are given up for lost: no node that is in the ring is outvoted;
 /// - the epoch is `epochStep` beyond, and depends on who is left: whatever lost members decided or will decide
-///   among themselves comes before it in the slot's order of configurations, and whoever hears of it goes on with
+///   among themselves comes before it in the shard's order of configurations, and whoever hears of it goes on with
 ///   it, and discards what it has beyond its base.
 struct Repairs {
     /// Lost members that do not know that they are would have to change hands as often to catch up.
@@ -45,7 +45,7 @@ struct Repairs {
     /// only the base does: it may have been decided, but by members of which most are lost now.
     /// - Parameters:
     ///   - bound: what was accepted.
-    ///   - source: whose copy the slot begins anew with; nil: there is a complete one.
+    ///   - source: whose copy the shard begins anew with; nil: there is a complete one.
     /// - Returns: nil where there is no epoch left.
     func successor(
         of configuration: Configuration, by proposal: Proposal, bound: Configuration?, furthest: Version, source: Member?

@@ -3,7 +3,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What the primary of a slot keeps while it leads.
+/// What the primary of a shard keeps while it leads.
 package final class Leadership {
     ///     opening ──▶ open ──▶ closing ──▶ (a new epoch)
     ///                   ▲─────────┘ the change did not come about

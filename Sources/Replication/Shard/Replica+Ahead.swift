@@ -1,7 +1,7 @@
 import CTorcProcessor
 import TorcBase
 
-/// What is fetched of a slot, each step after the one before (`Replicator.forEachAhead`).
+/// What is fetched of a shard, each step after the one before (`Replicator.forEachAhead`).
 extension Replica {
     /// Of its lines in the processor's cache those that messages of peers touch.
     static let linesOfMessages = 4

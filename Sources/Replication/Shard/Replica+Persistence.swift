@@ -59,10 +59,10 @@ extension Replica {
         mendSource = nil
     }
 
-    /// What a store that holds these values has of `slot`, but for the log. For who looks at a disk from
+    /// What a store that holds these values has of `shard`, but for the log. For who looks at a disk from
     /// outside; nil: it has nothing, or it cannot be read.
-    package static func asStored(_ slot: Slot, record: [UInt8]?, progress: [UInt8]?) -> Replica? {
-        let replica = Replica(slot: slot)
+    package static func asStored(_ shard: ShardID, record: [UInt8]?, progress: [UInt8]?) -> Replica? {
+        let replica = Replica(shard: shard)
         do {
             if let record { try replica.restoreRecord(record) }
             if let progress { try replica.restoreProgress(progress) }
@@ -85,8 +85,8 @@ extension Replica {
     /// - Precondition: no log entry has been restored yet.
     func restoreProgress(_ bytes: [UInt8]) throws(DecodeError) {
         var reader = ByteReader(bytes)
-        log = SlotLog(at: try reader.read())
-        tally = try Tally(of: slot, from: &reader)
+        log = ShardLog(at: try reader.read())
+        tally = try Tally(of: shard.slot, from: &reader)
         let forgotten: Version = try reader.read()
         // Records of earlier programs end here.
         forgetRequests(through: forgotten, unmarked: reader.isAtEnd ? nil : try reader.read())
@@ -108,7 +108,7 @@ extension Replica {
         } else {
             start = applied
         }
-        log = SlotLog(at: Swift.min(start, applied))
+        log = ShardLog(at: Swift.min(start, applied))
         for entry in entries where entry.version > log.position { log.append(entry) }
         _ = log.advanceCommit(to: applied)
         log.markDurable(through: log.position)

@@ -2,16 +2,16 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// What one node knows and holds of one slot.
+/// What one node knows and holds of one shard.
 ///
 /// Invariants:
-/// - `heldEpoch` = h and `holding` = whole mean: table and log are a prefix of the slot's order as the
+/// - `heldEpoch` = h and `holding` = whole mean: table and log are a prefix of the shard's order as the
 ///   primaries up to epoch h gave it, and contain everything up to the base of h.
 /// - The node is *complete* when that holds for the epoch of `configuration`, durably. Only then does it
 ///   acknowledge, confirm, promise, accept, or supply others.
 /// - `acceptor` and `proposer` are about the successor of `configuration` and fall away with it.
 package final class Replica {
-    /// How much of the slot's data is here.
+    /// How much of the shard's data is here.
     package enum Holding: UInt8, Sendable {
         // The numbers are on disk: do not change them.
         case nothing = 0
@@ -22,12 +22,12 @@ package final class Replica {
 
     // What requests touch: in the order of their places in memory, whose beginning is fetched ahead
     // (`Replicator.prefetch`).
-    /// The sums over all slots of the node, which hear of every change here that they count.
+    /// The sums over all shards of the node, which hear of every change here that they count.
     private let node: SlotCensus
-    package internal(set) var log = SlotLog()
+    package internal(set) var log = ShardLog()
     /// What the table holds, and with `holding` whole all of it: exactly what the writes up to `log.commit` made.
     package internal(set) var tally: Tally {
-        didSet { node.note(oldValue, tally, of: slot, isLed: leadership != nil) }
+        didSet { node.note(oldValue, tally, of: shard.slot, isLed: leadership != nil) }
     }
     /// There while this node is the primary of `configuration` and has been since it was decided.
     package internal(set) var leadership: Leadership? {
@@ -43,7 +43,9 @@ package final class Replica {
     /// Of `configuration`; 0: there is none. Kept beside it, since to look into an optional struct copies it.
     package private(set) var epoch: Epoch = 0
     package internal(set) var heldEpoch: Epoch = 0 { didSet { unsettle() } }
-    package let slot: Slot
+    package let shard: ShardID
+    /// The slot in which its records lie.
+    package var slot: Slot { shard.slot }
     private var memberCountByte: UInt8 = 0
     package internal(set) var holding = Holding.nothing {
         didSet {
@@ -58,7 +60,7 @@ package final class Replica {
     package internal(set) var isUnsound = false { didSet { unsettle() } }
     /// Its digest differs from another member's, and no majority has said yet which of them is right.
     package internal(set) var isDisputed = false { didSet { unsettle() } }
-    /// This node leads the slot by a configuration from before its start. It no longer knows which versions it gave to writes, so a
+    /// This node leads the shard by a configuration from before its start. It no longer knows which versions it gave to writes, so a
     /// new epoch must be decided before it gives any.
     package internal(set) var mustReopen = false {
         didSet {
@@ -76,7 +78,7 @@ package final class Replica {
     var isRecordDirty = false
     /// Changes whenever the log is cut, so that what was said of the log before does not count after.
     package internal(set) var generation: UInt32 = 0
-    /// Nil: none was remembered yet, as with most slots.
+    /// Nil: none was remembered yet, as with most shards.
     package internal(set) var requests: RequestTable?
     var sparse: SparseReplicaState?
 
@@ -90,41 +92,41 @@ package final class Replica {
     }
 
     // What is seldom looked at.
-    /// Who held the slot before: where a new member may find what it lacks.
+    /// Who held the shard before: where a new member may find what it lacks.
     var previousMembers: [Member] = []
     package internal(set) var bases = BaseHistory()
 
-    /// How far this member once held the slot in the present epoch: what it may have acknowledged or
+    /// How far this member once held the shard in the present epoch: what it may have acknowledged or
     /// promised. A copy that does not reach it does not make the member complete again.
     var floor = Version.zero
 
     /// The epoch in which the primary asked for a learner here.
     var invitedEpoch: Epoch = 0 { didSet { unsettle() } }
     /// No entry of the table expires before; at first nothing is known.
-    package var soonestExpiry = Timestamp(milliseconds: 0) { didSet { node.expiries.setSoonest(soonestExpiry, in: slot) } }
+    package var soonestExpiry = Timestamp(milliseconds: 0) { didSet { node.expiries.setSoonest(soonestExpiry, in: shard.slot) } }
     /// When the primary compares its digest with those of the other members next.
     var nextVouchAt = Instant.zero
     /// What they said of it the last time.
     var votes: DigestVotes?
 
-    /// - Parameter node: the census of the node that the slot is counted in.
-    init(slot: Slot, node: SlotCensus = SlotCensus()) {
-        self.slot = slot
+    /// - Parameter node: the census of the node that the shard is counted in.
+    init(shard: ShardID, node: SlotCensus = SlotCensus()) {
+        self.shard = shard
         self.node = node
-        tally = Tally(of: slot)
+        tally = Tally(of: shard.slot)
     }
 
-    /// Whether the slot is at rest, and whose it is, is to be looked at again.
+    /// Whether the shard is at rest, and whose it is, is to be looked at again.
     package func unsettle() {
-        node.unsettled.insert(slot)
-        node.sole.remove(slot)
-        node.steady.remove(slot)
+        node.unsettled.insert(shard)
+        node.sole.remove(shard)
+        node.steady.remove(shard)
     }
 
     /// Whose it is, is to be looked at again.
-    package func share() { node.sole.remove(slot) }
+    package func share() { node.sole.remove(shard) }
 
-    /// The leadership of this slot went on.
+    /// The leadership of this shard went on.
     func phaseChanged(from old: Leadership.Phase, to new: Leadership.Phase) {
         node.note(old, new)
         unsettle()

@@ -1,16 +1,16 @@
 import TorcBase
 import TorcModel
 
-/// A message of a peer speaks of many slots, as do the requests of a client, and what is known of each of them lies anywhere
-/// in memory, mostly in none of the processor's caches. So it is fetched for several slots at once: each step fetches, for all
+/// A message of a peer speaks of many shards, as do the requests of a client, and what is known of each of them lies anywhere
+/// in memory, mostly in none of the processor's caches. So it is fetched for several shards at once: each step fetches, for all
 /// of them, what the step before has brought the address of. Nothing here changes anything.
 extension Replicator {
     /// As many as a processor fetches at a time, and somewhat more.
     package static let aheadMax = 16
 
     /// Calls `take` with each of `messages`, in their order.
-    /// - Parameter isBrief: it looks at no more than what is known of the slot's members.
-    func forEachAhead<Message: SlotMessage>(_ messages: [Message], isBrief: Bool = false, _ take: (Message) -> Void) {
+    /// - Parameter isBrief: it looks at no more than what is known of the shard's members.
+    func forEachAhead<Message: ShardMessage>(_ messages: [Message], isBrief: Bool = false, _ take: (Message) -> Void) {
         for start in stride(from: 0, to: messages.count, by: Self.aheadMax) {
             let some = messages[start..<min(start + Self.aheadMax, messages.count)]
             if some.count > 1 { if isBrief { prefetchFlows(some) } else { prefetch(some) } }
@@ -18,7 +18,7 @@ extension Replicator {
         }
     }
 
-    private func prefetchFlows(_ messages: ArraySlice<some SlotMessage>) {
+    private func prefetchFlows(_ messages: ArraySlice<some ShardMessage>) {
         withReplicas(of: messages) { replicas in
             for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchLeadership() } }
             for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchPartsOfLeadership() } }
@@ -26,7 +26,7 @@ extension Replicator {
         }
     }
 
-    private func prefetch(_ messages: ArraySlice<some SlotMessage>) {
+    private func prefetch(_ messages: ArraySlice<some ShardMessage>) {
         withReplicas(of: messages) { replicas in
             prefetchContents(of: replicas)
             if messages.contains(where: \.isRemembered) { prefetchRequests(of: replicas) }
@@ -34,7 +34,7 @@ extension Replicator {
         }
     }
 
-    /// What clients' requests will look at in a moment: of their slots, and of their keys in the store.
+    /// What clients' requests will look at in a moment: of their shards, and of their keys in the store.
     package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {
         guard !peers.isEmpty else {
             prefetchWrites(of: requests)
@@ -42,14 +42,14 @@ extension Replicator {
         }
         prefetchSlots(of: requests)
         // What goes through the log changes the table when it is committed.
-        requests.filtered({ !$0.isSet || census.sole.contains($0.slot) }, { store.prefetch($0) })
+        requests.filtered({ !$0.isSet || census.sole.contains($0.shard) }, { store.prefetch($0) })
     }
 
-    /// A node without peers carries GETs out without a look at the slot.
+    /// A node without peers carries GETs out without a look at the shard.
     private func prefetchWrites(of requests: UnsafeBufferPointer<RequestView>) {
-        replicasBySlot.withObjectPlaces { places in
+        replicasByShard.withObjectPlaces { places in
             for request in requests where request.isWrite {
-                _ = Self.prefetchReplica(of: request.slot, in: places, lines: Replica.linesOfWrites)
+                _ = Self.prefetchReplica(of: request.slot.shard, in: places, lines: Replica.linesOfWrites)
             }
         }
     }
@@ -64,15 +64,15 @@ extension Replicator {
         }
     }
 
-    /// Fetches the replicas of the slots that `messages` speak of, those that are there.
+    /// Fetches the replicas of the shards that `messages` speak of, those that are there.
     private func withReplicas<Messages: Collection>(
         of messages: Messages, _ body: (Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) -> Void
-    ) where Messages.Element: SlotMessage {
+    ) where Messages.Element: ShardMessage {
         withUnsafeTemporaryAllocation(of: Unmanaged<Replica>.self, capacity: messages.count) { replicas in
             var count = 0
-            replicasBySlot.withObjectPlaces { places in
+            replicasByShard.withObjectPlaces { places in
                 for message in messages {
-                    guard let replica = Self.prefetchReplica(of: message.slot, in: places, lines: Replica.linesOfMessages)
+                    guard let replica = Self.prefetchReplica(of: message.shard, in: places, lines: Replica.linesOfMessages)
                     else { continue }
                     replicas.initializeElement(at: count, to: Unmanaged.fromOpaque(replica))
                     count += 1
@@ -82,17 +82,17 @@ extension Replicator {
         }
     }
 
-    /// - Parameter places: of `replicasBySlot`.
+    /// - Parameter places: of `replicasByShard`.
     @inline(__always)
-    private static func prefetchReplica(of slot: Slot, in places: ObjectPlaces, lines: Int) -> UnsafeRawPointer? {
-        guard let replica = places[slot.index] else { return nil }
+    private static func prefetchReplica(of shard: ShardID, in places: ObjectPlaces, lines: Int) -> UnsafeRawPointer? {
+        guard let replica = places[shard.index] else { return nil }
         ObjectPlaces.prefetch(replica, lines: lines)
         return replica
     }
 
     /// How far its log is, no more.
-    func prefetchLog(of slot: Slot) {
-        replicasBySlot.withObjectPlaces { _ = Self.prefetchReplica(of: slot, in: $0, lines: 1) }
+    func prefetchLog(of shard: ShardID) {
+        replicasByShard.withObjectPlaces { _ = Self.prefetchReplica(of: shard, in: $0, lines: 1) }
     }
 
     private func prefetchContents(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
@@ -107,12 +107,12 @@ extension Replicator {
     }
 
     /// What the table has of the first keys of an entry that is about to be applied.
-    func prefetchKeys(of entry: LogEntry, in slot: Slot) {
+    func prefetchKeys(of entry: LogEntry, in shard: ShardID) {
         withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.aheadMax) { views in
             var count: Int = 0
             _ = entry.forEachView { change in
                 views.initializeElement(
-                    at: count, to: RequestView(.other(isWrite: true), slot: slot, key: change.key, consistency: .quorum))
+                    at: count, to: RequestView(.other(isWrite: true), slot: shard.slot, key: change.key, consistency: .quorum))
                 count += 1
                 return count < views.count
             }
@@ -134,7 +134,7 @@ extension Replicator {
         }
     }
 
-    /// What the table has of the keys that the next commit of each slot will change.
+    /// What the table has of the keys that the next commit of each shard will change.
     private func prefetchEntries(_ replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
         withUnsafeTemporaryAllocation(of: RequestView.self, capacity: replicas.count) { views in
             var count = 0

@@ -1,21 +1,21 @@
 import TorcModel
 import TorcStore
 
-/// Sums over all slots of a node, and sets of slots in a certain state. Every change of a slot brings them up to date, so that
-/// nobody has to look at 16,384 slots to know.
+/// Sums over all shards of a node, and sets of shards in a certain state. Every change of a shard brings them up to date, so that
+/// nobody has to look at 16,384 shards to know.
 ///
 /// Invariants, which the simulator checks by counting anew:
 /// - `counts` are the sums over all replicas of the node;
-/// - a slot that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its primary has fallen silent;
-/// - a slot in `sole` is this node's alone (`Admission.isSole`), one in `steady` is led steadily (`Admission.isLedSteadily`).
+/// - a shard that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its primary has fallen silent;
+/// - a shard in `sole` is this node's alone (`Admission.isSole`), one in `steady` is led steadily (`Admission.isLedSteadily`).
 package final class SlotCensus {
     package struct Counts: Equatable, Sendable {
-        /// Slots of which there is data here, whole or in part.
+        /// Shards of which there is data here, whole or in part.
         package var held = 0
-        /// Slots that this node leads, and those of them that are open.
+        /// Shards that this node leads, and those of them that are open.
         package var led = 0
         package var open = 0
-        /// Slots that this node led before it started, not yet opened again.
+        /// Shards that this node led before it started, not yet opened again.
         package var toReopen = 0
         package var keys: UInt64 = 0
         package var keysLed: UInt64 = 0
@@ -23,7 +23,7 @@ package final class SlotCensus {
         package var bytes: UInt64 = 0
         package var bytesLed: UInt64 = 0
 
-        /// How many slots, at the most, this node may have to open.
+        /// How many shards, at the most, this node may have to open.
         var mayOpen: Int { led - open + toReopen }
 
         static func &+= (one: inout Counts, other: Counts) {
@@ -39,20 +39,20 @@ package final class SlotCensus {
     }
 
     package internal(set) var counts = Counts()
-    /// Slots that have changed since they were last seen at rest: there may be something to do, or to wait for.
-    package internal(set) var unsettled = SlotSet()
-    /// Slots that were seen to be this node's alone and have not changed since: what a request looks at first.
-    package var sole = SlotSet()
-    /// Slots that were seen to be led steadily and have not changed since (`Admission.isLedSteadily`).
-    package var steady = SlotSet()
-    /// Slots whose tally `needsHousekeeping`.
+    /// Shards that have changed since they were last seen at rest: there may be something to do, or to wait for.
+    package internal(set) var unsettled = ShardSet()
+    /// Shards that were seen to be this node's alone and have not changed since: what a request looks at first.
+    package var sole = ShardSet()
+    /// Shards that were seen to be led steadily and have not changed since (`Admission.isLedSteadily`).
+    package var steady = ShardSet()
+    /// Shards whose tally `needsHousekeeping`.
     package private(set) var housekept: SlotSet = SlotSet()
 
-    /// What slots took of `maxmemory` when this node began to lead them, summed since its start.
+    /// What shards took of `maxmemory` when this node began to lead them, summed since its start.
     package private(set) var bytesTakenOver: UInt64 = 0
 
     package var expiries = SlotExpiries()
-    /// Every slot with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
+    /// Every shard with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
     package var flushing: SlotSet = SlotSet()
 
     init() {}
@@ -73,7 +73,7 @@ package final class SlotCensus {
         counts.held += (new == .nothing ? 0 : 1) - (old == .nothing ? 0 : 1)
     }
 
-    /// `keys` and `bytes` are those of the slot.
+    /// `keys` and `bytes` are those of the shard.
     func note(_ old: Leadership?, _ new: Leadership?, keys: UInt64, bytes: UInt64) {
         if old == nil, new != nil { bytesTakenOver &+= bytes &+ keys &* Tally.bytesPerKey }
         if let old {
@@ -98,7 +98,7 @@ package final class SlotCensus {
 }
 
 extension Replica {
-    /// What this slot adds to its node's census, counted anew.
+    /// What this shard adds to its node's census, counted anew.
     var census: SlotCensus.Counts {
         SlotCensus.Counts(
             held: holding == .nothing ? 0 : 1, led: leadership == nil ? 0 : 1, open: leadership?.phase == .open ? 1 : 0,

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcWire
 
-/// What a leadership keeps while its slot, or a copy of it, comes or goes.
+/// What a leadership keeps while its shard, or a copy of it, comes or goes.
 final class SparseLeadershipState: SparseState {
     var handOver: (kind: HandOverTimes.Kind, since: Instant)?
     var heardSealed: Instant?
@@ -15,7 +15,7 @@ final class SparseLeadershipState: SparseState {
 
 extension Leadership {
 
-    /// Until it opens: how the slot came here, and since when nobody could use it, as far as this node knows.
+    /// Until it opens: how the shard came here, and since when nobody could use it, as far as this node knows.
     var handOver: (kind: HandOverTimes.Kind, since: Instant)? {
         get { sparse?.handOver }
         set { SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.handOver = newValue } }

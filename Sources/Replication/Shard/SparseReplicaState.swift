@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// What few of a node's slots have at a time.
+/// What few of a node's shards have at a time.
 final class SparseReplicaState: SparseState {
     var succession: Succession?
     var examination: Examination?
@@ -39,7 +39,7 @@ extension Replica {
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.operatorsWord = newValue } }
     }
 
-    /// When a copy that nobody needs any more asks its slot's primary next whether it may go.
+    /// When a copy that nobody needs any more asks its shard's primary next whether it may go.
     var nextDropQueryAt: Instant {
         get { sparse?.nextDropQueryAt ?? .zero }
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != .zero) { $0.nextDropQueryAt = newValue } }

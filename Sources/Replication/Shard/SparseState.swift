@@ -1,5 +1,5 @@
-/// Values that few of the 16,384 slots have at a time: together in an object of their own, which is made with the first
-/// of them and given up with the last. Most slots are at rest, and then they take one word.
+/// Values that few of the 16,384 shards have at a time: together in an object of their own, which is made with the first
+/// of them and given up with the last. Most shards are at rest, and then they take one word.
 protocol SparseState: AnyObject {
     init()
     /// Whether all values are what they are where there is no such object.

@@ -3,32 +3,32 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// How a node comes to its slots: a new ring has all of them here, a start takes up what the store remembers.
+/// How a node comes to its shards: a new ring has all of them here, a start takes up what the store remembers.
 package final class Bootstrap: ReplicationPart {
-    /// Makes this the first node of a new ring: it leads every slot, at epoch 1.
-    /// - Parameter slots: fewer than all only where a test wants a small ring.
-    package func found(_ slots: some Sequence<Slot> = Slot.all) {
+    /// Makes this the first node of a new ring: it leads every shard, at epoch 1.
+    /// - Parameter shards: fewer than all only where a test wants a small ring.
+    package func found(_ shards: some Sequence<ShardID> = ShardID.all) {
         let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero)
-        for replica in slots.map(replica) {
+        for replica in shards.map(replica) {
             replicator.configurations.set(configuration, of: replica)
             replica.bases.add(.zero, of: configuration.epoch, after: 0)
             replica.holding = .whole
             replica.heldEpoch = configuration.epoch
             replica.leadership = Leadership(of: replica, flows: [], ticketCount: delegate?.ticketCount ?? 0)
-            replicator.configurations.noteChange(of: replica.slot)
+            replicator.configurations.noteChange(of: replica.shard)
             replicator.saveRecord(of: replica)
             replicator.deferHeld(replica)
         }
     }
 
-    /// Gives each slot the first configuration of a ring that several nodes found together.
-    package func found(_ slots: some Sequence<Slot>, members: (Slot) -> [Member]) {
+    /// Gives each shard the first configuration of a ring that several nodes found together.
+    package func found(_ shards: some Sequence<ShardID>, members: (ShardID) -> [Member]) {
         // The others are only now joining: the time that they spent waiting is no reason for a failover.
         replicator.startedAt = now
-        for slot in slots { epochs.adopt(Configuration(epoch: 1, members: members(slot), base: .zero), of: replica(slot)) }
+        for shard in shards { epochs.adopt(Configuration(epoch: 1, members: members(shard), base: .zero), of: replica(shard)) }
     }
 
-    /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the slot has
+    /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the shard has
     /// never acknowledged or promised anything in it. It is as complete as a member that missed all writes.
     func startEmptyIfFirst(_ configuration: Configuration, of replica: Replica) {
         guard configuration.epoch == 1, replica.epoch == 0, configuration.members.contains(me),
@@ -47,7 +47,7 @@ package final class Bootstrap: ReplicationPart {
     package func restoreLeftovers() throws(StoreError) { try restore(asLeftovers: true) }
 
     private func restore(asLeftovers areLeftovers: Bool) throws(StoreError) {
-        var requests: [[RememberedRequest]] = Array(repeating: [], count: Slot.count)
+        var requests: [[RememberedRequest]] = Array(repeating: [], count: ShardID.count)
         do {
             try store.loadMeta { (key, value) throws(StoreError) in
                 try self.restoreMeta(key, value, requests: &requests)
@@ -59,10 +59,10 @@ package final class Bootstrap: ReplicationPart {
                 replicator.saveRecord(of: replica)
             }
         }
-        var logs: [[LogEntry]] = Array(repeating: [], count: Slot.count)
-        try store.loadLogs { (slot, entry) throws(StoreError) in logs[slot.index].append(entry) }
-        for slot in Slot.all where replicator.replicasBySlot[slot.index] != nil || !logs[slot.index].isEmpty {
-            restoreTail(of: replica(slot), log: logs[slot.index], requests: requests[slot.index])
+        var logs: [[LogEntry]] = Array(repeating: [], count: ShardID.count)
+        try store.loadLogs { (shard, entry) throws(StoreError) in logs[shard.index].append(entry) }
+        for shard in ShardID.all where replicator.replicasByShard[shard.index] != nil || !logs[shard.index].isEmpty {
+            restoreTail(of: replica(shard), log: logs[shard.index], requests: requests[shard.index])
         }
         replicator.boundBacklog()
     }
@@ -72,11 +72,11 @@ package final class Bootstrap: ReplicationPart {
     ) throws(StoreError) {
         do throws(DecodeError) {
             switch key {
-            case .slot(let slot): try replica(slot).restoreRecord(value)
-            case .progress(let slot): try replica(slot).restoreProgress(value)
-            case .request(let slot, _):
+            case .shard(let shard): try replica(shard).restoreRecord(value)
+            case .progress(let shard): try replica(shard).restoreProgress(value)
+            case .request(let shard, _):
                 var reader = ByteReader(value)
-                requests[slot.index].append(try reader.read())
+                requests[shard.index].append(try reader.read())
             case .ring: break
             }
         } catch {
@@ -103,7 +103,7 @@ package final class Bootstrap: ReplicationPart {
         attend(replica)
         for entry in replica.log.entries(after: replica.log.start)
         where entry.version <= replica.log.commit {
-            replicator.backlog.add(entry, of: replica.slot)
+            replicator.backlog.add(entry, of: replica.shard)
         }
     }
 

@@ -30,10 +30,11 @@ extension StatusReporter {
             Bound(what: "miscounted slots", count: isCensusRight ? 0 : 1, max: 0),
             Bound(
                 what: "slots wrongly listed or not listed for housekeeping",
-                count: replicas.count { replicator.census.housekept.contains($0.slot) != $0.tally.needsHousekeeping }, max: 0),
+                count: replicas.count { replicator.census.housekept.contains($0.shard.slot) != $0.tally.needsHousekeeping },
+                max: 0),
             Bound(
                 what: "slots wrongly taken for settled",
-                count: replicas.count { !replicator.census.unsettled.contains($0.slot) && !isAtRest($0) }, max: 0),
+                count: replicas.count { !replicator.census.unsettled.contains($0.shard) && !isAtRest($0) }, max: 0),
         ]
     }
     private var isCensusRight: Bool {

@@ -7,13 +7,13 @@ import TorcWire
 extension StatusReporter {
     /// How much those of `slots` hold of which there is a complete copy here.
     package func sizes(of slots: [Slot]) -> [SlotSize] {
-        slots.map(replica).filter(\.isTrusted).map { SlotSize(slot: $0.slot, keys: $0.keys, bytes: $0.bytes) }
+        slots.map(replicator.replica).filter(\.isTrusted).map { SlotSize(slot: $0.slot, keys: $0.keys, bytes: $0.bytes) }
     }
 
     /// Who holds each slot, as far as it is known here.
-    package var slotConfigurations: [SlotConfiguration] {
+    package var slotConfigurations: [ShardConfiguration] {
         replicator.configuredReplicas.compactMap { replica in
-            replica.configuration.map { SlotConfiguration(slot: replica.slot, configuration: $0) }
+            replica.configuration.map { ShardConfiguration(shard: replica.shard, configuration: $0) }
         }
     }
 
@@ -35,7 +35,8 @@ extension StatusReporter {
         }
         let groups = Dictionary(grouping: slots) { slot in
             Fate(
-                members: (replicator.configuration(of: slot)?.members ?? []).sorted(), isCompared: sync.provenDrops.contains(slot)
+                members: (replicator.configuration(of: slot)?.members ?? []).sorted(),
+                isCompared: sync.provenDrops.contains(slot.shard)
             )
         }
         return groups.map { DepartureProof.Group(members: $0.members.map(\.node), slots: $1, isCompared: $0.isCompared) }
@@ -69,12 +70,14 @@ extension StatusReporter {
     /// The first slot that this node knows to be led by that one.
     package func slotLed(by node: NodeID) -> Slot? {
         replicator.configurations.led.primaries.first { $0.node == node }.flatMap {
-            replicator.configurations.led.slots(of: $0).first { _ in true }
+            replicator.configurations.led.shards(of: $0).slots.first { _ in true }
         }
     }
 
     /// The slots to ask, so that every leader known here answers once.
     package var slotOfEachLeader: [Slot] {
-        replicator.configurations.led.primaries.compactMap { replicator.configurations.led.slots(of: $0).first { _ in true } }
+        replicator.configurations.led.primaries.compactMap {
+            replicator.configurations.led.shards(of: $0).slots.first { _ in true }
+        }
     }
 }

@@ -1,11 +1,11 @@
 import TorcModel
 
-/// Why a slot is not yet as it should be: for everything that is pending here, what it is and whom it waits for.
+/// Why a shard is not yet as it should be: for everything that is pending here, what it is and whom it waits for.
 ///
 /// Invariant: whatever has not made progress for a while has a reason that names the nodes that have to do something,
 /// or the operator. The simulator holds every node to it (`StuckWatch`).
 extension StatusReporter {
-    /// What waits here of that slot, and for whom; nil: nothing does.
+    /// What waits here of that shard, and for whom; nil: nothing does.
     package func waiting(for replica: Replica) -> (what: String, why: String)? {
         guard let configuration = replica.configuration else { return nil }
         if let pull = replica.pull { return ("copy", "data from \(pull.source.node)") }
@@ -89,7 +89,7 @@ extension StatusReporter {
     }
 
     private func pullReason(_ replica: Replica, _ configuration: Configuration) -> String {
-        guard !capacity.isPutOff(replica.slot) else { return "room for more data at \(me.node)" }
+        guard !capacity.isPutOff(replica.shard) else { return "room for more data at \(me.node)" }
         if copier.places.isFull {
             let sources = Set(copier.places.underWay.compactMap { self.replica($0).pull?.source.node })
             return "other copies to finish, from \(sources.map { $0.text }.sorted().joined(separator: ", "))"

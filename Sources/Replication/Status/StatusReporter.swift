@@ -4,22 +4,22 @@ import TorcWire
 /// Tells operators what this node holds, what is pending and why.
 package final class StatusReporter: ReplicationPart {
 
-    /// Slots that may wait for something are those that changed of late, and those of primaries that are silent.
+    /// Shards that may wait for something are those that changed of late, and those of primaries that are silent.
     package func beginStatusWalk() -> StatusWalk {
         var restless = replicator.census.unsettled
         for primary in replicator.configurations.led.primaries where failover.suspects(primary) {
-            restless.formUnion(replicator.configurations.led.slots(of: primary))
+            restless.formUnion(replicator.configurations.led.shards(of: primary))
         }
-        return StatusWalk(restless)
+        return StatusWalk(restless.slots)
     }
 
-    /// Looks at the next slots of the walk, at most so many.
+    /// Looks at the next shards of the walk, at most so many.
     package func goOn(with walk: inout StatusWalk, slotsMax: Int) {
         for _ in 0..<slotsMax {
-            guard let slot = walk.next() else { return }
-            let replica = replica(slot)
+            guard let shard = walk.next() else { return }
+            let replica = replica(shard.shard)
             noteRest(of: replica)
-            if let (what, why) = waiting(for: replica) { walk.note(slot, what, why) }
+            if let (what, why) = waiting(for: replica) { walk.note(shard, what, why) }
         }
     }
 
@@ -31,29 +31,29 @@ package final class StatusReporter: ReplicationPart {
             waiting: waiting(walk.waiting))
     }
 
-    /// Notes where a slot has come to rest.
+    /// Notes where a shard has come to rest.
     func noteRest(of replica: Replica) {
-        guard replicator.census.unsettled.contains(replica.slot), isAtRest(replica) else { return }
-        replicator.census.unsettled.remove(replica.slot)
+        guard replicator.census.unsettled.contains(replica.shard), isAtRest(replica) else { return }
+        replicator.census.unsettled.remove(replica.shard)
     }
 
-    /// Whether this node holds, completely, every one of `slots` that it should hold: then it is ready.
-    package func holdsItsTargets(of slots: some Sequence<Slot>) -> Bool {
-        slots.allSatisfy { slot in
-            guard replicator.configurations.slots.contains(slot) else { return false }
-            guard replicator.census.unsettled.contains(slot) else { return true }
-            let replica = replica(slot)
+    /// Whether this node holds, completely, every one of `shards` that it should hold: then it is ready.
+    package func holdsItsTargets(of shards: some Sequence<ShardID>) -> Bool {
+        shards.allSatisfy { shard in
+            guard replicator.configurations.shards.contains(shard) else { return false }
+            guard replicator.census.unsettled.contains(shard) else { return true }
+            let replica = replica(shard)
             guard !replicator.isReader else { return replica.isComplete }
             return !replicator.targets[replica.slot].contains(me) || (replica.isMember(me) && replica.isComplete)
         }
     }
 
-    /// Whether slots that this node leads, or led before it started, are still to be opened and can be now:
+    /// Whether shards that this node leads, or led before it started, are still to be opened and can be now:
     /// a majority of their members is there.
     package var isOpening: Bool {
         guard replicator.census.counts.mayOpen > 0 else { return false }
-        return replicator.census.unsettled.contains { slot in
-            let replica = replica(slot)
+        return replicator.census.unsettled.contains { shard in
+            let replica = replica(shard)
             guard replica.mustReopen || replica.leadership?.phase == .opening,
                 let configuration = replica.configuration
             else { return false }
@@ -61,13 +61,13 @@ package final class StatusReporter: ReplicationPart {
         }
     }
 
-    /// Slots of which this node holds data, or else is a member: 0 once it has left.
+    /// Shards of which this node holds data, or else is a member: 0 once it has left.
     package var slotsHeld: Int {
         replicator.census.counts.held > 0
             ? replicator.census.counts.held : replicator.configuredReplicas.count { $0.isMember(me) }
     }
 
-    /// Slots that this node leads.
+    /// Shards that this node leads.
     package var slotsLed: Int { replicator.census.counts.led }
 
     /// What has not happened yet and why, the same things counted together.
@@ -77,14 +77,14 @@ package final class StatusReporter: ReplicationPart {
                 NodeStatus.Waiting(what: "\(what) of \(words(slots))", waitingFor: why)
             }
         }
-        let unknown = Slot.count - replicator.configurations.slots.count
+        let unknown = ShardID.count - replicator.configurations.shards.count
         if unknown > 0 {
             waiting.append(.init(what: "configuration of \(unknown) slots", waitingFor: "word from a peer"))
         }
         return waiting
     }
 
-    /// Whether nothing waits here for that slot, but for word of its primary: as with nearly all slots nearly always.
+    /// Whether nothing waits here for that shard, but for word of its primary: as with nearly all shards nearly always.
     func isAtRest(_ replica: Replica) -> Bool {
         guard let configuration = replica.configuration, replica.pull == nil, !replica.isUnsound, !replica.hasGap,
             replica.acceptor.parked == nil, !replica.isSealed, !replica.mustReopen
@@ -106,26 +106,26 @@ package final class StatusReporter: ReplicationPart {
         return "\(slots.count) slots (\(first)\(slots.count > 3 ? ", …" : ""))"
     }
 
-    /// Slots of which no majority will ever be there again.
+    /// Shards of which no majority will ever be there again.
     package var slotsWithoutMajority: Int {
         replicator.configurations.slotCounts.reduce(0) { $0 + (forced.repairs.isNeeded(by: $1.key) ? $1.value : 0) }
     }
 
     package var itemsWithoutMajority: [SlotEpoch] {
         replicator.configuredReplicas.filter { $0.configuration.map(forced.hasLostMajority) ?? false }
-            .map { SlotEpoch(slot: $0.slot, epoch: $0.epoch) }
+            .map { SlotEpoch(slot: $0.shard.slot, epoch: $0.epoch) }
     }
 
-    /// Why a majority of the slot does not answer, as far as it is known here; nil: it is not.
-    package func absence(in slot: Slot) -> String? {
-        guard let configuration = replicator.configuration(of: slot) else {
-            return "who has slot \(slot) is not known here yet"
+    /// Why a majority of the shard does not answer, as far as it is known here; nil: it is not.
+    package func absence(in shard: ShardID) -> String? {
+        guard let configuration = replicator.configuration(of: shard.slot) else {
+            return "who has slot \(shard) is not known here yet"
         }
         let needsAll = configuration.members.count == 2 ? " (of two both are needed)" : ""
         let members = "members \(names(configuration.members))\(needsAll)"
         let lost = forced.repairs.lostMembers(of: configuration)
         if forced.hasLostMajority(configuration) {
-            return "slot \(slot) lost its majority: \(members); \(names(lost)) lost for ever; see REPAIR"
+            return "slot \(shard) lost its majority: \(members); \(names(lost)) lost for ever; see REPAIR"
         }
         let absent = configuration.members.filter { !isAlive($0) }
         guard !absent.isEmpty else { return nil }
@@ -142,11 +142,11 @@ package final class StatusReporter: ReplicationPart {
         members.map(\.node.text).joined(separator: ", ")
     }
 
-    /// Says so if a slot's primary is silent while this node hears a majority of its members; nil: that is not the case.
-    package func silentPrimaryWords(in slot: Slot) -> String? {
-        guard let configuration = replicator.configuration(of: slot), !isAlive(configuration.primary),
+    /// Says so if a shard's primary is silent while this node hears a majority of its members; nil: that is not the case.
+    package func silentPrimaryWords(in shard: ShardID) -> String? {
+        guard let configuration = replicator.configuration(of: shard.slot), !isAlive(configuration.primary),
             configuration.members.count(where: isAlive) >= configuration.majority
         else { return nil }
-        return "\(configuration.primary.node), the primary of slot \(slot), did not answer"
+        return "\(configuration.primary.node), the primary of slot \(shard), did not answer"
     }
 }

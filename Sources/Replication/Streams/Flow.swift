@@ -1,7 +1,7 @@
 import TorcModel
 import TorcWire
 
-/// The stream of a slot from its primary to one member or learner.
+/// The stream of a shard from its primary to one member or learner.
 package final class Flow {
     // What each write looks at comes first: it lies in as few lines of the processor's cache as may be.
     /// The node of that member, whoever answers there at present.

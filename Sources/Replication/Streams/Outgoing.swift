@@ -16,11 +16,11 @@ struct Outgoing {
     /// When members hear of the latest commits though there was no write to travel with; nil: they know of all.
     private(set) var settledDueAt: Instant?
 
-    /// Whether a peer has to hear something of slots before anything else is said of them.
+    /// Whether a peer has to hear something of shards before anything else is said of them.
     var mustSpeakOfSlots: Bool { !acknowledging.isEmpty || settledDueAt != nil }
     func isSettledDue(now: Instant) -> Bool { settledDueAt.map { now >= $0 } ?? false }
 
-    /// A piece of a slot's stream.
+    /// A piece of a shard's stream.
     mutating func add(_ append: Append, for peer: PeerConnection) {
         if peer.appends.isEmpty { streaming.append(peer) }
         peer.appends.append(append)
@@ -28,13 +28,13 @@ struct Outgoing {
     }
 
     /// A member has this durably.
-    mutating func acknowledge(_ position: SlotPosition, to peer: PeerConnection) {
+    mutating func acknowledge(_ position: ShardPosition, to peer: PeerConnection) {
         if peer.acknowledgements.isEmpty { acknowledging.append(peer) }
         peer.acknowledgements.appendLatest(position)
     }
 
     /// Everything up to there is committed, and everybody has it.
-    mutating func settle(_ position: SlotPosition, for peer: PeerConnection) { peer.settled.appendLatest(position) }
+    mutating func settle(_ position: ShardPosition, for peer: PeerConnection) { peer.settled.appendLatest(position) }
     mutating func settleSoon(now: Instant) { settledDueAt = settledDueAt ?? now + Self.settledPatience }
 
     // MARK: All of it has left
@@ -44,10 +44,10 @@ struct Outgoing {
     mutating func endSettling() { settledDueAt = nil }
 }
 
-extension [SlotPosition] {
-    /// Of one slot and epoch the last says it all.
-    fileprivate mutating func appendLatest(_ position: SlotPosition) {
-        if let last, last.slot == position.slot, last.epoch == position.epoch { removeLast() }
+extension [ShardPosition] {
+    /// Of one shard and epoch the last says it all.
+    fileprivate mutating func appendLatest(_ position: ShardPosition) {
+        if let last, last.shard == position.shard, last.epoch == position.epoch { removeLast() }
         append(position)
     }
 }

@@ -32,7 +32,7 @@ package final class PeerConnection {
     /// Kept as a lease is, but nothing is promised: it only says how lately the peer has confirmed (`EarlyAnswers`).
     var contact: Lease = Lease()
 
-    /// Groups of slots whose epochs there are others than here, and of which it has not been told.
+    /// Groups of shards whose epochs there are others than here, and of which it has not been told.
     var unlikeGroups: [Int] = []
     /// True if its next digests predate the founding plan that it was sent: it derives the configurations itself.
     package var skipsNextDigests: Bool = false
@@ -40,8 +40,8 @@ package final class PeerConnection {
     // What goes out together, on this connection
     var appends: [Append] = []
     var appendBytes = 0
-    var settled: [SlotPosition] = []
-    var acknowledgements: [SlotPosition] = []
+    var settled: [ShardPosition] = []
+    var acknowledgements: [ShardPosition] = []
 
     // Requests of clients, on this connection
     /// Whether it takes several in one message (`PeerFeatures.requestRuns`).

@@ -1,20 +1,20 @@
 import TorcModel
 import TorcWire
 
-/// A member or learner that follows the stream of a slot's primary.
+/// A member or learner that follows the stream of a shard's primary.
 extension Replicator {
-    /// - Parameter led: the slots that it leads: most of what is known of a slot need not be fetched from memory for that.
-    func onAppend(_ append: Append, from member: Member, leading led: SlotSet) {
-        let replica = replica(append.slot)
+    /// - Parameter led: the shards that it leads: most of what is known of a shard need not be fetched from memory for that.
+    func onAppend(_ append: Append, from member: Member, leading led: ShardSet) {
+        let replica = replica(append.shard)
         guard replica.epoch == append.epoch, replica.memberCount > 0 else {
             return spreader.reconcile(replica, epoch: append.epoch, with: member.node)
         }
-        guard led.contains(append.slot) else { return }
+        guard led.contains(append.shard) else { return }
         guard replica.isHeld else {
             attend(replica)
             return
         }
-        guard !replica.isSealed || has(.followWhileSealed) else { return spreader.declare(replica.slot) }
+        guard !replica.isSealed || has(.followWhileSealed) else { return spreader.declare(replica.shard) }
         guard append.previous <= replica.log.position || has(.acceptGap) else {
             replica.hasGap = true
             attend(replica)
@@ -33,10 +33,10 @@ extension Replicator {
 
     /// Every member has the log up to there, and it is committed: the entries need not be kept. Where the epochs differ nothing is
     /// said: the stream itself leads to that (`onAppend`).
-    func onSettled(_ settled: SlotPosition, from member: Member, leading led: SlotSet) {
-        let replica = replica(settled.slot)
+    func onSettled(_ settled: ShardPosition, from member: Member, leading led: ShardSet) {
+        let replica = replica(settled.shard)
         guard replica.epoch == settled.epoch, replica.isHeld, !replica.isSealed || has(.followWhileSealed),
-            led.contains(settled.slot)
+            led.contains(settled.shard)
         else { return }
         // Readers are not waited for: what was trimmed before they came has to be fetched.
         guard settled.position <= replica.log.position else {
@@ -63,17 +63,17 @@ extension Replicator {
     /// Tells the primary where this member stands.
     func declare(_ replica: Replica) {
         guard let primary = replica.configuration?.primary, primary != me else { return }
-        readReplicas.onFollow(replica.slot)
+        readReplicas.onFollow(replica.shard)
         if !isReader { delegate?.onFollow(replica) }
         send(
             .memberState(
                 MemberState(
-                    slot: replica.slot, epoch: replica.epoch, isComplete: replica.isComplete,
+                    shard: replica.shard, epoch: replica.epoch, isComplete: replica.isComplete,
                     isSealed: replica.isSealed, position: replica.log.durable)),
             to: primary.node)
     }
 
-    /// The slot's record is durable: this node is complete.
+    /// The shard's record is durable: this node is complete.
     func onHeldDurably(_ replica: Replica, generation: UInt32, epoch: Epoch) {
         guard replica.generation == generation, replica.epoch == epoch, replica.isHeld, !replica.isHeldDurably
         else { return }
@@ -92,7 +92,7 @@ extension Replicator {
     func acknowledge(_ replica: Replica, to node: NodeID) {
         check(replica.isComplete && !replica.isSealed, "only a complete, unsealed member acknowledges")
         guard let peer = peers[node], peer.isConnected else { return }
-        outgoing.acknowledge(SlotPosition(slot: replica.slot, epoch: replica.epoch, position: replica.log.durable), to: peer)
+        outgoing.acknowledge(ShardPosition(shard: replica.shard, epoch: replica.epoch, position: replica.log.durable), to: peer)
     }
 
     /// Sends what was acknowledged in the turn, one message to each primary.
@@ -109,7 +109,7 @@ extension Replicator {
     }
 
     /// Acknowledgements and news of commits wait for the end of a turn. They leave now, so that they arrive before `message`, which
-    /// may say something later of the same slot.
+    /// may say something later of the same shard.
     func speakOfSlots(to peer: PeerConnection, before message: PeerMessage) {
         switch message {
         case .append, .settled, .request, .response, .requests, .responses: break

@@ -23,7 +23,7 @@ extension Replicator {
         spreader.sendDigests(to: member.node)
         forced.repeatOperatorsWord(to: member.node)
         for replica in configuredReplicas where concerns(replica, member) {
-            agenda.review(replica.slot, isIntroduction: replica.configuration?.primary == member)
+            agenda.review(replica.shard, isIntroduction: replica.configuration?.primary == member)
             if replica.isSealed || replica.mustReopen || replica.pull != nil { attend(replica) }
         }
     }
@@ -42,7 +42,7 @@ extension Replicator {
                     if !has(.countEarlierConnections) { flow.reset() }
                     replica.unsettle()
                 }
-                if leadership.phase == .open { agenda.review(replica.slot) } else { attend(replica) }
+                if leadership.phase == .open { agenda.review(replica.shard) } else { attend(replica) }
             }
             if let pull = replica.pull, pull.source.node == node { copier.endPull(of: replica) }
         }
@@ -74,7 +74,7 @@ extension Replicator {
         return peer.isConnected && peer.member == member
     }
 
-    /// The connection to who leads the slot; nil: there is none, or this node does.
+    /// The connection to who leads the shard; nil: there is none, or this node does.
     package func connectionToPrimary(of replica: Replica) -> PeerConnection? {
         guard let primary = replica.primary, let peer = peers[primary.node], peer.isConnected, peer.member == primary
         else { return nil }
@@ -88,7 +88,7 @@ extension Replicator {
         return now.since(peer.lastHeard) < silenceAllowed
     }
 
-    /// The slot's other members that are alive.
+    /// The shard's other members that are alive.
     func livingCopies(of replica: Replica) -> Int {
         replica.configuration?.members.count { $0 != me && isAlive($0) } ?? 0
     }
@@ -99,7 +99,7 @@ extension Replicator {
 
     package func knownPeer(_ node: NodeID) -> PeerConnection {
         if let peer = peers[node] { return peer }
-        // Somebody else may have a part in the slots from now on.
+        // Somebody else may have a part in the shards from now on.
         unsaved.hurryAll()
         let peer = PeerConnection(lastHeard: startedAt)
         peers.add(peer, as: node)
@@ -137,10 +137,10 @@ extension Replicator {
         case .configurationDigests(let digests): spreader.onDigests(digests, from: node)
         case .configurations(let list): spreader.onConfigurations(list, from: node)
         case .append(let list):
-            let led = configurations.led.slots(of: member)
+            let led = configurations.led.shards(of: member)
             forEachAhead(list) { onAppend($0, from: member, leading: led) }
         case .settled(let list):
-            let led = configurations.led.slots(of: member)
+            let led = configurations.led.shards(of: member)
             forEachAhead(list) { onSettled($0, from: member, leading: led) }
         case .memberState(let state): onMemberState(state, from: member)
         case .stopping: peers[node]?.isStopping = true
@@ -153,7 +153,7 @@ extension Replicator {
         case .freshness(let word): readReplicas.onFreshness(word, from: member)
         case .poll(let suspect): failover.onPoll(about: suspect, from: node)
         case .pollAnswer(let suspect, let heard): failover.onPollAnswer(suspect, heard: heard, from: node)
-        case .awaited(let slots): failover.onAwaited(slots)
+        case .awaited(let shards): failover.onAwaited(shards)
         case .prepare(let prepare): paxos.onPrepare(prepare, from: node)
         case .promise(let promise): paxos.onPromise(promise, from: member)
         case .accept(let accept): paxos.onAccept(accept, from: node)
@@ -164,8 +164,8 @@ extension Replicator {
         case .supply(let supply): if !integrity.onMendSupply(supply, from: member) { copier.onSupply(supply, from: member) }
         case .vouch(let vouch): integrity.onVouch(vouch, from: member)
         case .verdict(let vouch): integrity.onVerdict(vouch, from: member)
-        case .doubt(let slot): integrity.onDoubt(slot)
-        case .mend(let item): integrity.onMend(item.slot, epoch: item.epoch, from: member)
+        case .doubt(let shard): integrity.onDoubt(shard)
+        case .mend(let item): integrity.onMend(item.shard, epoch: item.epoch, from: member)
         case .dropQuery(let query): surplusCopies.onDropQuery(query, from: member)
         case .dropGranted(let item): surplusCopies.onDropGranted(item, from: member)
         case .dropDelayed(let delay): surplusCopies.onDropDelayed(delay, from: member)

@@ -8,7 +8,7 @@ import TorcWire
 /// it, and forget its log entry with that (`tellWhatIsSettled`). So most writes take two messages to each member. Members that are
 /// behind, or wait for one that does not answer, are sent what they lack when a turn ends (`emitStreams`).
 ///
-/// All that a turn has for a peer, of whatever slots, is one message. News of commits travels with the next such message, or by
+/// All that a turn has for a peer, of whatever shards, is one message. News of commits travels with the next such message, or by
 /// itself after a moment (`Outgoing`).
 extension Replicator {
     /// To be called with each write that this primary has entered in the log.
@@ -16,12 +16,12 @@ extension Replicator {
     func stream(_ entry: LogEntry, after previous: Version, of replica: Replica, _ leadership: Leadership) {
         guard !leadership.flows.isEmpty else { return }
         let append = Append(
-            slot: replica.slot, epoch: replica.epoch, previous: previous, entry: entry, commit: replica.log.commit,
+            shard: replica.shard, epoch: replica.epoch, previous: previous, entry: entry, commit: replica.log.commit,
             stable: leadership.stable)
         for flow in leadership.flows {
             guard flow.sent == previous, flow.peer.isConnected else {
                 // A reader that has no place in the stream yet gets one when it is complete.
-                if !flow.isReader || flow.sent != nil { untold.insert(replica.slot) }
+                if !flow.isReader || flow.sent != nil { untold.insert(replica.shard) }
                 continue
             }
             flow.note(append, through: entry.version)
@@ -32,12 +32,12 @@ extension Replicator {
     /// Tells members of a commit where all have the write; where not, the end of the turn does.
     func tellWhatIsSettled(of replica: Replica, _ leadership: Leadership) {
         let commit = replica.log.commit
-        guard stablePosition(of: replica, leadership) == commit else { return untold.insert(replica.slot) }
-        untold.removeCommit(of: replica.slot)
+        guard stablePosition(of: replica, leadership) == commit else { return untold.insert(replica.shard) }
+        untold.removeCommit(of: replica.shard)
         leadership.stable = commit
         for flow in leadership.flows where flow.sent != nil && flow.peer.isConnected {
             (flow.commitSent, flow.stableSent) = (commit, commit)
-            outgoing.settle(SlotPosition(slot: replica.slot, epoch: replica.epoch, position: commit), for: flow.peer)
+            outgoing.settle(ShardPosition(shard: replica.shard, epoch: replica.epoch, position: commit), for: flow.peer)
         }
         outgoing.settleSoon(now: now)
         trim(replica, through: commit)
@@ -54,12 +54,12 @@ extension Replicator {
 
     // MARK: At the end of the turn
 
-    /// What members of slots that something happened to have not been sent yet.
+    /// What members of shards that something happened to have not been sent yet.
     func emitStreams() {
         if untold.isAnyDue {
-            for slot in untold.takeDue() {
-                untold.removeCommit(of: slot)
-                let replica = replica(slot)
+            for shard in untold.takeDue() {
+                untold.removeCommit(of: shard)
+                let replica = replica(shard)
                 guard let leadership = replica.leadership, !replica.isSealed else { continue }
                 leadership.stable = stablePosition(of: replica, leadership)
                 for flow in leadership.flows { emit(to: flow, of: replica, stable: leadership.stable) }
@@ -80,7 +80,7 @@ extension Replicator {
         repeat {
             let entry = rest.popFirst()
             let append = Append(
-                slot: replica.slot, epoch: replica.epoch, previous: previous, entry: entry, commit: replica.log.commit,
+                shard: replica.shard, epoch: replica.epoch, previous: previous, entry: entry, commit: replica.log.commit,
                 stable: stable)
             previous = entry?.version ?? previous
             flow.note(append, through: previous)
@@ -143,20 +143,20 @@ extension Replicator {
     /// Writes leave for other nodes.
     private func timeRound(of appends: [Append]) {
         guard let append = appends.last(where: { $0.entry != nil }), let entry = append.entry else { return }
-        rounds.begin(SlotWrite(slot: append.slot, version: entry.version), at: now)
+        rounds.begin(ShardWrite(shard: append.shard, version: entry.version), at: now)
     }
 
     /// Every turn in which one is being timed.
     func endRoundIfCommitted() {
         guard let write = rounds.subject else { return }
-        let replica = replica(write.slot)
+        let replica = replica(write.shard)
         // Where another one leads now it is not known when.
         guard replica.epoch == write.version.epoch, replica.leadership != nil else { return rounds.drop() }
         if replica.log.commit >= write.version { rounds.end(at: now) }
     }
 
-    struct SlotWrite {
-        let slot: Slot
+    struct ShardWrite {
+        let shard: ShardID
         let version: Version
     }
 }

@@ -7,7 +7,7 @@ extension Replicator {
         noticeOwnStall()
         reconfigurer.noteUse()
         rounds.onTick()
-        for slot in agenda.takeWatched() { step(replica(slot)) }
+        for shard in agenda.takeWatched() { step(replica(shard)) }
         untold.hurryCommits()
         store.onTick()
         isBeyondMemory = coldStore?.isBeyondMemory ?? false
@@ -36,7 +36,7 @@ extension Replicator {
     }
 
     /// After a stall the tick comes before the answers that arrived meanwhile are read, so requests get one more tick. After a very
-    /// long stall they get none: their slots may soon forget their ids.
+    /// long stall they get none: their shards may soon forget their ids.
     private func noticeOwnStall() {
         let gap: Duration = now.since(lastTick)
         let clock: Instant = gap * 2 > settings.requestTimeout && gap * 2 < RequestTable.age ? lastTick : now

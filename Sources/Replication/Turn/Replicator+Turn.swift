@@ -62,7 +62,7 @@ extension Replicator {
     /// Steps the shards to which something has happened, and those whose turn has come.
     package func stepShards() {
         if agenda.isReviewing || isAnyChangeWaiting { scheduleWaiting() }
-        if agenda.isAnyDue { for slot in agenda.takeDue() { step(replica(slot)) } }
+        if agenda.isAnyDue { for shard in agenda.takeDue() { step(replica(shard)) } }
         if spreader.spreading.isDue { spreader.sendDue() }
     }
 
@@ -117,14 +117,14 @@ extension Replicator {
     }
 
     private func scheduleWaiting() {
-        while let (slot, isIntroduction) = agenda.nextReview() {
-            if isIntroduction, replica(slot).isComplete { declare(replica(slot)) }
+        while let (shard, isIntroduction) = agenda.nextReview() {
+            if isIntroduction, replica(shard).isComplete { declare(replica(shard)) }
         }
-        for slot in paxos.takeWaiting() { agenda.attend(slot) }
-        for slot in copier.takeWaiting() { agenda.attend(slot) }
+        for shard in paxos.takeWaiting() { agenda.attend(shard) }
+        for shard in copier.takeWaiting() { agenda.attend(shard) }
         // After a ring change, reviews keep all nodes busy for a tenth of a second. No shard should be closed for that long.
         guard !agenda.isReviewing else { return }
-        for slot in reconfigurer.takeWaiting() { agenda.attend(slot) }
+        for shard in reconfigurer.takeWaiting() { agenda.attend(shard) }
     }
 
     // MARK: The batch
@@ -148,12 +148,12 @@ extension Replicator {
 
     private func release(_ effect: Deferred) {
         switch effect {
-        case .position(let slot, let generation, let version):
-            onDurablePosition(replica(slot), generation: generation, version: version)
-        case .held(let slot, let generation, let epoch):
-            onHeldDurably(replica(slot), generation: generation, epoch: epoch)
-        case .accepted(let slot, let generation, let acceptance):
-            paxos.onAcceptedDurably(replica(slot), generation: generation, acceptance)
+        case .position(let shard, let generation, let version):
+            onDurablePosition(replica(shard), generation: generation, version: version)
+        case .held(let shard, let generation, let epoch):
+            onHeldDurably(replica(shard), generation: generation, epoch: epoch)
+        case .accepted(let shard, let generation, let acceptance):
+            paxos.onAcceptedDurably(replica(shard), generation: generation, acceptance)
         case .send(let message, let node, let session):
             if node == me.node || peers[node]?.session == session { send(message, to: node) }
         }
@@ -161,11 +161,11 @@ extension Replicator {
 
     private func flushUnsaved() {
         unsaved.writeRecords { replica in
-            store.setMeta(.slot(replica.slot), to: replica.encodeRecord())
+            store.setMeta(.shard(replica.shard), to: replica.encodeRecord())
             batch.noteChange()
         }
         unsaved.writeProgress { replica in
-            setMeta(.progress(replica.slot), replica.encodeProgress)
+            setMeta(.progress(replica.shard), replica.encodeProgress)
             batch.noteChange()
         }
     }

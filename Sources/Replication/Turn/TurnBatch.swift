@@ -16,7 +16,7 @@ struct TurnBatch: ~Copyable {
 
     /// Whether there is nothing to commit.
     var isEmpty: Bool { !hasChanges && effects.isEmpty }
-    /// False for a batch that only applies commits, say: after a crash the slots' logs bring those back.
+    /// False for a batch that only applies commits, say: after a crash the shards' logs bring those back.
     var isAwaited: Bool { mustSync || !effects.isEmpty }
     /// Whether nothing waits for the store.
     var isSettled: Bool { underWay.isEmpty }
@@ -29,10 +29,10 @@ struct TurnBatch: ~Copyable {
 
     mutating func wait(_ effect: Deferred) { effects.append(effect) }
 
-    /// The slot's log is longer. Of one slot the last says it all.
-    mutating func wait(position version: Version, of slot: Slot, generation: UInt32) {
-        if case .position(slot, generation, _) = effects.last { effects.removeLast() }
-        effects.append(.position(slot, generation: generation, version: version))
+    /// The shard's log is longer. Of one shard the last says it all.
+    mutating func wait(position version: Version, of shard: ShardID, generation: UInt32) {
+        if case .position(shard, generation, _) = effects.last { effects.removeLast() }
+        effects.append(.position(shard, generation: generation, version: version))
     }
 
     /// The store has failed: nothing of it will be durable.

@@ -74,7 +74,7 @@ extension TorcNode: RingView {
 
     func configuration(of slot: Slot) -> Configuration? { ringNode.replicator.configuration(of: slot) }
 
-    func lag(of slot: Slot) -> Duration? { ringNode.replicator.readReplicas.lag(of: slot) }
+    func lag(of slot: Slot) -> Duration? { ringNode.replicator.readReplicas.lag(of: slot.shard) }
 
     func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }
 

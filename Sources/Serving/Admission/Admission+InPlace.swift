@@ -28,7 +28,7 @@ extension Admission {
 
     /// Whether nothing stops a read and all members follow, so that it needs only their confirmation.
     @inline(__always)
-    func isLedSteadily(_ replica: Replica) -> Bool { census.steady.contains(replica.slot) || cacheSteady(replica) }
+    func isLedSteadily(_ replica: Replica) -> Bool { census.steady.contains(replica.shard) || cacheSteady(replica) }
 
     /// Whether a read can run in place: no write is pending, and enough members follow to confirm it.
     @inline(__always)
@@ -43,7 +43,7 @@ extension Admission {
 
     private func cacheSteady(_ replica: Replica) -> Bool {
         guard isFollowed(replica, by: replica.memberCount - 1) else { return false }
-        census.steady.insert(replica.slot)
+        census.steady.insert(replica.shard)
         return true
     }
 
@@ -62,11 +62,11 @@ extension Admission {
     }
 
     @inline(__always)
-    package func isSole(_ slot: Slot) -> Bool { failure == nil && (census.sole.contains(slot) || cacheSole(slot)) }
+    package func isSole(_ slot: Slot) -> Bool { failure == nil && (census.sole.contains(slot.shard) || cacheSole(slot)) }
 
     private func cacheSole(_ slot: Slot) -> Bool {
-        guard let replica = replicator.replicasBySlot[slot.index], isSole(replica) else { return false }
-        census.sole.insert(slot)
+        guard let replica = replicator.replicasByShard[slot.shard.index], isSole(replica) else { return false }
+        census.sole.insert(slot.shard)
         return true
     }
 

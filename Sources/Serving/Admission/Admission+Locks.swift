@@ -63,12 +63,12 @@ extension Admission {
 
     /// Says which requests wait for a transaction that has held its slot for more than a second.
     package var lockWarnings: [String] {
-        let warnings: some Sequence<String> = blockedSlots.lazy.compactMap { [self] slot -> String? in
-            let waiting: [HeldRequest] = waiting(in: replica(slot))
-            guard let held = lockTable.reservation(in: replica(slot)), !waiting.isEmpty, now.since(held.since) > .seconds(1)
+        let warnings: some Sequence<String> = blockedShards.lazy.compactMap { [self] shard -> String? in
+            let waiting: [HeldRequest] = waiting(in: replica(shard))
+            guard let held = lockTable.reservation(in: replica(shard)), !waiting.isEmpty, now.since(held.since) > .seconds(1)
             else { return nil }
             let nodes: Set<String> = Set(waiting.map { (replicator.peers[$0.origin]?.member?.node ?? me.node).text })
-            return "\(waiting.count) requests from \(nodes.sorted().joined(separator: ", ")) wait in slot \(slot) for a "
+            return "\(waiting.count) requests from \(nodes.sorted().joined(separator: ", ")) wait in slot \(shard) for a "
                 + "cross-slot transaction of \(held.coordinator), which has held it for \(now.since(held.since).wholeMilliseconds) ms"
         }
         return Array(warnings.prefix(Self.warnedSlotsMax))

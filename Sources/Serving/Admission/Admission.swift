@@ -26,10 +26,10 @@ package final class Admission: ServingPart {
     private static let stuckAfter: Duration = .milliseconds(100)
 
     private let queue: WaitQueue = WaitQueue()
-    /// The slots in which a request waits for its turn.
-    private(set) var blockedSlots: SlotSet = SlotSet()
-    /// The last commit that was seen in slots whose writes have waited long.
-    private var commits: [Slot: (version: Version, seenAt: Instant)] = [:]
+    /// The shards in which a request waits for its turn.
+    private(set) var blockedShards: ShardSet = ShardSet()
+    /// The last commit that was seen in shards whose writes have waited long.
+    private var commits: [ShardID: (version: Version, seenAt: Instant)] = [:]
 
     // MARK: Deciding
 
@@ -74,9 +74,9 @@ package final class Admission: ServingPart {
     /// True if writes wait and nothing is committed. Distant members and slow disks make every write wait, but commits go on then.
     func isStuck(_ replica: Replica) -> Bool {
         guard let since = replica.leadership?.waiting.oldestSince, now.since(since) > Self.stuckAfter else { return false }
-        var last: (version: Version, seenAt: Instant) = commits[replica.slot] ?? (replica.log.commit, since)
+        var last: (version: Version, seenAt: Instant) = commits[replica.shard] ?? (replica.log.commit, since)
         if last.version != replica.log.commit { last = (replica.log.commit, now) }
-        commits[replica.slot] = last
+        commits[replica.shard] = last
         return now.since(last.seenAt) > Self.stuckAfter
     }
 
@@ -100,13 +100,13 @@ package final class Admission: ServingPart {
         case .run: readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
         case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
         case .waitForEpoch:
- hold(request, from: origin, replica, since: since)
- replicator.attend(replica)
+            hold(request, from: origin, replica, since: since)
+            replicator.attend(replica)
         case .waitForShard: hold(request, from: origin, replica, since: since)
         case .waitForTurn:
             slotLocks.noticeLock(in: replica)
             if lockTable.reservation(in: replica) != nil { reservations.noteWait(in: request.slot) }
-            blockedSlots.insert(request.slot)
+            blockedShards.insert(replica.shard)
             hold(request, from: origin, replica, since: since)
         case .redirect: responder.respond(replica.configuration.map { .redirect($0) } ?? .again, to: request.number, at: origin)
         case .refuse(let reason): responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
@@ -117,7 +117,7 @@ package final class Admission: ServingPart {
 
     func waiting(in replica: Replica) -> [HeldRequest] { queue[replica] }
     func isIdle(_ replica: Replica) -> Bool {
-        isClear(replica, .waiters + .longCommand + .reservation) 
+        isClear(replica, .waiters + .longCommand + .reservation)
     }
 
     func hold(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil) {
@@ -131,7 +131,7 @@ package final class Admission: ServingPart {
     /// Takes back a request that was admitted and has had no effect. It goes ahead of those that came after it.
     func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
         queue.prepend(HeldRequest(request: request, origin: origin, since: now), to: replica)
-        blockedSlots.insert(request.slot)
+        blockedShards.insert(replica.shard)
     }
 
     /// The shard's state has changed: decides again on all that wait for it.
@@ -144,10 +144,10 @@ package final class Admission: ServingPart {
 
     /// At every tick, and when a lock is released.
     func resumeBlocked() {
-        guard !blockedSlots.isEmpty else { return }
+        guard !blockedShards.isEmpty else { return }
         // The oldest comes first, since one slot may use up every turn.
-        let slots: [Slot] = blockedSlots.take().map { (queue[replica($0)].first?.since ?? now, $0) }.sorted(by: <).map(\.1)
-        for replica in slots.map(replica) where replica.leadership != nil {
+        let shards: [ShardID] = blockedShards.take().map { (queue[replica($0)].first?.since ?? now, $0) }.sorted(by: <).map(\.1)
+        for replica in shards.map(replica) where replica.leadership != nil {
             refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 8 * 7 ? .busy(busyReason(replica)) : nil }
             var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
             while let item = held.first, !isBlocked(item.request, in: replica, by: obstacles(in: replica)) {
@@ -162,7 +162,7 @@ package final class Admission: ServingPart {
                     queue.append(item, to: replica)
                 }
             }
-            if !held.isEmpty { blockedSlots.insert(replica.slot) }
+            if !held.isEmpty { blockedShards.insert(replica.shard) }
         }
     }
 
@@ -178,9 +178,9 @@ package final class Admission: ServingPart {
     func expireWaiting(in replica: Replica) {
         guard queue.hasAny(in: replica) else { return }
         if replica.leadership == nil {
- replicator.watch(replica)
- } else if let reason = integrity.stopReason(replica) {
- refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 4 * 3 ? .unavailable(reason) : nil }
+            replicator.watch(replica)
+        } else if let reason = integrity.stopReason(replica) {
+            refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 4 * 3 ? .unavailable(reason) : nil }
         }
         queue.removeAll(of: replica) { age(of: $0) >= settings.requestTimeout }
     }

@@ -11,7 +11,7 @@ import TorcWire
 package final class BusyNotices: ServingPart {
     private var nextNoticeAt: Instant = .zero
 
-    /// After this long without a commit, a slot counts as stuck rather than busy.
+    /// After this long without a commit, a shard counts as stuck rather than busy.
     private static let commitPatience: Duration = .seconds(10)
     /// Added for each MiB that is uncommitted. A member whose RocksDB is far behind acknowledges only as fast as that catches up.
     private static let commitPatiencePerMiB: Duration = .milliseconds(250)
@@ -22,11 +22,11 @@ package final class BusyNotices: ServingPart {
         for command in longCommands.commands where command.runsScript && command.runTime >= service.settings.busyAfter {
             refuseHeld(behind: command)
         }
-        guard now >= nextNoticeAt, !admission.blockedSlots.isEmpty || !longCommands.slots.isEmpty else { return }
+        guard now >= nextNoticeAt, !admission.blockedShards.isEmpty || !longCommands.shards.isEmpty else { return }
         nextNoticeAt = now + settings.requestTimeout / 8
-        var slots: SlotSet = admission.blockedSlots
-        for slot in longCommands.slots { slots.insert(slot) }
-        for replica in slots.map(replica) {
+        var shards: ShardSet = admission.blockedShards
+        for shard in longCommands.shards { shards.insert(shard) }
+        for replica in shards.map(replica) {
             guard replica.leadership != nil, isBusy(replica) else { continue }
             if let command = lockTable.longCommand(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
             admission.renewWaiting(in: replica) { tellToWait(for: $0.request, at: $0.origin) }
@@ -34,7 +34,7 @@ package final class BusyNotices: ServingPart {
         }
     }
 
-    /// True if the slot works on a long command or transaction, its own or one that an earlier primary has left, and is getting on with it.
+    /// True if the shard works on a long command or transaction, its own or one that an earlier primary has left, and is getting on with it.
     private func isBusy(_ replica: Replica) -> Bool {
         guard
             lockTable.longCommand(in: replica) != nil
@@ -50,7 +50,7 @@ package final class BusyNotices: ServingPart {
 
     /// - Returns: whether the coordinator was told.
     private func tellToWait(for request: ForwardedRequest, at origin: Origin) -> Bool {
-        // A relocation has locked other slots, which must not wait as long.
+        // A relocation has locked other shards, which must not wait as long.
         if case .relocation = request.operation { return false }
         guard origin == .coordinator || replicator.peers[origin]?.isConnected == true, responder.hearsOfLongCommands(origin)
         else { return false }

@@ -14,12 +14,12 @@ package final class LockTable {
         var unlockedAt: Version = .zero
     }
 
-    /// By slot; empty until the first lock.
+    /// By shard; empty until the first lock.
     private var rows: [Row] = []
 
-    func longCommand(in replica: Replica) -> LongCommand? { rows.isEmpty ? nil : rows[replica.slot.index].longCommand }
-    func reservation(in replica: Replica) -> Reservation? { rows.isEmpty ? nil : rows[replica.slot.index].reservation }
-    package func lastUnlock(in replica: Replica) -> Version { rows.isEmpty ? .zero : rows[replica.slot.index].unlockedAt }
+    func longCommand(in replica: Replica) -> LongCommand? { rows.isEmpty ? nil : rows[replica.shard.index].longCommand }
+    func reservation(in replica: Replica) -> Reservation? { rows.isEmpty ? nil : rows[replica.shard.index].reservation }
+    package func lastUnlock(in replica: Replica) -> Version { rows.isEmpty ? .zero : rows[replica.shard.index].unlockedAt }
     func isLocked(_ replica: Replica) -> Bool { !obstacles(in: replica).isEmpty }
 
     func obstacles(in replica: Replica) -> Obstacles {
@@ -30,7 +30,7 @@ package final class LockTable {
     }
 
     func hasStoredLock(_ replica: Replica) -> Bool {
-        let lockedAt: Version = rows.isEmpty ? .zero : rows[replica.slot.index].lockedAt
+        let lockedAt: Version = rows.isEmpty ? .zero : rows[replica.shard.index].lockedAt
         guard replica.tally.spaces.locks > 0 || lockedAt > replica.log.commit else { return false }
         // The write that applies an intent is like any other pending write, so later requests need not wait for its commit.
         guard case let unlockedAt = lastUnlock(in: replica), unlockedAt > max(lockedAt, replica.log.commit) else { return true }
@@ -50,11 +50,11 @@ package final class LockTable {
 
     func noteLock(at version: Version, in replica: Replica) { update(replica) { $0.lockedAt = version } }
     func noteUnlock(at version: Version, in replica: Replica) { update(replica) { $0.unlockedAt = version } }
-    func clear(_ replica: Replica) { if !rows.isEmpty { rows[replica.slot.index] = Row() } }
+    func clear(_ replica: Replica) { if !rows.isEmpty { rows[replica.shard.index] = Row() } }
 
     private func update(_ replica: Replica, _ change: (inout Row) -> Void) {
         guard replica.leadership != nil else { return }
-        if rows.isEmpty { rows = Array(repeating: Row(), count: Slot.count) }
-        change(&rows[replica.slot.index])
+        if rows.isEmpty { rows = Array(repeating: Row(), count: ShardID.count) }
+        change(&rows[replica.shard.index])
     }
 }

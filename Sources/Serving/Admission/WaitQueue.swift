@@ -14,13 +14,13 @@ struct HeldRequest {
 ///
 /// Invariant: a shard with waiters is never cached as steady, so no request runs in place ahead of them.
 final class WaitQueue {
-    private var lists: [Slot: [HeldRequest]] = [:]
+    private var lists: [ShardID: [HeldRequest]] = [:]
     /// The keys of `lists`, for a test without hashing.
-    private var slots: SlotSet = SlotSet()
+    private var shards: ShardSet = ShardSet()
 
     var longestCount: Int { lists.values.map(\.count).max() ?? 0 }
-    func hasAny(in replica: Replica) -> Bool { slots.contains(replica.slot) }
-    subscript(replica: Replica) -> [HeldRequest] { hasAny(in: replica) ? lists[replica.slot] ?? [] : [] }
+    func hasAny(in replica: Replica) -> Bool { shards.contains(replica.shard) }
+    subscript(replica: Replica) -> [HeldRequest] { hasAny(in: replica) ? lists[replica.shard] ?? [] : [] }
 
     func append(_ item: HeldRequest, to replica: Replica) { update(replica) { $0.append(item) } }
     func prepend(_ item: HeldRequest, to replica: Replica) { update(replica) { $0.insert(item, at: 0) } }
@@ -39,15 +39,15 @@ final class WaitQueue {
 
     /// Restarts the timeout of those that match.
     func renew(in replica: Replica, at now: Instant, where matches: (HeldRequest) -> Bool) {
-        for (index, item) in self[replica].enumerated() where matches(item) { lists[replica.slot]?[index].since = now }
+        for (index, item) in self[replica].enumerated() where matches(item) { lists[replica.shard]?[index].since = now }
     }
 
     private func update(_ replica: Replica, _ change: (inout [HeldRequest]) -> Void) {
-        var list: [HeldRequest] = lists.removeValue(forKey: replica.slot) ?? []
+        var list: [HeldRequest] = lists.removeValue(forKey: replica.shard) ?? []
         change(&list)
         replica.unsettle()
-        guard !list.isEmpty else { return slots.remove(replica.slot) }
-        slots.insert(replica.slot)
-        lists[replica.slot] = list
+        guard !list.isEmpty else { return shards.remove(replica.shard) }
+        shards.insert(replica.shard)
+        lists[replica.shard] = list
     }
 }

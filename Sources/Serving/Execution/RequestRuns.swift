@@ -28,7 +28,7 @@ package final class RequestRuns: ServingPart {
         _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, from peer: PeerConnection, _ origin: Origin,
         _ reads: inout ReadGroup?
     ) -> Bool {
-        guard let replica = replicator.replicasBySlot[request.slot.index], replica.epoch == address.epoch,
+        guard let replica = replicator.replicasByShard[request.slot.shard.index], replica.epoch == address.epoch,
             replica.leadership != nil,
             !parking.isBehindParked(address.lane, of: origin, in: request.slot)
         else { return false }
@@ -64,7 +64,7 @@ package final class RequestRuns: ServingPart {
         if has(.confirmByAnybody) { return true }
         guard !peer.isGateway || has(.confirmByGateways) else { return false }
         // Where there are no more nodes than members all others are members, and a slot that is led steadily has heard them all.
-        if replicator.peers.connectedCount == replica.memberCount - 1, census.steady.contains(replica.slot) { return true }
+        if replicator.peers.connectedCount == replica.memberCount - 1, census.steady.contains(replica.shard) { return true }
         return replica.leadership?.flows.contains { $0.peer === peer && $0.isMember && $0.isDeclared } ?? false
     }
 

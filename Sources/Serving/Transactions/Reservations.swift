@@ -11,12 +11,12 @@ import TorcWire
 /// and the oldest transaction always gets on.
 package final class Reservations: ServingPart {
     /// Slots that may have a reservation.
-    private(set) var slots: SlotSet = SlotSet()
+    private(set) var shards: ShardSet = ShardSet()
     private(set) var ticketCount: UInt64 = 0
     /// Transactions that have renewed their reservations since the last tick.
     private var renewed: Set<TransactionID> = []
     /// Since when reservations have kept expiry or garbage collection out of a slot.
-    private var neglectedSince: [Slot: Instant] = [:]
+    private var neglectedSince: [ShardID: Instant] = [:]
     package var contention: Contention = Contention()
 
     /// After this long without expiry and garbage collection, a slot grants no reservation for up to a fifth of it.
@@ -28,7 +28,7 @@ package final class Reservations: ServingPart {
     }
 
     /// Whether reservations have kept upkeep out of the slot for so long that no new one is granted.
-    func mustPause(in replica: Replica) -> Bool { neglectedSince[replica.slot].map { now.since($0) > Self.neglectMax } == true }
+    func mustPause(in replica: Replica) -> Bool { neglectedSince[replica.shard].map { now.since($0) > Self.neglectMax } == true }
 
     func renew(_ owner: TransactionID) { renewed.insert(owner) }
     func noteWait(in slot: Slot) { contention.noteWait(in: slot) }
@@ -43,7 +43,7 @@ package final class Reservations: ServingPart {
             .ticket(ticketCount, in: replica.epoch), for: owner, at: replicator.peers[origin]?.member?.node ?? me.node, now: now
         )
         lockTable.set(reservation: new, in: replica)
-        slots.insert(replica.slot)
+        shards.insert(replica.shard)
         return new
     }
 
@@ -51,7 +51,7 @@ package final class Reservations: ServingPart {
     func end(_ ticket: Version, of replica: Replica) {
         guard lockTable.reservation(in: replica)?.ticket == ticket else { return }
         lockTable.set(reservation: nil, in: replica)
-        slots.remove(replica.slot)
+        shards.remove(replica.shard)
         slotLocks.noteUnlocked(replica)
     }
 
@@ -64,7 +64,7 @@ package final class Reservations: ServingPart {
 
     /// The link to a coordinator has closed.
     func endAll(of node: NodeID) {
-        for replica in slots.map(replica) {
+        for replica in shards.map(replica) {
             guard let held = lockTable.reservation(in: replica), held.coordinator == node, !held.isPrepared else { continue }
             end(held.ticket, of: replica)
         }
@@ -72,21 +72,21 @@ package final class Reservations: ServingPart {
 
     /// Every tick.
     func onTick() {
-        guard !slots.isEmpty || !neglectedSince.isEmpty else { return renewed = [] }
-        neglectedSince = neglectedSince.filter { slot, since in
-            now.since(since) < Self.neglectMax * 6 / 5 && longCommands.hasOverdueHousekeeping(replica(slot))
+        guard !shards.isEmpty || !neglectedSince.isEmpty else { return renewed = [] }
+        neglectedSince = neglectedSince.filter { shard, since in
+            now.since(since) < Self.neglectMax * 6 / 5 && longCommands.hasOverdueHousekeeping(replica(shard))
         }
-        for replica in slots.map(replica) {
+        for replica in shards.map(replica) {
             guard let held = lockTable.reservation(in: replica) else {
-                slots.remove(replica.slot)
+                shards.remove(replica.shard)
                 continue
             }
             if renewed.contains(held.owner) { held.heardAt = now }
             if !held.isPrepared || !lockTable.hasStoredLock(replica), !isReservedActively(replica) {
                 end(held.ticket, of: replica)
             }
-            if neglectedSince[replica.slot] == nil, longCommands.hasOverdueHousekeeping(replica) {
-                neglectedSince[replica.slot] = now
+            if neglectedSince[replica.shard] == nil, longCommands.hasOverdueHousekeeping(replica) {
+                neglectedSince[replica.shard] = now
             }
         }
         renewed = []

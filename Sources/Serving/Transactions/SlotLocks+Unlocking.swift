@@ -13,7 +13,7 @@ extension SlotLocks {
         lock.state = state
         if let intent = lock.intent { return participant.end(intent, of: lock, replica, draft) }
         if state == .committed { backupCuts.markRelocation(in: draft, isCommit: true) }
-        locks.noteEnding(replica.slot, now: now)
+        locks.noteEnding(replica.shard, now: now)
         return workOff(lock, replica, draft, &budget)
     }
 
@@ -24,9 +24,9 @@ extension SlotLocks {
     }
 
     func workOffLocks() {
-        let ending: (slots: SlotSet, isAnyFreed: Bool) = locks.takeEnding()
+        let ending: (shards: ShardSet, isAnyFreed: Bool) = locks.takeEnding()
         var (budget, isAnyFree) = (WalkBudget(service.settings), ending.isAnyFreed)
-        for replica in ending.slots.map(replica) where replica.leadership != nil {
+        for replica in ending.shards.map(replica) where replica.leadership != nil {
             if !lockTable.hasStoredLock(replica) {
                 isAnyFree = true
                 continue
@@ -47,7 +47,7 @@ extension SlotLocks {
                     continue
                 }
             }
-            locks.noteEnding(replica.slot, now: now)
+            locks.noteEnding(replica.shard, now: now)
         }
         if isAnyFree { admission.resumeBlocked() }
     }

@@ -14,7 +14,7 @@ package final class SlotLocks: ServingPart {
 
     var nextStepAt: Instant? { locks.nextStepAt }
     /// The slot's lock is decided, and has to be worked off.
-    func noteEnding(in replica: Replica) { locks.noteEnding(replica.slot, now: now) }
+    func noteEnding(in replica: Replica) { locks.noteEnding(replica.shard, now: now) }
 
     /// After all writes in the log. Nil also if it is corrupt (`hasCorruptEntry`).
     /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
@@ -46,30 +46,30 @@ package final class SlotLocks: ServingPart {
     /// For every slot once in a second, and where somebody waits.
     func noticeLock(in replica: Replica) {
         if replica.leadership != nil, lockTable.hasStoredLock(replica) || replica.tally.spaces.decisions > 0 {
-            locks.slots.insert(replica.slot)
+            locks.shards.insert(replica.shard)
         }
     }
 
-    package var hasLocks: Bool { !locks.slots.isEmpty }
+    package var hasLocks: Bool { !locks.shards.isEmpty }
 
     /// Reports the decisions and open locks in the slots led here whose coordinator has been silent for `failoverAfter`.
     package func findAbandoned(decision: (_ home: SlotLock.ID, _ others: [SlotLock.ID]) -> Void, lock onLock: (SlotLock) -> Void)
     {
-        let (slots, heardAt): (SlotSet, [SlotLock.ID: Instant]) = (locks.slots, locks.heardAt)
-        (locks.slots, locks.heardAt) = (SlotSet(), [:])
+        let (shards, heardAt): (ShardSet, [SlotLock.ID: Instant]) = (locks.shards, locks.heardAt)
+        (locks.shards, locks.heardAt) = (ShardSet(), [:])
         // A transaction takes milliseconds, and neither asking its home nor announcing its decision can do harm.
         func isAbandoned(_ id: SlotLock.ID, isAborted: Bool = false) -> Bool {
             locks.heardAt[id] = heardAt[id] ?? now
             let patience: Duration = settings.failoverAfter + (id.version.isTicket ? replicator.sizeAllowance.span : .zero)
             return now.since(heardAt[id] ?? now) >= (id.version.isTicket && !isAborted ? patience / 8 : patience)
         }
-        for replica in slots.map(replica) {
+        for replica in shards.map(replica) {
             noticeLock(in: replica)
             guard admission.isClear(replica, .forLockRecovery) else { continue }
             for (home, others) in decisions(of: replica) where isAbandoned(home) { decision(home, others) }
             guard let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }) else { continue }
             if lock.state != .open {
-                locks.noteEnding(replica.slot, now: now)
+                locks.noteEnding(replica.shard, now: now)
             } else if !lock.isOfLongCommand, isAbandoned(lock.id, isAborted: lock.home == lock.id) {
                 onLock(lock)
             }

@@ -41,13 +41,13 @@ extension DiskStore {
         batch.putAll(run, in: slot)
     }
 
-    package func append(_ entry: LogEntry, to slot: Slot) {
-        if table.hasOverflowed { prepare(for: entry, in: slot) }
-        batch.put(entry, in: slot)
+    package func append(_ entry: LogEntry, to shard: ShardID) {
+        if table.hasOverflowed { prepare(for: entry, in: shard.slot) }
+        batch.put(entry, in: shard.slot)
     }
 
-    package func removeLogEntry(_ version: Version, of slot: Slot) {
-        StorageKey.ShortKey(log: slot, version).withBytes { batch.set(.log, key: $0, to: nil) }
+    package func removeLogEntry(_ version: Version, of shard: ShardID) {
+        StorageKey.ShortKey(log: shard.slot, version).withBytes { batch.set(.log, key: $0, to: nil) }
     }
 
     package func setMeta(_ key: MetaKey, to value: [UInt8]?) {

@@ -106,13 +106,13 @@ extension DiskStore {
         try recovered().forEachMeta(over: database, each)
     }
 
-    package func loadLogs(_ each: (Slot, LogEntry) throws(StoreError) -> Void) throws(StoreError) {
+    package func loadLogs(_ each: (ShardID, LogEntry) throws(StoreError) -> Void) throws(StoreError) {
         try recovered().forEachLogRecord { key, value throws(StoreError) in
             guard let slot = StorageKey.slot(of: key) else {
                 throw StorageRecord.damaged("a log record under an unknown key", in: database.path)
             }
             try each(
-                slot, try StorageRecord.value(value, what: "a log entry of slot \(slot)", in: database.path))
+                slot.shard, try StorageRecord.value(value, what: "a log entry of slot \(slot)", in: database.path))
         }
     }
 

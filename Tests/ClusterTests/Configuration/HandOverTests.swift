@@ -105,7 +105,7 @@ final class HandOverTests: XCTestCase {
     private func accept(
         _ proposal: Proposal, by member: TestHost, at primary: TestHost, then next: (RingNode) -> Void = { _ in }
     ) throws {
-        let accepted = Accepted(slot: slot, epoch: try replica(primary).epoch, ballot: proposal.ballot)
+        let accepted = Accepted(shard: slot.shard, epoch: try replica(primary).epoch, ballot: proposal.ballot)
         nodes.turn(primary) {
             $0.onMessage(.accepted(accepted), from: member.id)
             next($0)
@@ -140,7 +140,7 @@ final class HandOverTests: XCTestCase {
         let epoch = try replica(primary).epoch
         let (proposal, others) = try proposeAnew(primary)
         try accept(proposal, by: others[0], at: primary)
-        let sealed = MemberState(slot: slot, epoch: epoch + 1, isComplete: true, isSealed: true, position: .zero)
+        let sealed = MemberState(shard: slot.shard, epoch: epoch + 1, isComplete: true, isSealed: true, position: .zero)
         nodes.turn(primary) { $0.onMessage(.memberState(sealed), from: others[0].id) }
         try accept(proposal, by: others[1], at: primary)
         XCTAssertEqual(try replica(primary).epoch, epoch + 1)
@@ -171,7 +171,7 @@ final class HandOverTests: XCTestCase {
         XCTAssertTrue(leadership.flows[index].isAssumed)
         let base = try XCTUnwrap(replica.configuration).base
         leadership.flows[index].acknowledged = Version(rawValue: base.rawValue + 1)
-        let state = MemberState(slot: slot, epoch: replica.epoch, isComplete: true, isSealed: false, position: base)
+        let state = MemberState(shard: slot.shard, epoch: replica.epoch, isComplete: true, isSealed: false, position: base)
         nodes.turn(primary) { $0.onMessage(.memberState(state), from: others[0].id) }
         XCTAssertEqual(leadership.flows[index].acknowledged, base)
         XCTAssertFalse(leadership.flows[index].isAssumed)
@@ -191,7 +191,7 @@ final class HandOverTests: XCTestCase {
             replica.pull = Pull(
                 source: source, session: try XCTUnwrap(replicator.session(with: source.node)), lastHeard: nodes.now)
             replica.pull?.number = 99
-            let supply = Supply(slot: slot, epoch: present.epoch, number: 99, content: .copyNeeded)
+            let supply = Supply(shard: slot.shard, epoch: present.epoch, number: 99, content: .copyNeeded)
             replicator.onMessage(.supply(supply), from: primary.id, now: nodes.now)
             XCTAssertEqual(replica.pull == nil, hasAccepted)
             XCTAssertTrue(replica.isHeld)

@@ -9,9 +9,9 @@ final class LeadIndexTests: XCTestCase {
     func test_index_afterRandomMoves_isThatOfTheModel() throws {
         var random = Random(seed: 3)
         let members = (1...5).map { RingRecord.sample("n\($0)", disk: UInt64($0)).member }
-        let slots = Array(Slot.all.prefix(40))
+        let slots = Array(ShardID.all.prefix(40))
         var index = LeadIndex()
-        var model: [Slot: Member] = [:]
+        var model: [ShardID: Member] = [:]
         for _ in 0..<3_000 {
             let slot = try XCTUnwrap(slots.randomElement(using: &random))
             let member = try XCTUnwrap(members.randomElement(using: &random))
@@ -20,7 +20,7 @@ final class LeadIndexTests: XCTestCase {
             XCTAssertEqual(index.primaries, Set(model.values).sorted())
         }
         for member in members {
-            XCTAssertEqual(Array(index.slots(of: member)), slots.filter { model[$0] == member })
+            XCTAssertEqual(Array(index.shards(of: member)), slots.filter { model[$0] == member })
         }
     }
 }

@@ -59,7 +59,7 @@ final class PaxosTests: XCTestCase {
                 configuration.members.shuffled(using: &random), after: configuration, lost: [],
                 quorum: Quorum(of: configuration, lost: []), by: voters[index].member,
                 above: voters[index].acceptor.promised, now: .zero)
-            for other in voters.indices { words.append((other, .prepare(Prepare(slot: slot, epoch: 1, ballot: ballot)))) }
+            for other in voters.indices { words.append((other, .prepare(Prepare(shard: slot.shard, epoch: 1, ballot: ballot)))) }
         }
 
         /// Any of those that are on their way, which may be lost, or come once more.
@@ -77,7 +77,7 @@ final class PaxosTests: XCTestCase {
                 guard !hasRejected(prepare.ballot, at: index) else { return }
                 voters[index].acceptor.promise(prepare.ballot)
                 let promise = Promise(
-                    slot: slot, epoch: 1, ballot: prepare.ballot, position: voters[index].position,
+                    shard: slot.shard, epoch: 1, ballot: prepare.ballot, position: voters[index].position,
                     accepted: voters[index].acceptor.accepted)
                 send(.promise(promise, of: me), to: prepare.ballot.proposer)
             case .promise(let promise, let member):
@@ -87,14 +87,15 @@ final class PaxosTests: XCTestCase {
                 let value = promises.bound ?? Configuration(epoch: 2, members: proposal.members, base: furthest.position)
                 voters[index].proposer.propose(value)
                 for member in configuration.members {
-                    let accept = Accept(slot: slot, epoch: 1, ballot: promise.ballot, value: value, holder: furthest.holder)
+                    let accept = Accept(
+                        shard: slot.shard, epoch: 1, ballot: promise.ballot, value: value, holder: furthest.holder)
                     send(.accept(accept), to: member)
                 }
             case .accept(let accept):
                 guard !hasRejected(accept.ballot, at: index) else { return }
                 voters[index].acceptor.promise(accept.ballot)
                 voters[index].acceptor.accept(Acceptance(ballot: accept.ballot, value: accept.value))
-                let accepted = Accepted(slot: slot, epoch: 1, ballot: accept.ballot)
+                let accepted = Accepted(shard: slot.shard, epoch: 1, ballot: accept.ballot)
                 send(.accepted(accepted, by: me), to: accept.ballot.proposer)
             case .accepted(let accepted, let member):
                 if let value = voters[index].proposer.take(accepted, of: member)?.decided { decided.append(value) }
@@ -104,7 +105,7 @@ final class PaxosTests: XCTestCase {
 
         private mutating func hasRejected(_ ballot: Ballot, at index: Int) -> Bool {
             guard let promised = voters[index].acceptor.objection(to: ballot) else { return false }
-            send(.rejection(Rejection(slot: slot, epoch: 1, ballot: ballot, promised: promised)), to: ballot.proposer)
+            send(.rejection(Rejection(shard: slot.shard, epoch: 1, ballot: ballot, promised: promised)), to: ballot.proposer)
             return true
         }
 
@@ -134,7 +135,7 @@ final class PaxosTests: XCTestCase {
             for (index, round) in [(first, UInt32(1)), (second, 2)] {
                 let accepted = Acceptance(ballot: Ballot(round: round, proposer: members[2]), value: values[index])
                 let promise = Promise(
-                    slot: slot, epoch: 1, ballot: Ballot(round: 3, proposer: members[2]),
+                    shard: slot.shard, epoch: 1, ballot: Ballot(round: 3, proposer: members[2]),
                     position: Version(rawValue: UInt64(9 - round)), accepted: accepted)
                 promises.add(promise, of: members[index])
             }
@@ -152,7 +153,7 @@ final class PaxosTests: XCTestCase {
         var proposer = Proposer()
         let ballot = proposer.begin(value, quorum: quorum, byPrimary: members[0], now: .zero)
         XCTAssertNil(Acceptor().objection(to: ballot))
-        let accepted = Accepted(slot: slot, epoch: 1, ballot: ballot)
+        let accepted = Accepted(shard: slot.shard, epoch: 1, ballot: ballot)
         XCTAssertNil(proposer.take(accepted, of: members[0])?.decided)
         XCTAssertNil(proposer.take(accepted, of: members[0]), "it has said so before")
         XCTAssertEqual(proposer.take(accepted, of: members[1])?.decided, value)

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcTestStore
 import TorcWire
 import XCTest
 

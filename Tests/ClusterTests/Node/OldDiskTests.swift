@@ -1,4 +1,5 @@
 import TorcModel
+import TorcTestStore
 import TorcWire
 import XCTest
 

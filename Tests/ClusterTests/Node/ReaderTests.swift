@@ -17,7 +17,8 @@ final class ReaderTests: XCTestCase {
     }
 
     private func isReady(_ reader: TestHost) -> Bool {
-        reader.node?.phase == .ready && TestNodes.slots.allSatisfy { reader.node?.replicator.readReplicas.lag(of: $0) != nil }
+        reader.node?.phase == .ready
+            && TestNodes.slots.allSatisfy { reader.node?.replicator.readReplicas.lag(of: $0.shard) != nil }
     }
 
     func test_reader_hasEverything_andIsNoMember_whateverHappensToTheOthers() throws {
@@ -61,7 +62,7 @@ final class ReaderTests: XCTestCase {
         nodes.run(for: .milliseconds(1_500))
         XCTAssertNil(service.readPath.readAtOnce(key, in: slot, .one))
         XCTAssertEqual(replicator.readReplicas.lagWarnings.count, 1)
-        XCTAssertTrue(replicator.readReplicas.lagReason(in: slot)?.contains("more than its -max-lag of 2 s") == true)
+        XCTAssertTrue(replicator.readReplicas.lagReason(in: slot.shard)?.contains("more than its -max-lag of 2 s") == true)
         nodes.isSilenced = { _ in false }
         XCTAssertTrue(nodes.run(until: { service.readPath.readAtOnce(self.key, in: slot, .one) == .notFound }))
     }

@@ -1,6 +1,7 @@
 import Synchronization
 import TorcBase
 import TorcModel
+import TorcTestStore
 import TorcWire
 
 @testable import TorcCluster

@@ -119,11 +119,11 @@ final class SimulatedDiskTests: XCTestCase {
 
     func test_endOfMachine_whatWasLost_isAlsoGoneFromLogsAndMeta() throws {
         let disk = SimulatedDisk(id: DiskID(rawValue: 1))
-        disk.append(logEntry(1), to: Self.slot)
+        disk.append(logEntry(1), to: Self.slot.shard)
         disk.setMeta(.ring, to: [1])
         _ = disk.commit(mustSync: true)
         disk.advance(to: Instant(microseconds: 10_000))
-        disk.append(logEntry(2), to: Self.slot)
+        disk.append(logEntry(2), to: Self.slot.shard)
         disk.setMeta(.ring, to: [2])
         disk.removeAll(in: Slot(key: [7]))
         _ = disk.commit(mustSync: true)

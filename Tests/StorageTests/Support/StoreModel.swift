@@ -69,8 +69,8 @@ extension Store {
         case .put(let entry, let key, let slot): put(entry, key: key, in: slot)
         case .putAll(let run, let slot): putAll(run, in: slot)
         case .remove(let key, let slot): remove(key: key, in: slot)
-        case .append(let entry, let slot): append(entry, to: slot)
-        case .removeLogEntry(let version, let slot): removeLogEntry(version, of: slot)
+        case .append(let entry, let slot): append(entry, to: slot.shard)
+        case .removeLogEntry(let version, let slot): removeLogEntry(version, of: slot.shard)
         case .removeAll(let slot): removeAll(in: slot)
         case .setMeta(let key, let value): setMeta(key, to: value)
         }

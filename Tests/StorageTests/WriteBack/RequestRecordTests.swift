@@ -18,7 +18,7 @@ final class RequestRecordTests: XCTestCase {
                 let (place, version) = (slot([0, 7, 16_383][step % 3]), Version(rawValue: .random(in: 1...60, using: &random)))
                 let value: [UInt8]? = Bool.random(using: &random) ? nil : Array(repeating: UInt8(round), count: step % 5)
                 (value ?? []).withUnsafeBytes { changes.add(.init(version: version, value: value == nil ? nil : $0), of: place) }
-                wanted[.request(place, version)] = value
+                wanted[.request(place.shard, version)] = value
             }
             try database.write(logged: false) { batch in
                 changes.withOperands { operand in for place in Slot.all { batch.merge(requests: operand(place), of: place) } }

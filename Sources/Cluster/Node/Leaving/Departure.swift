@@ -69,7 +69,7 @@ final class Departure {
         local.note(.info("leaves the ring: \(replicator.reporter.slotsHeld) slots go to other nodes"))
         enter(.leaving)
         (watch.slots, watch.isOrdered) = (replicator.reporter.copiedSlots, isOrdered)
-        replicator.sync.provenDrops = SlotSet()
+        replicator.sync.provenDrops = ShardSet()
         local.membership?.update(status: .leaving, now: local.now)
     }
 

@@ -65,7 +65,7 @@ package final class EarlyAnswers: ServingPart {
         let members: [PeerConnection] =
             asyncDatabases.includeZero
             ? replicator.peers.all
-            : asyncDatabases.slots.flatMap { replicator.replicasBySlot[$0.index]?.leadership?.flows.map(\.peer) ?? [] }
+            : asyncDatabases.slots.flatMap { replicator.replicasByShard[$0.shard.index]?.leadership?.flows.map(\.peer) ?? [] }
         for peer in members { confirmations.keepContact(with: peer) }
     }
 
@@ -88,7 +88,8 @@ package final class EarlyAnswers: ServingPart {
     /// Answers a read of this node's own client from where it lies.
     /// - Returns: what `hear` returned; nil if it was not called.
     package func readEarly(_ request: RequestView, _ hear: (RequestView, Reception) -> Bool) -> Bool? {
-        guard let replica = replicator.replicasBySlot[request.slot.index], !request.isWrite, allows(request, in: replica) else {
+        guard let replica = replicator.replicasByShard[request.slot.shard.index], !request.isWrite, allows(request, in: replica)
+        else {
             return nil
         }
         var takesMore: Bool?

@@ -74,7 +74,7 @@ extension Executor {
     {
         let slot: Slot = requests[0].slot
         guard lone.mayPassLog(in: slot), admission.isSole(slot), case .command(let first) = requests[0].kind,
-            let replica = replicator.replicasBySlot[slot.index],
+            let replica = replicator.replicasByShard[slot.shard.index],
             let runner = runner(for: first, in: replica), let version = replica.nextVersion
         else { return 0 }
         let view: ProcedureView = writeSets.begin(version, of: replica)

@@ -13,7 +13,7 @@ extension KeyQueries {
     package func averageTTL(of database: Database) -> UInt64 {
         var random: Random = Random(seed: now.microseconds)
         let slots: [Slot] =
-            database.slot.map { [$0] } ?? replicator.configurations.led.slots(of: me).filter { census.expiries[$0] != 0 }
+            database.slot.map { [$0] } ?? replicator.ledSlots.filter { census.expiries[$0] != 0 }
         let step: Int = max(slots.count / Self.sampledSlotsMax, 1)
         let ttls: [UInt64] = stride(from: 0, to: slots.count, by: step)
             .flatMap { sampleExpiries(of: database, in: slots[$0], using: &random) }

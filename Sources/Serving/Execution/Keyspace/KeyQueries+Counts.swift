@@ -38,7 +38,8 @@ extension KeyQueries {
     /// Those that this node leads and that have entries.
     private var filledDatabases: [(database: Database, replica: Replica)] {
         ([.zeroInOneSlot] + Database.others).compactMap { database in
-            guard let replica = database.slot.flatMap({ replicator.replicasBySlot[$0.index] }), replica.tally.spaces.keys > 0,
+            guard let replica = database.slot.flatMap({ replicator.replicasByShard[$0.shard.index] }),
+                replica.tally.spaces.keys > 0,
                 replica.leadership != nil
             else { return nil }
             return (database, replica)
@@ -58,12 +59,13 @@ extension KeyQueries {
     package func keysLed() -> KeyCounts {
         var sum = KeyCounts(keys: entriesOfZeroLed)
         var left = Self.countedMax
-        for slot in replicator.configurations.led.slots(of: me) {
+        for slot in replicator.ledSlots {
             let known = census.expiries[slot]
             if known == 0 { continue }
             let isStale = known == nil || census.expiries.mayHaveExpired(slot, at: wallTime)
             guard left > 0 && isStale || known != nil && Database(in: slot) != nil else {
-                sum.expiring += UInt64(known ?? 0).less(UInt64(replicator.replicasBySlot[slot.index]?.tally.spaces.timers ?? 0))
+                sum.expiring += UInt64(known ?? 0).less(
+                    UInt64(replicator.replicasByShard[slot.shard.index]?.tally.spaces.timers ?? 0))
                 continue
             }
             let replica = replica(slot)

@@ -68,7 +68,7 @@ package final class KeyQueries: ServingPart {
     /// A key of the slots that this node leads, each as likely as any other; none where chance meets only what has
     /// expired.
     func randomKey() -> SlotAnswer? {
-        slotDraw.update(entriesOfZeroLed, at: now, replicator.configurations.led.slots(of: me)) { replica($0).tally.keysOfZero }
+        slotDraw.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replica($0).tally.keysOfZero }
         for _ in 0..<Self.drawsMax {
             guard let slot = slotDraw.draw(using: &replicator.random) else { break }
             guard let key = drawName(of: replica(slot)), Database(of: key, in: slot) == .zero,

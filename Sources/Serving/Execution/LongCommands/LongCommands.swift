@@ -10,9 +10,9 @@ import TorcWire
 /// first slice on it removes nothing by itself either. So all slices see one state of the slot, and the command is one step in its order.
 package final class LongCommands: ServingPart {
     /// The slots with a long command, in the order of their next steps.
-    private(set) var slots: [Slot] = []
+    private(set) var shards: [ShardID] = []
     private(set) var nextStepAt: Instant?
-    private(set) var pauses: [Slot: HousekeepingPause] = [:]
+    private(set) var pauses: [ShardID: HousekeepingPause] = [:]
 
     /// Each has a thread, a draft and an interpreter.
     private static let runningMax: Int = 16
@@ -35,9 +35,9 @@ package final class LongCommands: ServingPart {
         guard case .procedure(let procedure) = request.operation else { return }
         replicator.check(!lockTable.isLocked(replica), "a long command begins only in a free shard")
         lockTable.set(longCommand: LongCommand(procedure, for: request, from: origin, now: now), in: replica)
-        pauses[request.slot, default: HousekeepingPause()].onCommandQueued(at: now)
+        pauses[request.slot.shard, default: HousekeepingPause()].onCommandQueued(at: now)
         executor.clearOverrun()
-        slots.append(request.slot)
+        shards.append(request.slot.shard)
         nextStepAt = now
     }
 
@@ -46,15 +46,15 @@ package final class LongCommands: ServingPart {
         if let command = commands.first(where: { $0.dueAt <= now }), case let replica = replica(command.request.slot),
             let leadership = replica.leadership
         {
-            slots.removeAll { $0 == replica.slot }
-            slots.append(replica.slot)
+            shards.removeAll { $0 == replica.shard }
+            shards.append(replica.shard)
             command.dueAt = now + Self.pollInterval
             step(command, replica, leadership)
         }
         nextStepAt = commands.map(\.dueAt).min()
     }
 
-    var commands: [LongCommand] { slots.compactMap { lockTable.longCommand(in: replica($0)) } }
+    var commands: [LongCommand] { shards.compactMap { lockTable.longCommand(in: replica($0)) } }
 
     private func step(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership) {
         integrity.stopIfCorrupt(replica)
@@ -89,7 +89,7 @@ package final class LongCommands: ServingPart {
 
     private func waitsForHousekeeping(_ command: LongCommand, _ replica: Replica) -> Bool {
         guard command.allowsRemovals, responder.hearsOfLongCommands(command.origin) else { return false }
-        return pauses[replica.slot]?.holds(at: now, hasWork: hasOverdueHousekeeping(replica)) == true
+        return pauses[replica.shard]?.holds(at: now, hasWork: hasOverdueHousekeeping(replica)) == true
     }
 
     func hasOverdueHousekeeping(_ replica: Replica) -> Bool {
@@ -203,8 +203,8 @@ package final class LongCommands: ServingPart {
 
     private func removeLongCommand(in replica: Replica) {
         lockTable.set(longCommand: nil, in: replica)
-        pauses[replica.slot]?.onCommandEnded(at: now)
-        slots.removeAll { $0 == replica.slot }
+        pauses[replica.shard]?.onCommandEnded(at: now)
+        shards.removeAll { $0 == replica.shard }
         slotLocks.noticeLock(in: replica)
     }
 }

@@ -14,8 +14,8 @@ extension ReadPath {
         let unheard: [PeerConnection] = replicator.peers.all.filter { $0.confirmedRound < read.round && !$0.isReader }
         guard !unheard.contains(where: \.isConnected) || now.since(read.since) >= Self.confirmationPatience else { return nil }
         var empty: SlotSet = SlotSet()
-        for slot in replicator.configurations.led.slots(of: me) {
-            guard let replica = replicator.replicasBySlot[slot.index], replica.keys == 0,
+        for slot in replicator.ledSlots {
+            guard let replica = replicator.replicasByShard[slot.shard.index], replica.keys == 0,
                 replica.log.pendingCount == 0,
                 admission.isSole(slot) || holds(read.round, in: replica, unheard: unheard.count)
             else { continue }

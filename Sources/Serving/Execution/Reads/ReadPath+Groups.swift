@@ -22,7 +22,7 @@ extension ReadPath {
     package func read(
         _ request: RequestView, in group: ReadGroup, token: UInt64, number: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool? {
-        guard reads.bytes < Limits.heldReadBytesMax, let replica = replicator.replicasBySlot[request.slot.index] else {
+        guard reads.bytes < Limits.heldReadBytesMax, let replica = replicator.replicasByShard[request.slot.shard.index] else {
             return nil
         }
         var takesMore = false
@@ -79,7 +79,7 @@ extension ReadPath {
     /// A group with a slot that has changed hands since does not wait any more (`handBackReads`).
     /// - Parameter unheard: how many nodes have not confirmed that round.
     private func holds(_ item: ReadGroup.Item, _ round: UInt64, _ unheard: Int) -> Bool {
-        if unheard <= item.spare, census.steady.contains(item.slot) { return true }
+        if unheard <= item.spare, census.steady.contains(item.slot.shard) { return true }
         guard item.replica.epoch == item.epoch, let leadership = item.replica.leadership else {
             return false
         }

@@ -92,7 +92,7 @@ package final class LoneShards: ServingPart {
     private func writeAtOnce(
         _ value: UnsafeRawBufferPointer, at key: UnsafeRawBufferPointer, in slot: Slot
     ) -> Version? {
-        guard mayPassLog(in: slot), admission.isSole(slot), let replica = replicator.replicasBySlot[slot.index],
+        guard mayPassLog(in: slot), admission.isSole(slot), let replica = replicator.replicasByShard[slot.shard.index],
             replicator.takesData(replica),
             writeSets.mayReplaceUnseen(key, in: replica), memory.admitsSet(of: key, in: slot),
             let version = replica.nextVersion

@@ -58,7 +58,7 @@ extension Expirer {
     /// Every tick. The round of the expirer also finds the garbage and the locks that an earlier leader has left.
     func doHousekeeping() {
         keyspace.watchFlushes()
-        expirer.onTick(led: replicator.configurations.led.slots(of: me)) { replica in
+        expirer.onTick(led: replicator.ledSlots) { replica in
             collector.notice(replica)
             slotLocks.noticeLock(in: replica)
         }

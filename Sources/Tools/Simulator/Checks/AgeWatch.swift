@@ -13,7 +13,7 @@ struct AgeWatch {
 
     /// - Returns: what is missing; nil: nothing is.
     func look(at replica: Replica, _ index: Int, of replicator: Replicator, at now: Instant) -> Version? {
-        guard replica.isTrusted, let lag = replicator.readReplicas.lag(of: replica.slot) else { return nil }
+        guard replica.isTrusted, let lag = replicator.readReplicas.lag(of: replica.shard) else { return nil }
         // The reader's clock may run slow by some percent.
         let span = min((lag * 105 / 100).wholeMicroseconds, now.microseconds)
         let then = Instant(microseconds: now.microseconds - span)

@@ -15,7 +15,7 @@ struct DurableSlot {
 
     init(_ slot: Slot, on disk: DiskState) {
         let replica = Replica.asStored(
-            slot, record: disk.meta[.slot(slot)], progress: disk.meta[.progress(slot)])
+            slot.shard, record: disk.meta[.shard(slot.shard)], progress: disk.meta[.progress(slot.shard)])
         configuration = replica?.configuration
         isWhole = replica?.holding == .whole
         accepted = replica?.acceptor.accepted

@@ -83,7 +83,7 @@ struct DiskState {
 extension MetaKey {
     var slot: Slot? {
         switch self {
-        case .slot(let slot), .progress(let slot), .request(let slot, _): slot
+        case .shard(let shard), .progress(let shard), .request(let shard, _): shard.slot
         case .ring: nil
         }
     }
@@ -91,9 +91,9 @@ extension MetaKey {
     fileprivate var order: (Int, Slot, Version) {
         switch self {
         case .ring: (0, Slot(key: []), .zero)
-        case .slot(let slot): (1, slot, .zero)
-        case .progress(let slot): (2, slot, .zero)
-        case .request(let slot, let version): (3, slot, version)
+        case .shard(let shard): (1, shard.slot, .zero)
+        case .progress(let shard): (2, shard.slot, .zero)
+        case .request(let shard, let version): (3, shard.slot, version)
         }
     }
 }

@@ -104,9 +104,9 @@ package final class SimulatedDisk: Store {
         for item in live.sortedMeta { try each(item.key, item.value) }
     }
 
-    package func loadLogs(_ each: (Slot, LogEntry) throws(StoreError) -> Void) throws(StoreError) {
+    package func loadLogs(_ each: (ShardID, LogEntry) throws(StoreError) -> Void) throws(StoreError) {
         for slot in live.logs.keys.sorted() {
-            for entry in live.log(of: slot) { try each(slot, entry) }
+            for entry in live.log(of: slot) { try each(slot.shard, entry) }
         }
     }
 
@@ -131,11 +131,11 @@ package final class SimulatedDisk: Store {
     }
 
     package func remove(key: [UInt8], in slot: Slot) { change(.remove(slot, key)) }
-    package func append(_ entry: LogEntry, to slot: Slot) {
-        change(.append(slot, entry))
-        appended.append((slot, entry))
+    package func append(_ entry: LogEntry, to shard: ShardID) {
+        change(.append(shard.slot, entry))
+        appended.append((shard.slot, entry))
     }
-    package func removeLogEntry(_ version: Version, of slot: Slot) { change(.removeLogEntry(slot, version)) }
+    package func removeLogEntry(_ version: Version, of shard: ShardID) { change(.removeLogEntry(shard.slot, version)) }
     package func removeAll(in slot: Slot) { change(.removeAll(slot)) }
     package func setMeta(_ key: MetaKey, to value: [UInt8]?) { change(.setMeta(key, value)) }
 

@@ -213,10 +213,10 @@ final class SlotPieceTests: XCTestCase {
 
     func test_slot_goesOn_onlyFromWhatNoEpochHasUndone() {
         func version(_ epoch: Epoch, _ sequence: UInt64) -> Version { Version(epoch: epoch, sequence: sequence) }
-        let replica = Replica(slot: slot)
+        let replica = Replica(shard: slot.shard)
         replica.bases.add(version(3, 7), of: 4, after: 3)
         replica.bases.add(version(3, 7), of: 5, after: 4)
-        replica.log = SlotLog(at: version(5, 2))
+        replica.log = ShardLog(at: version(5, 2))
         for (from, isThere) in [
             (version(5, 2), true), (version(5, 3), false), (version(5, 1), true), (version(3, 7), true), (version(3, 1), true),
             // Undone; given by nobody; and of before what is known here.

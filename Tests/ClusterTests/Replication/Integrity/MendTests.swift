@@ -49,7 +49,7 @@ final class MendTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { replica.scrub?.source?.node == source.id }, within: .seconds(2)))
         let difference = Difference(entries: [], lacking: nil, through: nil, applied: before, tail: nil)
         let supply = Supply(
-            slot: slot, epoch: replica.epoch, number: replica.scrub?.number ?? 0, content: .difference(difference))
+            shard: slot.shard, epoch: replica.epoch, number: replica.scrub?.number ?? 0, content: .difference(difference))
         nodes.turn(member) { $0.onMessage(.supply(supply), from: source.id) }
         XCTAssertFalse(replica.isUnsound)
     }

@@ -68,11 +68,11 @@ final class CommitWordTests: XCTestCase {
         let (all, known) = (Array(Slot.all), TestNodes.slots)
         for count in [0, 1, 2, 15, 16, 17, 33, 100] {
             let messages = (0..<count).map { number in
-                SlotPosition(
-                    slot: number % 3 == 0 ? all[number * 100] : known[number % known.count], epoch: 1,
+                ShardPosition(
+                    shard: (number % 3 == 0 ? all[number * 100] : known[number % known.count]).shard, epoch: 1,
                     position: Version(epoch: 1, sequence: UInt64(number)))
             }
-            var taken: [SlotPosition] = []
+            var taken: [ShardPosition] = []
             replicator.forEachAhead(messages) { taken.append($0) }
             XCTAssertEqual(taken, messages)
         }

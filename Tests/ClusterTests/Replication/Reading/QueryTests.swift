@@ -177,8 +177,8 @@ final class QueryTests: XCTestCase {
 
     func test_randomKey_isAnyOfAllThatThePrimaryLeads_whereverTheyAre() throws {
         let host = try XCTUnwrap(primary)
-        let led = try XCTUnwrap(host.node).replicator.configurations.led.slots(of: try XCTUnwrap(host.node).replicator.me)
-        let tags = TestNodes.keys.filter { led.contains(Slot(key: $0)) }
+        let led = try XCTUnwrap(host.node).replicator.configurations.led.shards(of: try XCTUnwrap(host.node).replicator.me)
+        let tags = TestNodes.keys.filter { led.contains(Slot(key: $0).shard) }
         let names = tags.enumerated().flatMap { index, tag in
             (0..<20 * (index + 1)).map { [UInt8(ascii: "{")] + tag + Array("}\($0)".utf8) }
         }

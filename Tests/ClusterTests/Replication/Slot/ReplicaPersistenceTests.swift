@@ -10,7 +10,7 @@ final class ReplicaPersistenceTests: XCTestCase {
         Version(epoch: epoch, sequence: sequence)
     }
 
-    private func replica() throws -> Replica { Replica(slot: try XCTUnwrap(Slot(5))) }
+    private func replica() throws -> Replica { Replica(shard: try XCTUnwrap(ShardID(5))) }
 
     private func entry(_ version: Version) -> LogEntry {
         LogEntry(
@@ -64,7 +64,7 @@ final class ReplicaPersistenceTests: XCTestCase {
 
     func test_restoreLog_withinAnEpoch_knowsWhatCameBefore() throws {
         let replica = try replica()
-        replica.log = SlotLog(at: version(2, 6))
+        replica.log = ShardLog(at: version(2, 6))
         replica.restoreLog([entry(version(2, 5)), entry(version(2, 6)), entry(version(2, 7))])
         XCTAssertEqual(replica.log.start, version(2, 4))
         XCTAssertEqual(replica.log.commit, version(2, 6))
@@ -76,7 +76,7 @@ final class ReplicaPersistenceTests: XCTestCase {
     func test_restoreLog_fromTheFirstOfAnEpoch_startsAtItsBase() throws {
         let replica = try replica()
         replica.bases.add(version(2, 9), of: 3, after: 3 - 1)
-        replica.log = SlotLog(at: version(2, 9))
+        replica.log = ShardLog(at: version(2, 9))
         replica.restoreLog([entry(version(3, 1))])
         XCTAssertEqual(replica.log.start, version(2, 9))
         XCTAssertEqual(replica.log.pendingCount, 1)
@@ -84,7 +84,7 @@ final class ReplicaPersistenceTests: XCTestCase {
 
     func test_restoreLog_whereNothingIsKept_endsAtTheTable() throws {
         let replica = try replica()
-        replica.log = SlotLog(at: version(2, 9))
+        replica.log = ShardLog(at: version(2, 9))
         replica.restoreLog([])
         XCTAssertEqual(replica.log.position, version(2, 9))
     }

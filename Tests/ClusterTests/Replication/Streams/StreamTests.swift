@@ -114,7 +114,7 @@ final class StreamTests: XCTestCase {
 
     func test_writeThatAllHave_isSaidToBeSettled_onceToEach_andKeptInNoLog() throws {
         let primary = try primary()
-        var settled: [SlotPosition] = [], others = 0
+        var settled: [ShardPosition] = [], others = 0
         primary.onSend = { [unowned self] message in
             if case .settled(let list) = message { settled += list }
             others += appends(message)?.count { $0.entry == nil } ?? 0
@@ -124,7 +124,7 @@ final class StreamTests: XCTestCase {
         }
         let isForgotten = { self.nodes.hosts.allSatisfy { (try? self.replica($0))?.log.start == version } }
         XCTAssertTrue(nodes.run(until: isForgotten, within: .milliseconds(200)))
-        let position = SlotPosition(slot: slot, epoch: version.epoch, position: version)
+        let position = ShardPosition(shard: slot.shard, epoch: version.epoch, position: version)
         XCTAssertEqual(settled, [position, position])
         XCTAssertEqual(others, 0, "that says it all")
         for host in nodes.hosts { XCTAssertEqual(host.store.table(of: slot)[key]?.version, version) }
@@ -175,7 +175,7 @@ final class StreamTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { replica.log.pendingCount == 3 }, within: .milliseconds(100)))
         let versions = replica.log.entries(after: start).map(\.version)
         func settle(_ position: Version, epoch: Epoch, by host: TestHost) {
-            let settled = SlotPosition(slot: slot, epoch: epoch, position: position)
+            let settled = ShardPosition(shard: slot.shard, epoch: epoch, position: position)
             nodes.turn(member) { $0.onMessage(.settled([settled]), from: host.id) }
         }
         func check(_ count: Int, _ what: String, line: UInt = #line) {

@@ -1,0 +1,215 @@
+import TorcBase
+import TorcModel
+
+/// One member's log of one shard: the writes beyond `start`, in the primary's order.
+///
+///     start        commit            position
+///       |  applied   |    pending       |
+///       +------------+------------------+
+///
+/// Invariants: start ≤ commit ≤ position, durable ≤ position; the entries are exactly those of the
+/// shard's order in (start, position]. What lies beyond `commit` is pending: it may yet be undone.
+package struct ShardLog: ~Copyable {
+    /// Up to this size the pending entries are searched one by one, without an index.
+    private static let scannedBytesMax: Int = 1_024
+
+    /// The version before the first entry that is still here.
+    package private(set) var start: Version
+    /// The last version of the log; `start` when it has no entries.
+    package private(set) var position: Version
+    /// The last version known to be committed; the table contains everything up to it.
+    package private(set) var commit: Version
+    /// How far the log is durable.
+    package private(set) var durable: Version
+    private var entries = Deque<LogEntry>()
+    /// How many entries are committed: those before the pending ones. Half a word each, most of the 16,384 logs are
+    /// empty.
+    private var committedCount = UInt32(0)
+    private var pendingSize = UInt32(0)
+    private var latest = LatestPending()
+
+    /// An empty log of a shard whose table contains everything up to `version`, durably.
+    package init(at version: Version = .zero) {
+        start = version
+        position = version
+        commit = version
+        durable = version
+    }
+
+    /// The index of the first entry beyond `commit`.
+    private var pending: Int {
+        get { Int(committedCount) }
+        set { committedCount = UInt32(newValue) }
+    }
+
+    /// What the pending entries take, roughly.
+    package var pendingBytes: Int { Int(pendingSize) }
+
+    @inline(__always)
+    private static func pendingSize(of entry: LogEntry) -> UInt32 {
+        UInt32(truncatingIfNeeded: min(entry.size, Limits.countedBytesMax))
+    }
+
+    package var count: Int { entries.count }
+    /// Whether all that was written is committed and forgotten.
+    package var isEmpty: Bool { entries.isEmpty && position == durable }
+    package var pendingCount: Int { entries.count - pending }
+
+    package func count(after version: Version) -> Int { entries.count - index(after: version) }
+
+    /// The entries beyond `version`.
+    package func entries(after version: Version) -> ArraySlice<LogEntry> { slice(index(after: version)..<entries.count) }
+
+    /// As many of them as fit, at least one where there is one.
+    package func entries(after version: Version, bytesMax: Int) -> [LogEntry] {
+        var (piece, bytes) = ([LogEntry](), 0)
+        for index in index(after: version)..<entries.count {
+            bytes += entries[index].size
+            if bytes > bytesMax, !piece.isEmpty { break }
+            piece.append(entries[index])
+        }
+        return piece
+    }
+
+    package subscript(index: Int) -> LogEntry { entries[index] }
+
+    private func slice(_ range: Range<Int>) -> ArraySlice<LogEntry> { range.map { entries[$0] }[...] }
+
+    /// Whether `version` is a point of this log from which the rest can be read: its start or an entry.
+    package func reaches(_ version: Version) -> Bool {
+        if version == start { return true }
+        guard version > start, version <= position else { return false }
+        let found = index(after: version)
+        return found > 0 && entries[found - 1].version == version
+    }
+
+    /// The last pending entry that changes what is under `key`, if there is one.
+    package mutating func lastPending(of key: [UInt8]) -> LogEntry? { key.withUnsafeBytes { lastPending(of: $0) } }
+
+    package mutating func lastPending(of key: UnsafeRawBufferPointer) -> LogEntry? {
+        lastPending(of: key) { $0.changes(key) }
+    }
+
+    /// - Parameter changesKey: is asked of entries, the latest first, whether they change the key.
+    @inline(__always)
+    package mutating func lastPending(of key: UnsafeRawBufferPointer, where changesKey: (LogEntry) -> Bool) -> LogEntry? {
+        guard pendingCount > 0 else { return nil }
+        var end: Int = entries.count
+        if pendingBytes > Self.scannedBytesMax {
+            // What has been committed since is still in it.
+            if latest.count > 2 * Swift.max(pendingCount, latest.firstCount) + 64 { latest = LatestPending() }
+            latest.add(entries, in: index(after: Swift.max(latest.covered, commit))..<end)
+            guard let version = latest.version(of: key), version > commit else { return nil }
+            end = index(after: version)
+        }
+        for index in (pending..<end).reversed() where changesKey(entries[index]) { return entries[index] }
+        return nil
+    }
+
+    /// - Precondition: it follows `position`.
+    package mutating func append(_ entry: LogEntry) {
+        precondition(entry.version > position, "a log only grows")
+        entries.append(entry)
+        position = entry.version
+        pendingSize &+= Self.pendingSize(of: entry)
+    }
+
+    /// Goes on behind writes that are not kept here, since nobody will ask for them: the table has them. They count as
+    /// durable; who calls this sees to it that nobody hears of them before they are (`LoneShards`).
+    /// - Precondition: the log is empty.
+    package mutating func pass(to version: Version) {
+        precondition(isEmpty && version > position, "what is in the log is not passed over")
+        start = version
+        position = version
+        commit = version
+        durable = version
+    }
+
+    /// Marks everything up to `version` durable.
+    package mutating func markDurable(through version: Version) {
+        durable = Swift.max(durable, Swift.min(version, position))
+    }
+
+    /// Marks everything up to `version` committed.
+    /// - Returns: the indices of the entries that newly are.
+    package mutating func advanceCommit(to version: Version) -> Range<Int> {
+        let target = Swift.min(version, position)
+        guard target > commit else { return 0..<0 }
+        let committed = pending..<index(after: target)
+        commit = target
+        pending = committed.upperBound
+        for index in committed { pendingSize &-= Self.pendingSize(of: entries[index]) }
+        if commit == position { latest = LatestPending() }
+        return committed
+    }
+
+    /// Discards what lies beyond `version` and returns it.
+    /// - Precondition: nothing of it is committed.
+    package mutating func truncate(after version: Version) -> [LogEntry] {
+        precondition(version >= commit, "what is committed stays")
+        let discarded = Array(entries(after: version))
+        for entry in discarded {
+            _ = entries.popLast()
+            pendingSize &-= Self.pendingSize(of: entry)
+        }
+        latest = LatestPending()
+        position = entries.last?.version ?? start
+        durable = Swift.min(durable, position)
+        return discarded
+    }
+
+    /// Forgets committed entries up to `version`.
+    /// - Parameter each: is told the version of each of them.
+    package mutating func trim(through version: Version, _ each: (Version) -> Void) {
+        while pending > 0, let first = entries.first?.version, first <= version {
+            each(first)
+            _ = entries.popFirst()
+            pending -= 1
+            start = first
+        }
+        // Most shards have nothing to keep most of the time: what was trimmed must not stay in their memory.
+        entries.shrinkIfEmpty()
+    }
+
+    // MARK: Fetching from memory, each step after the one before (`Replicator.forEachAhead`)
+
+    @inline(__always)
+    func prefetch() {
+        entries.prefetch(pending)
+        entries.prefetch(entries.count)
+    }
+
+    @inline(__always)
+    func prefetchNextCommit() {
+        guard let entry = entries.reference(at: pending) else { return }
+        ObjectPlaces.prefetch(entry, lines: 4)
+    }
+
+    @inline(__always)
+    var nextCommitKey: UnsafeRawBufferPointer? { pending < entries.count ? firstKey(ofEntry: pending) : nil }
+
+    /// Valid until the log changes; nil if there is none at hand.
+    @inline(__always)
+    func firstKey(ofEntry index: Int) -> UnsafeRawBufferPointer? {
+        var key: UnsafeRawBufferPointer?
+        _ = entries[index].forEachView {
+            key = $0.key
+            return false
+        }
+        return key
+    }
+
+    /// The index of the first entry beyond `version`.
+    @inline(__always)
+    private func index(after version: Version) -> Int {
+        if version >= position { return entries.count }
+        if version == commit { return pending }
+        var low = 0
+        var high = entries.count
+        while low < high {
+            let middle = (low + high) / 2
+            if entries[middle].version <= version { low = middle + 1 } else { high = middle }
+        }
+        return low
+    }
+}

@@ -1,0 +1,85 @@
+import TorcBase
+import TorcModel
+import TorcWire
+import XCTest
+
+@testable import TorcServing
+
+final class MemoryPoolTests: XCTestCase {
+    private typealias Leader = (bytes: UInt64, evictable: UInt64, idle: UInt64)
+
+    /// The pool as each of them sees it after a round.
+    private func pools(limit: UInt64, _ leaders: [Leader]) throws -> [MemoryPool] {
+        try leaders.indices.map { own in
+            var pool = MemoryPool(of: nil, limit: limit, isSpread: true)
+            for (index, leader) in leaders.enumerated() {
+                var usage = PoolUsage(database: nil)
+                (usage.bytes, usage.evictableBytes, usage.idleMilliseconds) = leader
+                if index == own {
+                    pool.own = usage
+                } else {
+                    pool.hear(usage, from: try XCTUnwrap(NodeID("n\(index)")), at: .zero)
+                }
+            }
+            pool.beginRound()
+            return pool
+        }
+    }
+
+    func test_excess_ofLeadersAlike_isSharedInProportion() throws {
+        XCTAssertEqual(try pools(limit: 800, [(400, 400, 90), (400, 400, 100), (800, 800, 70)]).map(\.excess), [200, 200, 400])
+    }
+
+    func test_excess_isGivenByTheColdest_andByOthersOnlyIfThatIsNotEnough() throws {
+        XCTAssertEqual(try pools(limit: 900, [(500, 500, 1), (500, 500, 100)]).map(\.excess), [0, 100])
+        XCTAssertEqual(try pools(limit: 262, [(508, 508, 1), (4, 4, 100), (6, 0, 0)]).map(\.excess), [254, 2, 0])
+    }
+
+    func test_aLeaderWithNoShare_mayUseAllTheRoomThatThereIs() throws {
+        var pool = try pools(limit: 1_000, [(0, 0, 0), (300, 300, 5)])[0]
+        (pool.own.bytes, pool.own.evictableBytes) = (710, 710)
+        XCTAssertEqual(pool.excess, 10)
+    }
+
+    func test_reportsBeforeTheFirstRound_makeNobodyEvictForAll() throws {
+        var (pool, usage) = (MemoryPool(of: nil, limit: 500, isSpread: true), PoolUsage(database: nil))
+        (usage.bytes, usage.evictableBytes) = (500, 500)
+        pool.own = usage
+        pool.hear(usage, from: try XCTUnwrap(NodeID("n2")), at: .zero)
+        XCTAssertEqual(pool.excess, 0)
+        pool.beginRound()
+        XCTAssertEqual(pool.excess, 250)
+    }
+
+    func test_isStarved_onlyIfItStaysFarOverWithoutVictims() throws {
+        var (near, far) = (try pools(limit: 1_600, [(1_700, 1_700, 5)])[0], try pools(limit: 1_600, [(1_800, 1_800, 5)])[0])
+        near.noteLackOfVictims(at: .zero)
+        far.noteLackOfVictims(at: .zero)
+        XCTAssertFalse(far.isStarved)
+        near.noteLackOfVictims(at: .zero + .seconds(1))
+        far.noteLackOfVictims(at: .zero + .seconds(1))
+        XCTAssertEqual([near.isStarved, far.isStarved], [false, true])
+        far.endLackOfVictims()
+        far.noteLackOfVictims(at: .zero + .seconds(2))
+        XCTAssertFalse(far.isStarved)
+    }
+
+    func test_isStarved_notWhileAnotherLeaderCanEvictEnough() throws {
+        var all = try pools(limit: 1_000, [(600, 600, 90), (900, 900, 1)])
+        for time in [Instant.zero, .zero + .seconds(1)] { all[0].noteLackOfVictims(at: time) }
+        XCTAssertFalse(all[0].isStarved)
+        all[1].hear(all[0].report, from: try XCTUnwrap(NodeID("n0")), at: .zero)
+        all[1].beginRound()
+        XCTAssertEqual(all[1].excess, 500)
+        for time in [Instant.zero, .zero + .seconds(1)] { all[1].noteLackOfVictims(at: time) }
+        XCTAssertTrue(all[1].isStarved)
+    }
+
+    func test_isFull_onlyIfEvictionCannotHelp_andNotByASilentNode() throws {
+        XCTAssertEqual(try pools(limit: 500, [(400, 0, 0), (400, 400, 5)]).map(\.isFull), [false, false])
+        var pool = try pools(limit: 500, [(400, 0, 0), (400, 100, 5)])[0]
+        XCTAssertTrue(pool.isFull)
+        pool.forgetReports(olderThan: .seconds(1), at: .zero + .seconds(2))
+        XCTAssertFalse(pool.isFull)
+    }
+}
