@@ -18,8 +18,6 @@ final class HTTPCutJob: HTTPJob {
     func take(_ outcome: Outcome, of tag: Int) {
         switch outcome {
         case .answer(.count(let number)): finish(with: number)
-        // A ring with a node of an earlier release has no cross-slot transactions.
-        case .unsupported: finish(with: 0)
         default: conversation?.finish(HTTPResponse(HTTPFault(outcome)), exchange)
         }
     }

@@ -56,9 +56,6 @@ package final class Replicator {
     package let bootstrap: Bootstrap = Bootstrap()
     package let reporter: StatusReporter = StatusReporter()
 
-    /// What another node understands.
-    package var features: (NodeID) -> PeerFeatures = { _ in .own }
-
     /// By shard; made when something is first heard or asked of it.
     package private(set) var replicasByShard: [Replica?] = Array(repeating: nil, count: ShardID.count)
     private var shardsWithReplicas: ShardSet = ShardSet()

@@ -168,7 +168,6 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         service.obstacle = { [levels] in levels.obstacle(toUsing: $0) }
         service.hasLevel = { [levels] in levels.obstacle(to: $0) == nil }
         replicator.confirmations.setClock { [unowned host] in host.readClock() }
-        replicator.features = { [unowned self] in features(of: $0) }
         replicator.notice = { [unowned host] in host.note($0) }
         replicator.isLost = { [unowned self] in isLost($0) }
         replicator.areTargetsCurrent = { [unowned self] in areTargetsCurrent(for: $0) }

@@ -18,9 +18,6 @@ final class ChannelPeer {
 
     let node: NodeID
     private let outbox: any Outbox
-    var knowsMonitors: Bool = false
-    /// False below `FeatureLevel.five`.
-    var takesLargeSizes: Bool = true
     /// False for a gateway.
     var mayLead: Bool = true
     var interests = TopicTable<Int>()
@@ -42,13 +39,6 @@ final class ChannelPeer {
     var isBehind: Bool { said - heard > Self.window && !isSilent }
     var isFull: Bool { said - heard > Self.unheardMax }
     var hasRoomForChanges: Bool { said - heard <= Self.unheardChangesMax }
-
-    /// Whether it can decode a message about this topic. A script can build a payload that is longer than any value.
-    func takes(_ topic: Topic, payloadBytes: Int = 0) -> Bool {
-        guard !takesLargeSizes else { return payloadBytes <= Limits.valueBytesMax }
-        return topic.kind != .changes && topic.name.count <= Limits.formerNameBytesMax
-            && payloadBytes <= Limits.formerValueBytesMax
-    }
 
     func subscribers(hearing channel: Topic) -> Int {
         var count = 0

@@ -65,7 +65,6 @@ package final class ChannelRouter {
     }
 
     private func tell(_ peer: ChannelPeer, _ topic: Topic, _ subscribers: Int) {
-        guard topic.kind != .monitor || peer.knowsMonitors, peer.takes(topic) else { return }
         peer.say(.interest(topic, subscribers: UInt32(clamping: subscribers)), size: topic.size)
     }
 
@@ -93,7 +92,8 @@ package final class ChannelRouter {
         for peer in peers.values {
             let subscribers = peer.subscribers(hearing: channel)
             guard subscribers > 0 else { continue }
-            if peer.isFull || !peer.takes(channel, payloadBytes: payload.count) {
+            // A script can build a payload that is longer than any value.
+            if peer.isFull || payload.count > Limits.valueBytesMax {
                 dropped += 1
             } else {
                 peer.say(.publication(channel, Array(payload)), size: channel.size + payload.count)
@@ -126,8 +126,6 @@ package final class ChannelRouter {
             changes.onLinkChanged(isLossOfLeader: false)
         }
         let peer = ChannelPeer(node, outbox)
-        peer.knowsMonitors = features.contains(.ringCommands)
-        peer.takesLargeSizes = features.contains(.largeJobsAndCaches)
         peer.mayLead = !features.contains(.isGateway)
         peers[node]?.close()
         peers[node] = peer

@@ -22,15 +22,14 @@ extension Coordinator {
     /// The same, where it has to be found out who leads the slot.
     func gather(_ request: RequestView, token: UInt64) -> Bool {
         let replica = replicator.replica(request.slot)
-        guard request.isInOrder, request.isShort, let peer = replicator.connectionToPrimary(of: replica), peer.takesRuns
-        else { return false }
+        guard request.isInOrder, request.isShort, let peer = replicator.connectionToPrimary(of: replica) else { return false }
         routes.add(request.slot, to: peer, epoch: replica.epoch)
         return gather(request, token: token, for: peer, epoch: replica.epoch)
     }
 
     private func gather(_ request: RequestView, token: UInt64, for peer: PeerConnection, epoch: Epoch) -> Bool {
-        guard peer.takesCommandsInRuns || !request.isCommand, let sent = peer.requests ?? begin(peer) else { return false }
-        let lane: Lane = peer.takesLanes ? Lane(ofToken: token) : .shared
+        guard let sent = peer.requests ?? begin(peer) else { return false }
+        let lane: Lane = Lane(ofToken: token)
         let place = sent.run.append(request, RequestRun.Address(number: inFlight.next, epoch: epoch, lane: lane))
         inFlight.append(place, in: sent, token: token)
         if sent.run.size > Self.runBytesMax { sendGathered(to: peer) }

@@ -218,41 +218,12 @@ package final class Coordinator: LocalCoordinator {
             replicator.failover.awaitPrimary(of: request.slot.shard)
             return false
         }
-        if case .query(let query) = request.operation, server != replicator.me.node,
-            !replicator.features(server).isSuperset(of: query.features)
-        {
-            if case .entriesSince(let keys, _) = query {
-                request.askPrimaryPlainly(for: keys)
-                return send(number, request)
-            }
-            finish(number, with: .unsupported(server), servedBy: server)
-            return true
-        }
-        // It could not read a name that is longer than keys.
-        if request.onEnd != nil, server != replicator.me.node, !replicator.features(server).contains(.settings) {
-            finish(number, with: .unsupported(server), servedBy: server)
-            return true
-        }
-        if case .procedure(let procedure) = request.operation, server != replicator.me.node {
-            let features: PeerFeatures = replicator.features(server)
-            if !request.isInOrder, !features.contains(.commandsOnCopies) {
-                request.askPrimary()
-                return send(number, request)
-            }
-            guard features.contains(.procedures),
-                features.contains(.largeJobsAndCaches) || procedure.size <= Limits.formerProcedureBytesMax
-            else {
-                refuseProcedure(number, request, at: server)
-                return true
-            }
-        }
         endStall(number, request.slot)
         let epoch = replica.epoch
         let message = ForwardedRequest(
             number: number, request: request.request, slot: request.slot, epoch: epoch,
             firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
-            consistency: request.consistency, key: request.key, operation: request.operation,
-            lane: server == replicator.me.node || replicator.peers[server]?.takesLanes == true ? request.lane : .shared)
+            consistency: request.consistency, key: request.key, operation: request.operation, lane: request.lane)
         request.target = server
         request.firstEpoch = message.firstEpoch
         request.openSends += 1
@@ -264,12 +235,6 @@ package final class Coordinator: LocalCoordinator {
             outbox.send(.request(message), to: server)
         }
         return true
-    }
-
-    private func refuseProcedure(_ number: UInt64, _ request: RequestInFlight, at server: NodeID) {
-        let reason: String =
-            "\(server) is of an earlier release, which cannot run this command, or one of this size: upgrade it"
-        finish(number, with: request.isWrite && request.openSends > 0 ? .unknown(reason) : .unavailable(reason), servedBy: server)
     }
 
     private func server(for request: RequestInFlight, _ replica: Replica) -> NodeID? {
@@ -298,7 +263,7 @@ package final class Coordinator: LocalCoordinator {
             if request.consistency == .one, request.isBehind(outcome), !replicator.has(.showWhatIsOlder) {
                 return askPrimary(number)
             }
-            finish(number, with: request.isAskedPlainly ? outcome.ofUnknownVersion : outcome, servedBy: node)
+            finish(number, with: outcome, servedBy: node)
         case .redirect(let configuration):
             guard request.target == node else { return }
             // Nothing was done there: if it was sent nowhere else, the next sending is the first again.

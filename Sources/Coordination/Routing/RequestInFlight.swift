@@ -29,7 +29,6 @@ final class RequestInFlight {
     var sentEpoch: Epoch = 0
     /// Where it was sent last; nil: it waits to be sent.
     var target: NodeID?
-    private(set) var isAskedPlainly = false
     /// Hears how it ended; nil: a client does.
     var onEnd: ((Outcome) -> Void)?
 
@@ -119,13 +118,6 @@ final class RequestInFlight {
         (target, firstEpoch, openSends) = (nil, nil, 0)
     }
 
-    /// In words that every node knows. The answer will not say how far the copy was.
-    func askPrimaryPlainly(for keys: [[UInt8]]) {
-        contents = .submitted([], .query(.entries(keys)))
-        consistency = .quorum
-        isAskedPlainly = true
-    }
-
     /// The node that it was sent to has vanished, perhaps by it.
     func noteLoss(_ settings: ReplicatorSettings) {
         guard case .submitted(let key, .procedure(var procedure)) = contents, !procedure.isInquiry else { return }
@@ -151,12 +143,5 @@ final class RequestInFlight {
             return false
         }
         return version < floor
-    }
-}
-
-extension Outcome {
-    /// As the answer to a question that says what its client has seen.
-    var ofUnknownVersion: Outcome {
-        if case .answer(.entries(let entries)) = self { .answer(.entriesAt(entries, SeenVersions.unknown)) } else { self }
     }
 }

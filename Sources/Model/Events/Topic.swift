@@ -5,7 +5,7 @@ package struct Topic: Hashable, Sendable {
     /// The numbers are on the wire: do not change them.
     package enum Kind: UInt8, Sendable { case channel = 0, pattern = 1, shard = 2, monitor = 3, changes = 4 }
 
-    /// The lines of MONITOR, as nodes with `PeerFeatures.ringCommands` publish them to each other. No client can name it.
+    /// The lines of MONITOR, as nodes publish them to each other. No client can name it.
     package static var monitor: Topic { Topic(.monitor, []) }
 
     /// The names of changed keys, for nodes whose clients keep caches. It needs `FeatureLevel.five`, and no client can name it.

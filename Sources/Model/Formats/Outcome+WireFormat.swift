@@ -35,7 +35,7 @@ extension Outcome: WireFormat {
         case .busy(let reason):
             writer.write(UInt8(6))
             writer.write(reason)
-        case .unavailable, .unknown, .unsupported:
+        case .unavailable, .unknown:
             writer.write(UInt8(7))
             writer.write(unavailability ?? "")
         case .full(let reason):

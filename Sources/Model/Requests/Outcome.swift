@@ -26,8 +26,6 @@ package enum Outcome: Equatable, Sendable {
     case unavailable(String)
     /// A write that may or may not have taken effect.
     case unknown(String)
-    /// That node does not know such questions yet; nothing was done.
-    case unsupported(NodeID)
 }
 
 extension Outcome {
@@ -52,7 +50,6 @@ extension Outcome {
         switch self {
         case .unavailable(let reason): reason
         case .unknown(let reason): reason + Self.unknownEnd
-        case .unsupported(let node): "node \(node) does not know this question"
         default: nil
         }
     }

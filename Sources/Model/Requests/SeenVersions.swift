@@ -90,7 +90,7 @@ package struct SeenVersions: Equatable, Sendable {
         case .conflict(let present):
             if let version = present.version { see(version, in: slot) } else { seeUnknown(in: slot) }
         case .notFound, .aborted, .answer: seeUnknown(in: slot)
-        case .refused, .busy, .full, .unavailable, .unknown, .unsupported: break
+        case .refused, .busy, .full, .unavailable, .unknown: break
         }
         return outcome
     }

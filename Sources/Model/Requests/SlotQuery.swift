@@ -36,18 +36,6 @@ package enum SlotQuery: Equatable, Sendable {
     /// Which slots without any key the slot's leader leads. The answer is `slots`; it may leave some out.
     case emptySlots
 
-    /// What a node must understand to be asked.
-    package var features: PeerFeatures {
-        switch self {
-        case .entries, .keys, .holders: []
-        case .place, .randomKey: .keyPlaces
-        case .entriesSince: .seenVersions
-        case .page, .changes: cut == nil ? .slotPieces : .largeJobsAndCaches
-        case .names: .procedures
-        case .emptySlots, .openCut, .closeCut: .largeJobsAndCaches
-        }
-    }
-
     /// What it says about a running backup.
     package var cut: Cut? {
         switch self {

@@ -11,37 +11,14 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// What 0.2.0 announces, and so every linked peer. Nodes of 0.2.0 still test these bits one by one: never reuse any.
     package static let baseline: PeerFeatures = PeerFeatures(rawValue: 0x1_7FAF_FFFF)
 
-    /// `SlotQuery.place` and `randomKey`.
-    package static let keyPlaces = PeerFeatures(rawValue: 1 << 4)
-
-    /// `PeerMessage.requests` and `responses`.
-    package static let requestRuns = PeerFeatures(rawValue: 1 << 5)
-
-    /// `PeerMessage.shortage` and `Outcome.full`.
-    package static let shortages = PeerFeatures(rawValue: 1 << 6)
-
-    /// `SlotQuery.entriesSince`.
-    package static let seenVersions = PeerFeatures(rawValue: 1 << 9)
-
     /// `PeerMessage.settings`, and names longer than keys.
     package static let settings = PeerFeatures(rawValue: 1 << 10)
-
-    /// `SlotQuery.page` and `changes`.
-    package static let slotPieces = PeerFeatures(rawValue: 1 << 11)
 
     /// Nodes of weight 0, and what they ask (`PeerMessage.freshnessQuestion`).
     package static let readers = PeerFeatures(rawValue: 1 << 12)
 
     /// `Operation.procedure`, `SlotQuery.names`, and entries of a `Space`.
     package static let procedures = PeerFeatures(rawValue: 1 << 13)
-    /// `PeerQuestion.command`, and topics of the kind `monitor`.
-    package static let ringCommands: PeerFeatures = PeerFeatures(rawValue: 1 << 24)
-
-    /// A procedure that reads at `one` is run on committed writes only, and its reply has a `ReadSummary`.
-    package static let commandsOnCopies: PeerFeatures = PeerFeatures(rawValue: 1 << 26)
-
-    /// Commands in a `RequestRun`, and their replies in a `ResponseRun`.
-    package static let commandRuns: PeerFeatures = PeerFeatures(rawValue: 1 << 27)
 
     /// `PeerMessage.leaseRequest`, and the setting `read-leases` with its changes in the ring's history.
     package static let leases: PeerFeatures = PeerFeatures(rawValue: 1 << 28)

@@ -27,7 +27,7 @@ extension HTTPKeyRequest {
         case .conflict(let present): return response(toConflict: present)
         case .refused(.valueTooLong):
             return HTTPResponse(HTTPFault(.contentTooLarge, OperationFault.valueTooLong.message + "; nothing changed"))
-        case .refused, .busy, .full, .unavailable, .unknown, .unsupported, .answer, .aborted:
+        case .refused, .busy, .full, .unavailable, .unknown, .answer, .aborted:
             return HTTPResponse(HTTPFault(outcome))
         }
     }

@@ -39,7 +39,7 @@ package enum JSONResponseWriter {
         case .refused(let fault): fail("refused: " + fault.message, &output)
         case .busy(let reason): fail("busy: " + reason, &output)
         case .full(let reason): fail("refused: " + reason, &output)
-        case .unavailable, .unknown, .unsupported: fail("unavailable: " + (outcome.unavailability ?? ""), &output)
+        case .unavailable, .unknown: fail("unavailable: " + (outcome.unavailability ?? ""), &output)
         }
         if let seen {
             JSONText.append(literal: ",\"seen\":", to: &output)

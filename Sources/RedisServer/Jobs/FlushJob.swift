@@ -87,8 +87,6 @@ final class FlushJob: RedisJob {
         switch (questions.removeValue(forKey: tag), outcome) {
         case (nil, _): return
         case (.emptySlots, .answer(.slots(let words))): emptySlots.formUnion(SlotSet(words: words) ?? SlotSet())
-        // The slots of a leader of an earlier release are asked one by one.
-        case (.emptySlots, .unsupported): break
         case (.page(let part), .answer(.keys(let keys, let after, _))):
             let keys: [[UInt8]] = part.scope.space == .scripts ? keys.filter(Space.isScript) : keys
             delete(keys, in: part.slot, rest: after.map { Part(scope: part.scope, slot: part.slot, after: $0) })

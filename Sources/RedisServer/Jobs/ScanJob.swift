@@ -16,8 +16,6 @@ final class ScanJob: RedisJob {
     private var keys: [[UInt8]] = []
     private var seen = 0
     private var slots = 0
-    /// Whether the slot's primary is asked for marks; one of the first release tells its keys only.
-    private var asksForMark = true
     private weak var conversation: RedisConversation?
 
     init(_ request: ScanRequest) { self.request = request }
@@ -38,8 +36,7 @@ final class ScanJob: RedisJob {
     // MARK: The place of a cursor that another node gave
 
     private func search(_ slot: Slot, _ mark: KeyMark, after key: [UInt8]?) {
-        let query = asksForMark ? SlotQuery.place(mark, after: key) : .keys(after: key, countMax: 1_000)
-        conversation?.ask(.query(query), slot: slot, tag: Self.search)
+        conversation?.ask(.query(.place(mark, after: key)), slot: slot, tag: Self.search)
     }
 
     /// Where the cursor's key is no more, and nobody remembers it, the slot begins anew: some keys are seen twice, none is
@@ -50,9 +47,6 @@ final class ScanJob: RedisJob {
             let key = found.first { KeyMark(of: $0) == mark }
             if key == nil, let after { return search(slot, mark, after: after) }
             start(after: key)
-        } else if case .unsupported = outcome {
-            asksForMark = false
-            search(slot, mark, after: nil)
         } else {
             end(RedisFault(outcome))
         }

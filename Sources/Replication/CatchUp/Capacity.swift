@@ -28,7 +28,7 @@ package final class Capacity: ReplicationPart {
     }
 
     private func tellOfShortage(to node: NodeID) {
-        if replicator.features(node).contains(.shortages) { send(.shortage(shortages[me.node]), to: node) }
+        send(.shortage(shortages[me.node]), to: node)
     }
 
     func note(_ shortage: Shortage?, of node: NodeID) {

@@ -58,7 +58,7 @@ package final class Confirmations: ReplicationPart {
             guard let node = peer.member?.node, peer.isConnected else { continue }
             let isLeased: Bool = peer.lease.holds(at: time)
             if isLeased { _ = readRounds.hear(round, from: peer) }
-            if peer.lease.needsRenewal(at: time), replicator.features(node).contains(.leases) {
+            if peer.lease.needsRenewal(at: time) {
                 peer.lease.noteRequest(round, at: time)
                 send(.leaseRequest(round: round), to: node)
             } else if !isLeased {

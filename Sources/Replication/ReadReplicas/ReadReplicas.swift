@@ -92,7 +92,7 @@ package final class ReadReplicas: ReplicationPart {
     /// Every tick.
     private func askForFreshness() {
         guard copyAges?.mustAsk(now: now) == true else { return }
-        for node in replicator.connectedPeers where replicator.features(node).contains(.readers) {
+        for node in replicator.connectedPeers {
             send(.freshnessQuestion(askedAt: now.microseconds), to: node)
         }
     }

@@ -44,10 +44,6 @@ package final class PeerConnection {
     var acknowledgements: [ShardPosition] = []
 
     // Requests of clients, on this connection
-    /// Whether it takes several in one message (`PeerFeatures.requestRuns`).
-    package internal(set) var takesRuns = false
-    package internal(set) var takesCommandsInRuns: Bool = false
-    package internal(set) var takesLanes: Bool = false
     /// Those that are gathered for it; nil: there are none.
     package var requests: SentRequests?
     /// What the last of them took that were sent together.
@@ -74,7 +70,6 @@ package final class PeerConnection {
         appendBytes = 0
         settled.removeAll()
         acknowledgements.removeAll()
-        (takesRuns, takesCommandsInRuns) = (false, false)
         requests = nil
         responses.removeAll()
     }

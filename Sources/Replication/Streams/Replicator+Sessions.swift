@@ -12,9 +12,6 @@ extension Replicator {
         let peer = knownPeer(member.node)
         peer.isReader = targets.readers.contains(member)
         peers.connect(peer, to: member, now: self.now)
-        peer.takesRuns = features(member.node).contains(.requestRuns)
-        peer.takesCommandsInRuns = features(member.node).contains(.commandRuns)
-        peer.takesLanes = features(member.node).contains(.largeJobsAndCaches)
         if !has(.countEarlierConnections) { peer.confirmedRound = 0 }
         failover.onSessionOpened(with: member)
         if isStopping { send(.stopping, to: member.node) }
@@ -182,7 +179,6 @@ extension Replicator {
         // A lone node may have put off writing its progress (`markProgressLate`).
         if peers.isEmpty { unsaved.hurryAll() }
         let peer: PeerConnection = PeerConnection(lastHeard: now)
-        (peer.takesRuns, peer.takesCommandsInRuns) = (true, true)
         peers.connect(peer, toGateway: member, now: now)
     }
 

@@ -52,8 +52,7 @@ package final class BusyNotices: ServingPart {
     private func tellToWait(for request: ForwardedRequest, at origin: Origin) -> Bool {
         // A relocation has locked other shards, which must not wait as long.
         if case .relocation = request.operation { return false }
-        guard origin == .coordinator || replicator.peers[origin]?.isConnected == true, responder.hearsOfLongCommands(origin)
-        else { return false }
+        guard origin == .coordinator || replicator.peers[origin]?.isConnected == true else { return false }
         responder.respond(.running, to: request.number, at: origin)
         return true
     }

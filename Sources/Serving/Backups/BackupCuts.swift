@@ -77,9 +77,7 @@ package final class BackupCuts: ServingPart {
     private func tellPeers(of list: [Cut]) { for node in replicator.connectedPeers { tell(node, of: list) } }
 
     private func tell(_ node: NodeID, of list: [Cut]) {
-        guard !replicator.isGateway, replicator.features(node).contains(.largeJobsAndCaches), !has(.keepCutsSecret) else {
-            return
-        }
+        guard !replicator.isGateway, !has(.keepCutsSecret) else { return }
         send(.cuts(latest: cuts.latest, list), to: node)
     }
 

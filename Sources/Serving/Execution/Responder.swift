@@ -23,7 +23,7 @@ package final class Responder: ServingPart {
     func respond(_ result: ForwardedResponse.Result, to number: UInt64, at origin: Origin) {
         guard origin != .coordinator else { return localResponses.append(ForwardedResponse(number: number, result: result)) }
         guard let node = replicator.peers[origin]?.member?.node else { return }
-        send(.response(ForwardedResponse(number: number, result: self.result(result, for: node))), to: node)
+        send(.response(ForwardedResponse(number: number, result: result)), to: node)
     }
 
     func answer(_ write: WaitingWrite) {
@@ -50,7 +50,7 @@ package final class Responder: ServingPart {
         if origin == .coordinator {
             append(&localRun)
         } else {
-            guard let peer = replicator.peers[origin], peer.takesRuns else { return false }
+            guard let peer = replicator.peers[origin] else { return false }
             if peer.responses.isEmpty { answering.append(peer) }
             append(&peer.responses)
         }
@@ -101,27 +101,6 @@ package final class Responder: ServingPart {
     var failureReason: String {
         "node \(me) no longer trusts its disk: \(failure?.message ?? "")"
     }
-
-    func hearsOfLongCommands(_ origin: Origin) -> Bool {
-        origin == .coordinator
-            || replicator.peers[origin]?.member.map { replicator.features($0.node).contains(.largeJobsAndCaches) } ?? true
-    }
-
-    func full(_ reason: String, for origin: Origin) -> Outcome {
-        if let node = replicator.peers[origin]?.member?.node, !replicator.features(node).contains(.shortages) {
-            return .busy(reason)
-        }
-        return .full(reason)
-    }
-
-    /// The result in a form that the node can decode.
-    @inline(__always)
-    func result(_ result: ForwardedResponse.Result, for node: NodeID) -> ForwardedResponse.Result {
-        guard case .outcome(.answer(let answer)) = result, answer.exceedsFormerLimits,
-            !replicator.features(node).contains(.largeJobsAndCaches)
-        else { return result }
-        return .outcome(.refused(.procedureTooLarge))
-    }
 }
 
 /// The coordinator on this node, as serving sees it.
@@ -131,15 +110,4 @@ package protocol LocalCoordinator: AnyObject {
     func onEnd(of group: ReadGroup, _ end: ReadGroup.End)
     /// The blocking command with that number could be served now.
     func onWake(_ number: UInt64)
-}
-
-extension SlotAnswer {
-    fileprivate var exceedsFormerLimits: Bool {
-        switch self {
-        case .reply(let bytes): bytes.count > Limits.formerValueBytesMax
-        case .entries(let entries), .entriesAt(let entries, _):
-            entries.reduce(0) { $0 + 64 + ($1?.value.count ?? 0) } > Limits.formerValueBytesMax + Limits.chunkBytesMax
-        case .keys, .count, .piece, .slots, .fetched: false
-        }
-    }
 }

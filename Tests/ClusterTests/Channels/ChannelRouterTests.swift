@@ -111,22 +111,13 @@ final class ChannelRouterTests: XCTestCase {
         XCTAssertEqual(heard, [.gap, .gap])
     }
 
-    func test_changes_interest_isNotToldToAnEarlierRelease() throws {
-        let (here, there) = (try End("here"), try End("there"))
-        here.router.changes.setTracking(true)
-        here.router.onLinkOpened(with: there.id, features: PeerFeatures.own.subtracting(.largeJobsAndCaches))
-        XCTAssertEqual(here.sent, [])
-    }
-
-    func test_monitor_isToldOnlyToNodesThatKnowIt_andEndsWithTheLink() throws {
+    func test_monitor_isToldToPeers_andEndsWithTheLink() throws {
         let (here, there) = try linked()
         there.router.onInterest(in: .monitor, subscribers: 1)
         there.pass(to: here)
         XCTAssertTrue(here.router.isMonitored)
         here.router.onLinkClosed(with: there.id)
         XCTAssertFalse(here.router.isMonitored)
-        there.router.onLinkOpened(with: here.id, features: .own.subtracting(.ringCommands))
-        XCTAssertEqual(there.sent, [.interest(news, subscribers: 2)])
     }
 
     func test_link_closed_forgetsItsInterestsAndLetsAllGoOn() throws {

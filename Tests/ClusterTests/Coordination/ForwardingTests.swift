@@ -103,21 +103,6 @@ final class ForwardingTests: XCTestCase {
         }
     }
 
-    /// A node of an earlier release.
-    func test_nodeThatDoesNotKnowThem_getsAMessageForEach() throws {
-        let (primary, other) = try pair()
-        let record = try XCTUnwrap(other.node?.ring.records.first { $0.node == primary.id })
-        nodes.turn(other) {
-            $0.onLinkClosed(with: primary.id)
-            $0.onLinkOpened(with: record, features: PeerFeatures.own.subtracting(.requestRuns))
-        }
-        other.messages = []
-        nodes.turn(other) { _ in other.take([(key, [1]), (key, nil)], token: 100) }
-        XCTAssertEqual(requests(of: other), [.single(.write(Write(.set([1]), for: .forever))), .single(.get)])
-        XCTAssertTrue(nodes.run(until: { other.answers.count == 2 }, within: .seconds(3)))
-        XCTAssertEqual(value(other.answers[101]), [1])
-    }
-
     func test_linkBreaksUnderWay_theyAreSentAgain_andTakeEffectOnce() throws {
         let (primary, other) = try pair()
         _ = nodes.ask(primary, .set(value: [1], ttlMilliseconds: nil), key)

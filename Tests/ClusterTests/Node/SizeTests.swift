@@ -46,7 +46,6 @@ final class SizeTests: XCTestCase {
             let reason = nodes.ask(primary, operation, key)?.unavailability ?? ""
             XCTAssertTrue(reason.contains("need a newer release on all nodes: \(older.id) is"), reason)
         }
-        XCTAssertEqual(nodes.ask(older, .query(.entries([key, key])), key), .refused(.procedureTooLarge))
         primary.node?.links.open(to: older.id, .own)
         XCTAssertTrue(isWritten(nodes.ask(primary, .append([1]), key)))
     }

@@ -157,18 +157,15 @@ final class RedisJobsTests: RedisTestCase {
         put(all)
         answerInAnyOrder()
         let client = try connect()
-        for knows in [true, false] {
-            knowsMarks = knows
-            var cursor = "0"
-            var found: [String] = []
-            repeat {
-                redis.places = PlaceMemory()
-                let words = reply(to: "SCAN \(cursor) COUNT 7", from: client).split(separator: " ").map(String.init)
-                cursor = words[2]
-                found += words.filter { $0.hasPrefix("k") }
-            } while cursor != "0"
-            XCTAssertEqual(found.sorted(), all.sorted())
-        }
+        var cursor = "0"
+        var found: [String] = []
+        repeat {
+            redis.places = PlaceMemory()
+            let words = reply(to: "SCAN \(cursor) COUNT 7", from: client).split(separator: " ").map(String.init)
+            cursor = words[2]
+            found += words.filter { $0.hasPrefix("k") }
+        } while cursor != "0"
+        XCTAssertEqual(found.sorted(), all.sorted())
     }
 
     func test_scan_whoseKeyIsNoMore_beginsItsSlotAnew_andLeavesNothingOut() throws {

@@ -13,8 +13,6 @@ class RedisTestCase: ClientsTestCase {
     var table: [Slot: [[UInt8]: Version]] = [:]
     /// How many members have each write.
     var holders: UInt64 = 0
-    /// Whether slots are asked for the key of a cursor; those of the first release are not.
-    var knowsMarks = true
     private(set) var log: [TestSink.Submission] = []
     private let view = DictionaryView()
     private var sequence: UInt64 = 0
@@ -42,7 +40,6 @@ class RedisTestCase: ClientsTestCase {
         case .query(.entries(let keys)): return .answer(.entries(keys.map { entry($0, slot) }))
         case .query(.entriesSince(let keys, _)): return .answer(.entriesAt(keys.map { entry($0, slot) }, version))
         case .query(.holders): return .answer(.count(holders))
-        case .query(.place) where !knowsMarks: return .unsupported(clients.node)
         case .query(.place(let mark, _)):
             let key = table[slot]?.keys.first { KeyMark(of: $0) == mark }
             return .answer(.keys(key.map { [$0] } ?? [], after: nil, total: 0))
@@ -59,7 +56,7 @@ class RedisTestCase: ClientsTestCase {
             return .answer(.slots(filled.complement.words))
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
         case .query(.page), .query(.changes), .query(.openCut), .query(.closeCut), .relocation, .crossSlot:
-            return .unsupported(clients.node)
+            return .unavailable("node \(clients.node) does not know this question")
         case .procedure(let procedure):
             if procedure.isWrite { sequence += 1 }
             return view.run(procedure, in: slot, as: version, at: Timestamp(milliseconds: 1)) { [unowned self] in

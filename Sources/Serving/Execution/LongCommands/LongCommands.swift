@@ -18,8 +18,6 @@ package final class LongCommands: ServingPart {
     private static let runningMax: Int = 16
     /// How often the loop looks at a command that computes without the node, or waits for something.
     private static let pollInterval: Duration = .milliseconds(1)
-    /// The coordinator of an earlier release gives a request up after `requestTimeout`, whatever it hears.
-    private static let timeLimitOfEarlierReleases: Duration = .seconds(1)
     /// Expired keys may be this late without a pause for them.
     private static let expiryLagMilliseconds: UInt64 = 500
     /// SCRIPT KILL spares scripts that have only just begun.
@@ -65,14 +63,14 @@ package final class LongCommands: ServingPart {
         if !command.isDecided, let write = command.roomNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
             return end(command, replica, leadership) {
                 responder.respond(
-                    .outcome(responder.full(reason, for: command.origin)), to: command.request.number, at: command.origin)
+                    .outcome(.full(reason)), to: command.request.number, at: command.origin)
             }
         }
         switch command.phase {
         case .queued where waitsForHousekeeping(command, replica): command.skipTime(until: now)
         case .queued, .running:
             command.countTime(until: now)
-            if command.runTime > timeLimit(for: command.origin) { return command.phase = .computed(.refused(.procedureTooSlow)) }
+            if command.runTime > scriptTimeLimit { return command.phase = .computed(.refused(.procedureTooSlow)) }
             if command.isRunning { advance(command) } else { start(command, replica) }
         case .computed(let answer) where !command.procedure.isWrite:
             end(command, replica, leadership) {
@@ -88,17 +86,13 @@ package final class LongCommands: ServingPart {
     }
 
     private func waitsForHousekeeping(_ command: LongCommand, _ replica: Replica) -> Bool {
-        guard command.allowsRemovals, responder.hearsOfLongCommands(command.origin) else { return false }
+        guard command.allowsRemovals else { return false }
         return pauses[replica.shard]?.holds(at: now, hasWork: hasOverdueHousekeeping(replica)) == true
     }
 
     func hasOverdueHousekeeping(_ replica: Replica) -> Bool {
         replica.soonestExpiry.milliseconds < wallTime.milliseconds.less(Self.expiryLagMilliseconds)
             || collector.hasWork(in: replica.slot) || census.flushing.contains(replica.slot)
-    }
-
-    private func timeLimit(for origin: Origin) -> Duration {
-        responder.hearsOfLongCommands(origin) ? scriptTimeLimit : min(scriptTimeLimit, Self.timeLimitOfEarlierReleases)
     }
 
     package var scriptTimeLimit: Duration { .milliseconds(service.parameters.scriptTimeLimitMilliseconds) }

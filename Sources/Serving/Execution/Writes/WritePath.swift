@@ -88,9 +88,9 @@ package final class WritePath: ServingPart {
         }
         guard request.operation.isOf(request.slot) else { return .refused(.otherSlot) }
         if case .crossSlot(let step) = request.operation, participant.isStale(step, replica) { return .refused(.interrupted) }
-        if let reason = memory.shortage(in: replica, for: request.operation) { return responder.full(reason, for: origin) }
+        if let reason = memory.shortage(in: replica, for: request.operation) { return .full(reason) }
         if let reason = memory.refusal(of: request.operation, key: request.key, in: request.slot) {
-            return responder.full(reason, for: origin)
+            return .full(reason)
         }
         guard replicator.hasRoom(replica) else { return .busy("too many writes of slot \(request.slot) are under way") }
         if case .procedure = request.operation, !executor.hasRoomForReplies(replica) {

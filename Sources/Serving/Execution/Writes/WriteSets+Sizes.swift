@@ -5,7 +5,7 @@ import TorcWire
 
 /// The primary's part in keeping large keys and values from nodes below `FeatureLevel.five`.
 ///
-/// Invariant: while a member may be below that level, no log entry exceeds the former limits; and no answer to such a node ever does.
+/// Invariant: while a member may be below that level, no log entry exceeds the former limits.
 /// Commands check each key and value themselves (`Context+Sizes`), and so does the coordinator for other operations. What is left
 /// for here is what only the finished draft shows.
 extension WriteSets {

@@ -12,9 +12,7 @@ package final class MemoryLimits: ServingPart {
     package private(set) var isAnyDatabaseFull: Bool = false
     var lookups: LookupCounts = LookupCounts()
 
-    func takesCacheMessages(_ node: NodeID) -> Bool {
-        replicator.session(with: node) != nil && replicator.features(node).contains(.largeJobsAndCaches)
-    }
+    func takesCacheMessages(_ node: NodeID) -> Bool { replicator.session(with: node) != nil }
 
     func announceEviction(of victims: [Victim], _ version: Version, in replica: Replica) {
         if keyEvents.notesEvents {

@@ -73,7 +73,7 @@ extension Outcome {
         case .refused(let fault): "refused: \(fault)"
         case .busy(let reason): "busy: \(reason)"
         case .full(let reason): "full: \(reason)"
-        case .unavailable, .unknown, .unsupported: "unavailable: \(unavailability ?? "")"
+        case .unavailable, .unknown: "unavailable: \(unavailability ?? "")"
         }
     }
 }

@@ -224,7 +224,7 @@ final class Workload {
             return finish(token, nil)
         }
         switch outcome {
-        case .unavailable, .unknown, .unsupported:
+        case .unavailable, .unknown:
             world.countUnavailable()
             checkMemory(outcome.unavailability ?? "", item)
             if item.node == node.number { retryOrGiveUp(token) }

@@ -100,18 +100,6 @@ final class ShortageTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { third.readyIn != nil }, within: .seconds(10)))
     }
 
-    /// A node of an earlier release would not understand the word.
-    func test_refusal_toANodeOfAnEarlierRelease_isOneThatItKnows() throws {
-        let hosts = nodes.makeRing(3)
-        let primary = try primary(hosts)
-        let asking = try XCTUnwrap(hosts.first { $0 !== primary })
-        primary.node?.replicator.features = { $0 == asking.id ? [] : .own }
-        primary.store.shortage = .disk
-        nodes.run(for: .milliseconds(200))
-        guard case .busy? = set(asking) else { return XCTFail("not busy") }
-        XCTAssertFalse(asking.node?.replicator.capacity.nodesWithoutRoom.contains(primary.id) == true)
-    }
-
     func test_nodeAlone_refusesAtOnce() throws {
         let host = nodes.found(TestNodes.settings(1, replicas: 1))
         nodes.run(until: { host.readyIn != nil })

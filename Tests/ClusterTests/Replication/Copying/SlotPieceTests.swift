@@ -243,11 +243,4 @@ final class SlotPieceTests: XCTestCase {
         XCTAssertTrue(brief.entries.isEmpty && !brief.isLast && brief.end == nil)
         XCTAssertEqual(try ask(.page(after: nil))?.entries.count, 1)
     }
-
-    func test_page_atAPrimaryThatDoesNotKnowIt_isNotAskedFor() throws {
-        begin(3)
-        let host = try XCTUnwrap(nodes.hosts.first { $0.node?.replicator.replica(slot).leadership == nil })
-        host.node?.replicator.features = { _ in PeerFeatures.own.subtracting(.slotPieces) }
-        guard case .unsupported? = nodes.ask(host, .query(.page(after: nil)), key) else { return XCTFail("it was asked") }
-    }
 }

@@ -144,16 +144,6 @@ final class QueryTests: XCTestCase {
         XCTAssertEqual(try keys(.place(KeyMark(of: names[17]), after: nil), at: host).keys, [names[17]])
     }
 
-    /// A node of an earlier release would end the connection.
-    func test_question_thatThePrimaryDoesNotKnow_isNotSentThere() throws {
-        let host = try XCTUnwrap(nodes.hosts.first { $0 !== primary })
-        host.node?.replicator.features = { _ in [] }
-        for query in [SlotQuery.randomKey, .place(KeyMark(hash: 1), after: nil)] {
-            XCTAssertEqual(nodes.ask(host, .query(query), key), .unsupported(try XCTUnwrap(primary).id))
-        }
-        XCTAssertEqual(try ask(.keys(after: nil, countMax: 1), at: host), .keys([], after: nil, total: 0))
-    }
-
     // MARK: What has expired
 
     func test_keyCount_isWithoutWhatHasExpired_removedOrNot() throws {
