@@ -247,12 +247,6 @@ package final class Replicator {
     @inline(__always)
     package func has(_ defect: Defect) -> Bool { settings.has(defect) }
 
-    /// Whether the shard takes more data, and this node may write.
-    @inline(__always)
-    package func takesData(_ replica: Replica) -> Bool {
-        takesAtOnce || failure == nil && capacity.firstShortage(in: replica) { _ in true } == nil
-    }
-
     package var isReader: Bool { settings.readerLagMax != nil }
 
     package var ledSlots: SlotSet { configurations.led.shards(of: me).slots }

@@ -15,7 +15,7 @@ package class ServingPart {
     final func attach(to service: ShardService) { owner = Unmanaged.passUnretained(service) }
 }
 
-extension ServingPart {
+extension ServingPart: PartAccess {
     @inline(__always)
     var service: ShardService { owner.unsafelyUnwrapped._withUnsafeGuaranteedRef { $0 } }
     var me: Member { replicator.me }
@@ -28,6 +28,20 @@ extension ServingPart {
     var integrity: Integrity { replicator.integrity }
     var confirmations: Confirmations { replicator.confirmations }
 
+    @inline(__always)
+    func has(_ defect: Defect) -> Bool { replicator.has(defect) }
+    func replica(_ slot: Slot) -> Replica { replicator.replica(slot) }
+    func replica(_ shard: ShardID) -> Replica { replicator.replica(shard) }
+    func send(_ message: PeerMessage, to node: NodeID) { replicator.send(message, to: node) }
+}
+
+/// A call through these costs a retain and a release. So a part on the path of every request stores the parts that it calls most, under
+/// the same names.
+protocol PartAccess {
+    var service: ShardService { get }
+}
+
+extension PartAccess {
     var lockTable: LockTable { service.lockTable }
     var admission: Admission { service.admission }
     var parking: Parking { service.parking }
@@ -59,10 +73,4 @@ extension ServingPart {
     var evictor: Evictor { service.evictor }
     var sampler: VictimSampler { service.sampler }
     var accesses: AccessTracker { service.accesses }
-
-    @inline(__always)
-    func has(_ defect: Defect) -> Bool { replicator.has(defect) }
-    func replica(_ slot: Slot) -> Replica { replicator.replica(slot) }
-    func replica(_ shard: ShardID) -> Replica { replicator.replica(shard) }
-    func send(_ message: PeerMessage, to node: NodeID) { replicator.send(message, to: node) }
 }

@@ -55,14 +55,9 @@ package final class ShardService {
         admission = Admission(replicator)
         parking = Parking(replicator)
         busyNotices = BusyNotices(replicator)
-        requestRuns = RequestRuns(replicator)
         responder = Responder(replicator)
-        readPath = ReadPath(replicator)
-        writePath = WritePath(replicator)
         writeSets = WriteSets(replicator)
-        lone = LoneShards(replicator)
         earlyAnswers = EarlyAnswers(replicator)
-        executor = Executor(replicator)
         longCommands = LongCommands(replicator)
         blockedClients = BlockedClients(replicator)
         watchHistory = WatchHistory(replicator)
@@ -82,6 +77,11 @@ package final class ShardService {
         evictor = Evictor(replicator)
         sampler = VictimSampler(replicator)
         accesses = AccessTracker(replicator)
+        executor = Executor(replicator, writeSets)
+        readPath = ReadPath(replicator, admission, keyspace, memory)
+        lone = LoneShards(replicator, admission, keyspace, memory, writeSets)
+        writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, earlyAnswers)
+        requestRuns = RequestRuns(replicator, readPath, writePath, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
             admission, parking, busyNotices, requestRuns, responder, readPath, writePath, writeSets, lone, earlyAnswers, executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,

@@ -36,7 +36,7 @@ package final class Capacity: ReplicationPart {
         replicator.takesAtOnce = replicator.failure == nil && shortages.areNone
     }
 
-    func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
+    private func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
         for member in replica.configuration?.members ?? [] {
             // A node may have come with another disk than the one that the shard has data on.
             if let shortage = shortages[member.node], matches(shortage), isReachable(member) { return (member.node, shortage) }
@@ -86,4 +86,6 @@ package final class Capacity: ReplicationPart {
         guard !shortages.areNone, !has(.fillShortMembers) else { return nil }
         return firstShortage(in: replica, where: forbids).map { words($1, of: $0) }
     }
+
+    package func haveAllRoom(_ replica: Replica) -> Bool { firstShortage(in: replica) { _ in true } == nil }
 }

@@ -282,6 +282,7 @@ extension Replicator {
     }
 
     /// The expiry of a record changes.
+    @inline(__always)
     package func noteExpiry(from old: Timestamp?, to new: Timestamp?, in replica: Replica) {
         guard old != new else { return }
         census.expiries.change(replica.slot, by: (new == nil ? 0 : 1) - (old == nil ? 0 : 1))

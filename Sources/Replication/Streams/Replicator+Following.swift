@@ -4,6 +4,7 @@ import TorcWire
 /// A member or learner that follows the stream of a shard's primary.
 extension Replicator {
     /// - Parameter led: the shards that it leads: most of what is known of a shard need not be fetched from memory for that.
+    @inline(__always)
     func onAppend(_ append: Append, from member: Member, leading led: ShardSet) {
         let replica = replica(append.shard)
         guard replica.epoch == append.epoch, replica.memberCount > 0 else {
@@ -21,8 +22,11 @@ extension Replicator {
             return
         }
         if let entry = append.entry {
-            guard follows(CollectionOfOne(entry), append.previous, in: append.epoch) else { return }
-            if entry.version > replica.log.position { self.append(CollectionOfOne(entry), to: replica) }
+            guard follows(entry.version, append.previous, in: append.epoch) else { return }
+            if entry.version > replica.log.position {
+                addToLog(entry, of: replica)
+                awaitDurability(of: replica)
+            }
         }
         if append.commit > replica.log.commit {
             advanceCommit(
@@ -47,17 +51,16 @@ extension Replicator {
         trim(replica, through: settled.position)
     }
 
-    /// Whether these are writes in their order beyond `previous`, none of a later epoch.
-    func follows(_ entries: some Collection<LogEntry>, _ previous: Version, in epoch: Epoch) -> Bool {
-        var last = previous
-        for entry in entries {
-            guard entry.version == last.next(in: entry.version.epoch), entry.version.epoch <= epoch else {
-                notice(.contradiction("a peer sent writes out of order: \(entry.version) after \(last)"))
-                return false
-            }
-            last = entry.version
-        }
-        return true
+    /// Whether these entries continue the log after `previous` without a gap, and none is of a later epoch.
+    func follows(_ entries: [LogEntry], _ previous: Version, in epoch: Epoch) -> Bool {
+        var last: Version = previous
+        return entries.allSatisfy { follows($0.version, Swift.exchange(&last, with: $0.version), in: epoch) }
+    }
+
+    private func follows(_ version: Version, _ previous: Version, in epoch: Epoch) -> Bool {
+        if version == previous.next(in: version.epoch), version.epoch <= epoch { return true }
+        notice(.contradiction("a peer sent writes out of order: \(version) after \(previous)"))
+        return false
     }
 
     /// Tells the primary where this member stands.

@@ -52,7 +52,7 @@ extension Admission {
     /// Whether a read needs no other node.
     @inline(__always)
     func mayReadAtOnce(_ slot: Slot, _ consistency: Consistency) -> Bool {
-        isSole(slot) || failure == nil && (consistency == .one ? mayShow(slot) : isIdleAlone(replica(slot)))
+        isSole(slot) || failure == nil && (consistency == .one ? mayShow(slot) : hasOneMember(slot) && isIdleAlone(replica(slot)))
     }
 
     /// Whether no other node has a part in the shard or needs its log, and nothing is under way in it.
@@ -62,15 +62,26 @@ extension Admission {
     }
 
     @inline(__always)
-    package func isSole(_ slot: Slot) -> Bool { failure == nil && (census.sole.contains(slot.shard) || cacheSole(slot)) }
+    package func isSole(_ slot: Slot) -> Bool {
+        failure == nil && (census.sole.contains(slot.shard) || hasOneMember(slot) && cacheSole(slot))
+    }
+
+    @inline(__always)
+    private func hasOneMember(_ slot: Slot) -> Bool { replicator.replicasByShard[slot.shard.index]?.memberCount == 1 }
 
     private func cacheSole(_ slot: Slot) -> Bool {
-        guard let replica = replicator.replicasByShard[slot.shard.index], isSole(replica) else { return false }
+        guard isSole(replica(slot)) else { return false }
         census.sole.insert(slot.shard)
         return true
     }
 
     private func isIdleAlone(_ replica: Replica) -> Bool {
         replica.memberCount == 1 && replica.log.commit == replica.log.position && isClear(replica, .forWriteInPlace)
+    }
+
+    /// Whether every member has room for more data, and this node may write.
+    @inline(__always)
+    func takesData(_ replica: Replica) -> Bool {
+        replicator.takesAtOnce || failure == nil && replicator.capacity.haveAllRoom(replica)
     }
 }

@@ -6,6 +6,24 @@ import TorcWire
 /// Requests that came together from the coordinator of another node. Each comes as far as it can from where it lies, as those
 /// of this node's own clients do.
 package final class RequestRuns: ServingPart {
+    private let readPath: ReadPath
+    private let writePath: WritePath
+    private let responder: Responder
+    private let parking: Parking
+    private let earlyAnswers: EarlyAnswers
+
+    init(
+        _ replicator: Replicator, _ readPath: ReadPath, _ writePath: WritePath, _ responder: Responder, _ parking: Parking,
+        _ earlyAnswers: EarlyAnswers
+    ) {
+        self.readPath = readPath
+        self.writePath = writePath
+        self.responder = responder
+        self.parking = parking
+        self.earlyAnswers = earlyAnswers
+        super.init(replicator)
+    }
+
     func onRequests(_ run: RequestRun, from node: NodeID) {
         guard let peer = replicator.peers[node], peer.isConnected else { return }
         let origin = Origin(session: peer.session)

@@ -17,7 +17,7 @@ package final class Reservations: ServingPart {
     private var renewed: Set<TransactionID> = []
     /// Since when reservations have kept expiry or garbage collection out of a slot.
     private var neglectedSince: [ShardID: Instant] = [:]
-    package var contention: Contention = Contention()
+    package private(set) var contention: Contention = Contention()
 
     /// After this long without expiry and garbage collection, a slot grants no reservation for up to a fifth of it.
     private static let neglectMax: Duration = .seconds(1)

@@ -24,6 +24,13 @@ package final class Executor: ServingPart {
     /// Longer than a request id is sent again.
     private static let replyLifetime = RequestTable.age * 3
 
+    let writeSets: WriteSets
+
+    init(_ replicator: Replicator, _ writeSets: WriteSets) {
+        self.writeSets = writeSets
+        super.init(replicator)
+    }
+
     /// Runs a procedure that writes.
     /// - Returns: its log entry, and its whole answer.
     func makeEntry(running procedure: Procedure, for request: ForwardedRequest, _ version: Version, _ replica: Replica) -> (

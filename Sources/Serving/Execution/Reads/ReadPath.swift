@@ -8,6 +8,17 @@ import TorcWire
 package final class ReadPath: ServingPart {
     var reads = WaitingReads()
 
+    let admission: Admission
+    let keyspace: Keyspace
+    let memory: MemoryLimits
+
+    init(_ replicator: Replicator, _ admission: Admission, _ keyspace: Keyspace, _ memory: MemoryLimits) {
+        self.admission = admission
+        self.keyspace = keyspace
+        self.memory = memory
+        super.init(replicator)
+    }
+
     /// Whether something that a read waits for may have happened.
     var isDue: Bool { reads.areDue }
     func hurry() { reads.hurry() }

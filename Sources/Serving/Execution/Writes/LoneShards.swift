@@ -12,12 +12,25 @@ import TorcStore
 /// member, no learner and no copy under way. It is not remembered by its request id: it has its answer here and now, and whoever
 /// gave it the id, this node's coordinator, never sends it again. So a write that its client named goes the long way.
 package final class LoneShards: ServingPart {
+    private let admission: Admission
+    private let keyspace: Keyspace
+    private let memory: MemoryLimits
+    private let writeSets: WriteSets
+
+    init(_ replicator: Replicator, _ admission: Admission, _ keyspace: Keyspace, _ memory: MemoryLimits, _ writeSets: WriteSets) {
+        self.admission = admission
+        self.keyspace = keyspace
+        self.memory = memory
+        self.writeSets = writeSets
+        super.init(replicator)
+    }
+
     /// - Returns: what the write came to; nil: it is to be sent to the primary.
     package func writeAtOnce(_ operation: Operation, key: [UInt8], in slot: Slot) -> Outcome? {
         guard mayPassLog(in: slot), admission.isSole(slot), operation.isOf(slot) else { return nil }
         if case .procedure = operation, executor.isTurnLong() { return nil }
         let replica = replica(slot)
-        guard replicator.takesData(replica), memory.refusal(of: operation, key: key, in: slot) == nil,
+        guard admission.takesData(replica), memory.refusal(of: operation, key: key, in: slot) == nil,
             let version = replica.nextVersion
         else { return nil }
         if case .procedure(let procedure) = operation { return runAtOnce(procedure, version, replica) }
@@ -93,7 +106,7 @@ package final class LoneShards: ServingPart {
         _ value: UnsafeRawBufferPointer, at key: UnsafeRawBufferPointer, in slot: Slot
     ) -> Version? {
         guard mayPassLog(in: slot), admission.isSole(slot), let replica = replicator.replicasByShard[slot.shard.index],
-            replicator.takesData(replica),
+            admission.takesData(replica),
             writeSets.mayReplaceUnseen(key, in: replica), memory.admitsSet(of: key, in: slot),
             let version = replica.nextVersion
         else { return nil }

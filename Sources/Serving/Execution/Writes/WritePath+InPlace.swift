@@ -15,7 +15,7 @@ extension WritePath {
     package func enter(
         _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin, _ see: (AnswerView) -> Void = { _ in }
     ) -> LogEntry? {
-        guard let replica = replicator.replicasByShard[request.slot.shard.index], replicator.takesData(replica),
+        guard let replica = replicator.replicasByShard[request.slot.shard.index], admission.takesData(replica),
             case let isEarly = earlyAnswers.allows(request, in: replica), isEarly || admission.isLedSteadily(replica),
             let leadership = replica.leadership, leadership.phase == .open, replicator.hasRoom(replica),
             !parking.mustAwaitAdmission(replica),

@@ -10,6 +10,26 @@ import TorcWire
 /// write's. And it is remembered: a copy of the request that is still on its way cannot take effect after its
 /// client was told that it did not.
 package final class WritePath: ServingPart {
+    let admission: Admission
+    let memory: MemoryLimits
+    let writeSets: WriteSets
+    let executor: Executor
+    let responder: Responder
+    let earlyAnswers: EarlyAnswers
+
+    init(
+        _ replicator: Replicator, _ admission: Admission, _ memory: MemoryLimits, _ writeSets: WriteSets, _ executor: Executor,
+        _ responder: Responder, _ earlyAnswers: EarlyAnswers
+    ) {
+        self.admission = admission
+        self.memory = memory
+        self.writeSets = writeSets
+        self.executor = executor
+        self.responder = responder
+        self.earlyAnswers = earlyAnswers
+        super.init(replicator)
+    }
+
     func write(
         _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, isAttempt: Bool = false
     ) {

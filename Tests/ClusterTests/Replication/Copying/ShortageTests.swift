@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcServing
 @testable import TorcReplication
 
 /// Nodes that have no room for more data, in rings of whole nodes in virtual time.
@@ -136,7 +137,7 @@ final class ShortageTests: XCTestCase {
             let isWithout = !members.contains(full.settings.member)
             taken += isWithout ? 1 : 0
             let replicator = try XCTUnwrap(primary.node).replicator
-            XCTAssertEqual(replicator.takesData(replicator.replica(Slot(key: key))), isWithout)
+            XCTAssertEqual(primary.node?.service.admission.takesData(replicator.replica(Slot(key: key))), isWithout)
             XCTAssertEqual(primary.writeTogether([(key, [2])], token: 90_000 + UInt64(taken)), isWithout ? 1 : 0)
             XCTAssertEqual(isWritten(set(hosts[0], key)), isWithout)
         }
