@@ -71,7 +71,7 @@ package final class Replicator {
     package internal(set) var now = Instant.zero
     /// The ring's time of day, as far as it is known here.
     package private(set) var wallTime = Timestamp(milliseconds: 0)
-    /// Until then no shard is opened: what has expired is judged by the primary.
+    /// Until then no shard is opened: what has expired is judged by the leader.
     package var isTimeKnown = true
     /// The silence of a peer that was never heard counts from here.
     var startedAt: Instant
@@ -97,7 +97,7 @@ package final class Replicator {
     package private(set) var failure: StoreError?
     /// Whether writes may go the short way: nothing has failed, and nobody lacks room.
     package internal(set) var takesAtOnce = true
-    /// A primary that is about to stop gives its role away.
+    /// A leader that is about to stop gives its role away.
     package internal(set) var isStopping = false
     /// The disk may be older than what the node has said (`DiskGuard`): nothing is decided, not even alone.
     package var isOnTrial = false

@@ -3,7 +3,7 @@ import TorcModel
 
 /// What may be set of replication. The defaults are those of `torc-node`.
 package struct ReplicatorSettings: Sendable {
-    /// After how long without a word from it a primary is taken over.
+    /// After how long without a word from it a leader is taken over.
     package var failoverAfter = Duration.seconds(1)
     /// How much later each further backup tries.
     package var failoverRankDelay = Duration.milliseconds(200)
@@ -20,7 +20,7 @@ package struct ReplicatorSettings: Sendable {
     package var asyncLagMax: Duration = .milliseconds(500)
     /// Shards of which a node gets itself a copy at a time.
     package var pullsMax = 32
-    /// Shards that a primary has closed for a planned change at a time: each waits for the turns that all of them take.
+    /// Shards that a leader has closed for a planned change at a time: each waits for the turns that all of them take.
     package var closingMax = 16
     /// The same of a node that stops while nobody uses it.
     package var closingMaxAtQuietStop = 128
@@ -65,14 +65,14 @@ package struct ReplicatorSettings: Sendable {
     package var waitingFetchesMax = 4_096
     /// Bytes of log entries that one message carries.
     package var appendBytesMax = 1024 * 1024
-    /// How often a primary compares the digest of each shard with those of the other members.
+    /// How often a leader compares the digest of each shard with those of the other members.
     package var antiEntropyInterval = Duration.seconds(60)
     /// How often, at the most, everything that a node holds is read and counted anew.
     package var scrubInterval = Duration.seconds(600)
     /// What that may read; 0: nothing is.
     package var scrubBytesPerSecond = 2 * 1024 * 1024
     package var backlogBytesMax = 64 * 1024 * 1024
-    /// Nil: an ordinary node. Else it is a reader, whose copies answer nothing while they may be older than that.
+    /// Nil: an ordinary node. Else it is a read replica, whose copies answer nothing while they may be older than that.
     package var readerLagMax: Duration?
     #if DEFECTS
         /// What the simulator shall find.

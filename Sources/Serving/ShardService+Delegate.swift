@@ -30,7 +30,7 @@ extension ShardService: ReplicationDelegate {
     /// The next leader would have to run a long command from the start.
     package func delaysTransfer(of replica: Replica) -> Bool {
         guard let command = lockTable.longCommand(in: replica) else { return false }
-        command.delaysHandover = true
+        command.delaysTransfer = true
         return true
     }
 

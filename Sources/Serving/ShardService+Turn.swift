@@ -6,7 +6,7 @@ extension ShardService {
     package func onTick() {
         replicator.beginTick()
         parking.onTick()
-        expirer.doHousekeeping()
+        expirer.runUpkeep()
         accesses.onTick()
         if memory.hasMemoryLimits { evictor.onTick() }
         replicator.integrity.stopCorruptCopies()

@@ -166,5 +166,5 @@ extension Tally {
     package var expiresUrgently: Bool { spaces.keys > 0 || keys >= 2_048 }
 
     /// True if the slot's leader has more to look after than its next expiry.
-    package var needsHousekeeping: Bool { expiresUrgently || spaces.garbage > 0 || spaces.locks > 0 || spaces.decisions > 0 }
+    package var needsUpkeep: Bool { expiresUrgently || spaces.garbage > 0 || spaces.locks > 0 || spaces.decisions > 0 }
 }

@@ -165,7 +165,7 @@ extension Coordinator {
             return item.cutOffSince = nil
         }
         sequels.mayBeMisplaced = true
-        for post in item.posts where post.place == nil { replicator.failover.awaitPrimary(of: post.slot.shard) }
+        for post in item.posts where post.place == nil { replicator.failover.awaitLeader(of: post.slot.shard) }
         let since = item.cutOffSince ?? replicator.now
         item.cutOffSince = since
         // A try tells the client why nothing can come.

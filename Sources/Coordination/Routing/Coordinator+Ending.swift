@@ -18,7 +18,7 @@ extension Coordinator {
             return request.target == primary.node && !replicator.isAlive(primary)
         }
         for number in numbers {
-            if let slot = inFlight[number]?.slot { replicator.failover.awaitPrimary(of: slot.shard) }
+            if let slot = inFlight[number]?.slot { replicator.failover.awaitLeader(of: slot.shard) }
         }
     }
 

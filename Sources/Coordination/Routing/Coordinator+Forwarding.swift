@@ -22,7 +22,7 @@ extension Coordinator {
     /// The same, where it has to be found out who leads the slot.
     func gather(_ request: RequestView, token: UInt64) -> Bool {
         let replica = replicator.replica(request.slot)
-        guard request.isInOrder, request.isShort, let peer = replicator.connectionToPrimary(of: replica) else { return false }
+        guard request.isInOrder, request.isShort, let peer = replicator.connectionToLeader(of: replica) else { return false }
         routes.add(request.slot, to: peer, epoch: replica.epoch)
         return gather(request, token: token, for: peer, epoch: replica.epoch)
     }

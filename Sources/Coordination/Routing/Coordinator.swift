@@ -215,7 +215,7 @@ package final class Coordinator: LocalCoordinator {
         let replica = replicator.replica(request.slot)
         guard let server = server(for: request, replica) else {
             stall(number, request)
-            replicator.failover.awaitPrimary(of: request.slot.shard)
+            replicator.failover.awaitLeader(of: request.slot.shard)
             return false
         }
         endStall(number, request.slot)

@@ -4,11 +4,10 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// What happens where a node has no room for more data.
+/// Knows which nodes are out of disk space or memory.
 ///
-/// Invariants: a primary enters no client's write that a member in reach has told it that it has no room for; what deletes it
-/// enters. A node without room begins no copy, and no shard takes it in. So what clients fill ends where a node still has what it
-/// needs to go on, and no node is lost to the ring by it.
+/// Invariants: a leader appends no client's write that adds data while a reachable member has reported a shortage. A node with a shortage
+/// starts no copy, and joins no shard. So clients cannot fill a node so far that the ring loses it.
 package final class Capacity: ReplicationPart {
     private var shortages = Shortages()
 

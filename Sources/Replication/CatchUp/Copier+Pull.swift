@@ -3,7 +3,7 @@ import TorcWire
 
 /// Starts and ends pulls, and applies the log that a source sends.
 extension Copier {
-    /// The primary invites this node to become a learner.
+    /// The leader invites this node to become a learner.
     func onLearn(_ invitation: ShardConfiguration, from node: NodeID) {
         let replica = replica(invitation.shard)
         epochs.adopt(invitation.configuration, of: replica)
@@ -55,7 +55,7 @@ extension Copier {
         }
     }
 
-    /// Sources are tried in turn: the holder that a proposal names, the primary, the other members, then former members.
+    /// Sources are tried in turn: the holder that a proposal names, the leader, the other members, then former members.
     private func nextSource(for replica: Replica) -> Member? {
         var candidates: [Member] = []
         if let accept = replica.acceptor.parked, replica.isHeld { candidates.append(accept.holder) }
@@ -179,7 +179,7 @@ extension Copier {
         }
         replica.pullAttempts = 0
         endPull(of: replica)
-        // The primary goes on from where this member stands now.
+        // The leader goes on from where this member stands now.
         replicator.declare(replica)
         paxos.retryParkedAccept(of: replica)
     }

@@ -31,7 +31,7 @@ extension Replica {
         set { CopyWork.change(&copyWork, isNeeded: !newValue.isEmpty) { $0.logPins = newValue } }
     }
 
-    /// Why the copy here is not to be given up yet, as the primary said last in the present epoch.
+    /// Why the copy here is not to be given up yet, as the leader said last in the present epoch.
     var dropDelay: DropDelay? {
         get { copyWork?.dropDelay }
         set { CopyWork.change(&copyWork, isNeeded: newValue != nil) { $0.dropDelay = newValue } }

@@ -14,7 +14,7 @@ extension Supplier {
     /// How much longer the two sides of a copy wait for each other: a second for each 64 MiB that would be compared again.
     func patience(withCopyOf replica: Replica) -> Duration { .seconds(min(replica.bytes >> 26, 10)) }
 
-    /// A node that copies the shard needs its log from now on. For a reader it is kept no further than `-backlog` allows.
+    /// A node that copies the shard needs its log from now on. For a read replica it is kept no further than `-backlog` allows.
     func pinLog(of replica: Replica, for member: Member) {
         guard replicator.targets.readers.contains(member) else { return renewPin(of: replica, for: member.node) }
         replica.keptUntil = max(replica.keptUntil, now + Self.pin)

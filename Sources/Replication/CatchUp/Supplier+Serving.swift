@@ -16,7 +16,7 @@ extension Supplier {
             spreader.reconcile(replica, epoch: fetch.epoch, with: member.node)
             return supply(.refused, of: replica, epoch: fetch.epoch, number: fetch.number, to: member)
         }
-        if replica.isUnsound, !fetch.want.isLog {
+        if replica.isCorrupt, !fetch.want.isLog {
             return supply(.refused, of: replica, number: fetch.number, to: member)
         }
         switch fetch.want {

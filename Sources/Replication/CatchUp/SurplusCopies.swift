@@ -4,17 +4,15 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Giving up a copy of which the shard has no need any more: the node was a member before, or should have become one.
+/// Drops the copies of shards in which this node is no longer a member, or will not become one after all.
 ///
 /// Invariants:
-/// - a copy is given up only by word of the shard's primary, in the epoch that both know: every member has been
-///   complete in it, and at one position of it the digests of all members that are there, a majority at the least,
-///   were equal;
-/// - where the copy that is to go stands at a position of which the primary knows the digest, its own was the same.
-///   Else one of them holds what nobody wrote: both count anew, and the copy stays until it is known to be the wrong
-///   one.
+/// - Only the leader permits a drop, in an epoch that both know. Every member has been complete in that epoch, and the digests of all
+///   living members, at least a majority, were equal at one position of it.
+/// - If the leader knows the digest at the surplus copy's position, the two must be equal. Otherwise both copies are scrubbed, and the
+///   surplus one stays until it is known to be the corrupt one.
 package final class SurplusCopies: ReplicationPart {
-    /// Copies that are to be given up, once their primaries say so.
+    /// Copies that are to be given up, once their leaders say so.
     private var surplus = ShardQueue()
 
     func step(_ replica: Replica) {
@@ -26,9 +24,9 @@ package final class SurplusCopies: ReplicationPart {
     // MARK: At the node that has the copy
 
     /// Whether there is a copy here that no configuration names and nobody asked this node to keep. An
-    /// invitation lapses when the ring does not want the shard here any more: a primary that heard of that
+    /// invitation lapses when the ring does not want the shard here any more: a leader that heard of that
     /// later may have invited this node meanwhile, and does not say so when it thinks better of it. To ask is
-    /// safe in any case: no copy is given up that the primary still counts on. After a start nothing is known of what the
+    /// safe in any case: no copy is given up that the leader still counts on. After a start nothing is known of what the
     /// ring wants, for a moment.
     func isSuperfluous(_ replica: Replica) -> Bool {
         replica.holding != .nothing && !replica.isMember(me) && !replicator.isReader
@@ -39,7 +37,7 @@ package final class SurplusCopies: ReplicationPart {
     private func askToDrop(_ replica: Replica) {
         guard now >= replica.nextDropQueryAt, let primary = replica.configuration?.primary else { return }
         replica.nextDropQueryAt = now + settings.dropQueryInterval
-        let isSound = replica.isHeld && replica.pull == nil && !replica.isUnsound
+        let isSound = replica.isHeld && replica.pull == nil && !replica.isCorrupt
         let item = SlotEpoch(slot: replica.slot, epoch: replica.epoch)
         send(.dropQuery(DropQuery(item, copy: isSound ? integrity.ownVouch(of: replica) : nil)), to: primary.node)
     }
@@ -89,7 +87,7 @@ package final class SurplusCopies: ReplicationPart {
         replica.dropDelay = delay
     }
 
-    // MARK: At the primary
+    // MARK: At the leader
 
     func onDropQuery(_ query: DropQuery, from member: Member) {
         let replica = replica(query.item.shard)
@@ -126,7 +124,7 @@ package final class SurplusCopies: ReplicationPart {
         _ replica: Replica, _ leadership: Leadership, _ configuration: Configuration
     ) -> (DropDelay.Obstacle, [NodeID])? {
         guard leadership.proven == nil else { return nil }
-        guard replica.isComplete, !replica.isUnsound else { return (.differing, [me.node]) }
+        guard replica.isComplete, !replica.isCorrupt else { return (.differing, [me.node]) }
         let others = configuration.members.filter { $0 != me }
         let votes = replica.votes
         let silent = others.filter { votes?.digest(of: $0) == nil }
@@ -147,7 +145,7 @@ package final class SurplusCopies: ReplicationPart {
 
     /// Whether the copy that is to go adds up to something else than this one did at the same place.
     private func isUnlike(_ copy: Vouch, _ replica: Replica, _ leadership: Leadership) -> Bool {
-        guard !replica.isUnsound else { return false }
+        guard !replica.isCorrupt else { return false }
         let known = [leadership.opened, leadership.proven ?? replica.votes?.own, integrity.ownVouch(of: replica)].compactMap {
             $0
         }

@@ -12,7 +12,7 @@ package struct SyncCounters: Equatable, Sendable {
     package var copiesDropped: UInt64 = 0
     package var keysDropped: UInt64 = 0
     package var bytesDropped: UInt64 = 0
-    /// Entries here that were not what had been written, and were mended.
+    /// Entries here that were not what had been written, and were repaired.
     package var entriesMended: UInt64 = 0
 
     package init() {}

@@ -4,7 +4,7 @@ import TorcModel
 package final class SyncReport {
     var counters = SyncCounters()
     private var reported = SyncCounters()
-    /// Shards whose copies here were given up on the word of their primaries, since this node began to leave.
+    /// Shards whose copies here were given up on the word of their leaders, since this node began to leave.
     package var provenDrops = ShardSet()
 
     /// What there is to say since it was said last; nil: no shard was copied.

@@ -2,7 +2,7 @@ import TorcModel
 
 /// Which shards have a configuration that is known here, who leads each of them, and which have changed.
 ///
-/// Invariants: a shard is led by the primary of the latest configuration that is known; shards with the same members share the
+/// Invariants: a shard is led by the leader of the latest configuration that is known; shards with the same members share the
 /// list.
 package struct ConfigurationIndex {
     static let groupSize: Int = 256

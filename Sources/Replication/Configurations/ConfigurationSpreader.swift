@@ -4,8 +4,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Spreading configurations: what is decided is told at once; what somebody missed is found by digests of the epochs of
-/// 256 shards each.
+/// Tells all nodes of decided configurations at once. Digests over the epochs of 256 shards each find what a node has missed.
 package final class ConfigurationSpreader: ReplicationPart {
     private(set) var spreading: Spreading
 
@@ -25,7 +24,7 @@ package final class ConfigurationSpreader: ReplicationPart {
 
     func sendDue() {
         sendNews()
-        introduceAsPrimary()
+        introduceAsLeader()
         sendDeclarations()
     }
 
@@ -101,8 +100,8 @@ package final class ConfigurationSpreader: ReplicationPart {
 
     private static let newsMax = 4_096
 
-    /// Members that knew of it earlier have declared themselves to a primary that was none yet.
-    private func introduceAsPrimary() {
+    /// Members that knew of it earlier have declared themselves to a leader that was none yet.
+    private func introduceAsLeader() {
         var missing: [NodeID: [ShardConfiguration]] = [:]
         for shard in spreading.takeIntroductions() {
             let replica = replica(shard)

@@ -1,8 +1,8 @@
 import TorcModel
 
-/// The shards of each primary: a takeover looks at those of one node only, of thousands that there are.
+/// The shards of each leader: a failover looks at those of one node only, of thousands that there are.
 ///
-/// Invariant: a shard is under at most one primary, that of the latest configuration known here.
+/// Invariant: a shard is under at most one leader, that of the latest configuration known here.
 package struct LeadIndex {
     private var shardsByPrimary: [Member: ShardSet] = [:]
     /// In a fixed order, for every decision that walks over them.

@@ -10,7 +10,7 @@ struct Spreading {
     private var news: [ShardConfiguration] = []
     /// Shards that this node came to lead in this turn by a decision of another one.
     private var newlyLed = ShardSet()
-    /// Shards of which the primary is to hear in this turn, once it knows that it is that, where this node stands.
+    /// Shards of which the leader is to hear in this turn, once it knows that it is that, where this node stands.
     private var undeclared = ShardSet()
     /// Those that lack configurations (`PeerConnection.unlikeGroups`).
     private var lagging: [PeerConnection] = []

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Numbers the questions by which a primary makes sure that it still leads, before it answers reads.
+/// Numbers the questions by which a leader makes sure that it still leads, before it answers reads.
 ///
 /// One question, a *round*, is for all reads that began before it, in all shards. So an answer to a later round confirms the earlier
 /// reads as well, and a member is asked once a turn however many reads there are.
@@ -31,7 +31,7 @@ struct ReadRounds {
         return wanted.count < count
     }
 
-    /// As `begin`, for the question of a reader.
+    /// As `begin`, for the question of a read replica.
     mutating func beginQuestion() { hasQuestions = true }
 
     mutating func want(_ peer: PeerConnection) {

@@ -19,7 +19,7 @@ package struct Acceptor {
     private(set) var isAcceptedDurably = false
     /// What is to be accepted once the log here reaches its base.
     private(set) var parked: Accept?
-    /// The end of the read leases that the primary had been granted when the shard was sealed. Nothing is accepted before.
+    /// The end of the read leases that the leader had been granted when the shard was sealed. Nothing is accepted before.
     var leasedUntil: Instant = .zero
 
     init() {}

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Shards for whose primary somebody waits: they are taken over before all others.
+/// Shards for whose leader somebody waits: they are taken over before all others.
 struct AwaitedShards {
     private(set) var shards = ShardSet()
     /// Those of which another node is to hear: it would take them over.

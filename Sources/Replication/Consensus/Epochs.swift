@@ -4,7 +4,9 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Taking up a decided configuration.
+/// Enters the epoch of a decided configuration: steps down, cuts the log at the base, and leads or follows.
+///
+/// Invariant: a leader serves only once a majority of its epoch is complete.
 package final class Epochs: ReplicationPart {
     package private(set) var handOverTimes = HandOverTimes()
 
@@ -144,7 +146,7 @@ package final class Epochs: ReplicationPart {
         replica.heldEpoch = 0
     }
 
-    /// The primary serves once a majority of its epoch's members is complete: then all up to the base is
+    /// The leader serves once a majority of its epoch's members is complete: then all up to the base is
     /// committed, and nobody of the epoch before can commit anything more.
     func openIfPossible(_ replica: Replica) {
         guard let leadership = replica.leadership, leadership.phase == .opening, replica.isComplete,
@@ -169,7 +171,7 @@ package final class Epochs: ReplicationPart {
         if let words = handOverTimes.takeWords(now: now, quietFor: span) { notice(.info("hand-over: \(words)")) }
     }
 
-    /// All that a gateway does with a new configuration: its requests go to the new primary.
+    /// All that a gateway does with a new configuration: its requests go to the new leader.
     func route(_ replica: Replica, by configuration: Configuration) {
         replicator.configurations.set(configuration, of: replica)
         replicator.configurations.noteChange(of: replica.shard)

@@ -4,7 +4,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Noticing that a primary is out of reach, and taking its shards over.
+/// Notices that a leader is unreachable, and proposes a successor once a majority agrees. Shards with waiting requests go first.
 package final class Failover: ReplicationPart {
     private(set) var suspicions = Suspicions()
     private(set) var awaited = AwaitedShards()
@@ -17,11 +17,11 @@ package final class Failover: ReplicationPart {
     func onRefused() { suspicions.hurry() }
     func onOwnPause() { suspicions.endAll() }
 
-    /// Looks at every primary that this node backs up; the first living backup of a shard proposes itself,
+    /// Looks at every leader that this node backs up; the first living backup of a shard proposes itself,
     /// the others later, by rank. Nobody is bound before a majority says that it has not heard from the
-    /// primary either.
-    func watchPrimaries() {
-        // Now and then all the same: a primary may be gone without anybody having seen it go.
+    /// leader either.
+    func watchLeaders() {
+        // Now and then all the same: a leader may be gone without anybody having seen it go.
         let isDue = suspicions.beginLook(now: now, interval: settings.failoverAfter)
         guard isDue || isAnyLost || !suspicions.isEmpty else { return }
         var lost: Set<Member> = []
@@ -45,15 +45,15 @@ package final class Failover: ReplicationPart {
             isAny = true
             // First what somebody waits for, then what somebody may soon ask for.
             if awaited.contains(shard) {
-                takeOverIfAgreed(replica, from: primary)
+                failOverIfAgreed(replica, from: primary)
             } else if replica.keys > 0 || replica.log.count > 0 {
                 later.append(replica)
             } else {
                 last.append(replica)
             }
         }
-        for replica in later { takeOverIfAgreed(replica, from: primary) }
-        if paxos.proposals.waiting.isEmpty { for replica in last { takeOverIfAgreed(replica, from: primary) } }
+        for replica in later { failOverIfAgreed(replica, from: primary) }
+        if paxos.proposals.waiting.isEmpty { for replica in last { failOverIfAgreed(replica, from: primary) } }
         return isAny
     }
 
@@ -92,30 +92,30 @@ package final class Failover: ReplicationPart {
         suspicions.noteAnswer(about: suspect, heard: heard, from: node, now: now)
     }
 
-    func takeOverIfAgreed(_ replica: Replica, from primary: Member) {
+    func failOverIfAgreed(_ replica: Replica, from primary: Member) {
         guard let configuration = replica.configuration, let suspicion = suspicions[primary], now >= replica.proposer.nextAt,
             suspicion.allowsTakeover(of: configuration, by: me, now: now, settings, isAlive: isAlive)
         else { return }
         paxos.propose(successors(of: configuration), for: replica)
     }
 
-    /// The same members with a living primary first.
+    /// The same members with a living leader first.
     func successors(of configuration: Configuration) -> [Member] {
         let primary: Member
         if replicator.isStopping, configuration.primary == me {
             primary = configuration.members.first { $0 != me && isAlive($0) } ?? me
         } else {
-            // Who proposes is complete; of another only the primary is known to be so likely.
+            // Who proposes is complete; of another only the leader is known to be so likely.
             primary = isAlive(configuration.primary) ? configuration.primary : me
         }
         return [primary] + configuration.members.filter { $0 != primary }
     }
 
-    /// A request waits here for a primary of `shard` that can be reached.
-    package func awaitPrimary(of shard: ShardID) {
+    /// A request waits here for a leader of `shard` that can be reached.
+    package func awaitLeader(of shard: ShardID) {
         guard let primary = replica(shard).primary, primary != me, !awaited.contains(shard) else { return }
         awaited.insert(shard)
-        guard let successor = firstBackup(of: replica(shard)), successor != me else { return }
+        guard let successor = firstFollower(of: replica(shard)), successor != me else { return }
         awaited.tell(successor.node, of: shard)
     }
 
@@ -130,7 +130,7 @@ package final class Failover: ReplicationPart {
         for (node, shards) in awaited.takeUntold() { send(.awaited(shards), to: node) }
     }
 
-    private func firstBackup(of replica: Replica) -> Member? {
+    private func firstFollower(of replica: Replica) -> Member? {
         replica.configuration?.members.dropFirst().first(where: isAlive)
     }
 }

@@ -4,12 +4,11 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Has the successor of a shard's configuration decided by its members, in single-decree Paxos.
+/// Decides the successor of a shard's configuration among its members, by single-decree Paxos.
 ///
-/// What may be promised, accepted and proposed is for `Acceptor` and `Proposer` to say. Here stands what that has to do with the
-/// shard's log, with the disk and with other nodes.
+/// `Acceptor` and `Proposer` have the rules. This type connects them to the log, the disk and the other nodes.
 ///
-/// Source: Lamport, Paxos Made Simple, 2001; the value carries a base as in Vertical Paxos (Lamport, Malkhi, Zhou, 2009).
+/// Sources: Lamport, Paxos Made Simple, 2001. The value carries a base, as in Vertical Paxos (Lamport, Malkhi, Zhou, 2009).
 package final class Paxos: ReplicationPart {
     private(set) var proposals: ProposalPlaces
 
@@ -24,7 +23,7 @@ package final class Paxos: ReplicationPart {
 
     // MARK: Proposing
 
-    /// Begins a proposal that `members`, the primary first, follow the present configuration.
+    /// Begins a proposal that `members`, the leader first, follow the present configuration.
     /// - Parameter lost: members that an operator has given up, a majority.
     func propose(_ members: [Member], for replica: Replica, lost: [Member] = []) {
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
@@ -50,11 +49,11 @@ package final class Paxos: ReplicationPart {
         members.indices.allSatisfy { index in !members[..<index].contains { $0.node == members[index].node } }
     }
 
-    /// Begins a proposal of the epoch's primary, which needs no promises: none is committed beyond its own position.
+    /// Begins a proposal of the epoch's leader, which needs no promises: none is committed beyond its own position.
     ///
     /// It uses its ballot once: only while it leads, which it does not again in this epoch once it has ended, and
     /// after that only with the value that it proposed.
-    func proposeAsPrimary(_ members: [Member], for replica: Replica, _ leadership: Leadership) {
+    func proposeAsLeader(_ members: [Member], for replica: Replica, _ leadership: Leadership) {
         guard !leadership.hasProposed else { return propose(members, for: replica) }
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
         guard proposals.hasPlace else { return proposals.wait(replica.shard) }
@@ -165,7 +164,7 @@ package final class Paxos: ReplicationPart {
         return true
     }
 
-    /// From here on this member takes part in nothing of its epoch. The primary hears of that before
+    /// From here on this member takes part in nothing of its epoch. The leader hears of that before
     /// anyone hears of the promise, unless it has proposed this itself, and so was sealed before.
     private func seal(_ replica: Replica, for ballot: Ballot) {
         let wasSealed = replica.isSealed
@@ -230,7 +229,7 @@ package final class Paxos: ReplicationPart {
         }
         let heardSealed = replica.leadership?.heardSealed.map { now.since($0) > settings.sealedPatience }
         if !replica.isSealed, configuration.primary != me, failover.suspects(configuration.primary) {
-            failover.takeOverIfAgreed(replica, from: configuration.primary)
+            failover.failOverIfAgreed(replica, from: configuration.primary)
         }
         guard replica.mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
         // After a start 16,384 shards wait for their turn: each is looked at when it comes (`Replicator.stepShards`), not in every tick.

@@ -11,7 +11,7 @@ struct Proposal {
     }
 
     let ballot: Ballot
-    /// Who shall be a member if no accepted value binds, the primary first.
+    /// Who shall be a member if no accepted value binds, the leader first.
     let members: [Member]
     /// The members that are given up, where this is a repair.
     var lost: [Member] = []

@@ -3,7 +3,7 @@ import TorcModel
 /// How many proposals may be under way, and which shards wait to begin one.
 ///
 /// Invariant: there are no more than `countMax`, and in one turn no more begin than `startsPerTurnMax`, but for those of a
-/// primary that goes on.
+/// leader that goes on.
 struct ProposalPlaces {
     private let countMax: Int
     private let startsPerTurnMax: Int

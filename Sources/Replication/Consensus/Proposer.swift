@@ -39,7 +39,7 @@ struct Proposer {
         return ballot
     }
 
-    /// Begins to ask for acceptances at once: the lowest ballot of all belongs to the epoch's primary, so no value can have been
+    /// Begins to ask for acceptances at once: the lowest ballot of all belongs to the epoch's leader, so no value can have been
     /// accepted under a lower one.
     mutating func begin(_ value: Configuration, quorum: Quorum, byPrimary me: Member, now: Instant) -> Ballot {
         let ballot = Ballot(round: 0, proposer: me)

@@ -3,15 +3,15 @@ import TorcModel
 
 /// Primaries that this node believes to be out of reach, and who has not heard from them either.
 ///
-/// Nobody is bound by that: it says only when to propose a takeover, and to look whether there is anything to be taken over.
+/// Nobody is bound by that: it says only when to propose a failover, and to look whether there is anything to be taken over.
 struct Suspicions {
-    private var suspicions: [Member: PrimarySuspicion] = [:]
-    /// Whether something was heard since the last look that may lead to a takeover.
+    private var suspicions: [Member: LeaderSuspicion] = [:]
+    /// Whether something was heard since the last look that may lead to a failover.
     private(set) var isLookDue = false
     private var nextLookAt = Instant.zero
 
     var isEmpty: Bool { suspicions.isEmpty }
-    subscript(primary: Member) -> PrimarySuspicion? { suspicions[primary] }
+    subscript(primary: Member) -> LeaderSuspicion? { suspicions[primary] }
     func contains(_ primary: Member) -> Bool { suspicions[primary] != nil }
 
     // MARK: Looking
@@ -32,14 +32,14 @@ struct Suspicions {
     // MARK: Suspecting
 
     mutating func begin(_ primary: Member, since: Instant) {
-        if suspicions[primary] == nil { suspicions[primary] = PrimarySuspicion(since: since) }
+        if suspicions[primary] == nil { suspicions[primary] = LeaderSuspicion(since: since) }
     }
 
     mutating func end(_ primary: Member) { if contains(primary) { suspicions[primary] = nil } }
     mutating func end(where isOver: (Member) -> Bool) { for primary in suspicions.keys where isOver(primary) { end(primary) } }
     mutating func endAll() { suspicions.removeAll() }
 
-    /// A takeover from it goes on.
+    /// A failover from it goes on.
     mutating func noteProgress(from primary: Member, now: Instant) { suspicions[primary]?.lastProgress = now }
 
     /// Whether others are to be asked about it now; then they are.
@@ -51,7 +51,7 @@ struct Suspicions {
         return true
     }
 
-    /// - Parameter heard: whether `node` has heard from the primary of late.
+    /// - Parameter heard: whether `node` has heard from the leader of late.
     mutating func noteAnswer(about primary: Member, heard: Bool, from node: NodeID, now: Instant) {
         guard contains(primary) else { return }
         suspicions[primary]?.agreed[node] = heard ? nil : now

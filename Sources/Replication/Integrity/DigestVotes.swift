@@ -4,7 +4,7 @@ import TorcWire
 
 /// What the members of a shard say that their copies add up to at one position.
 final class DigestVotes {
-    /// The primary's own.
+    /// The leader's own.
     let own: Vouch
     let since: Instant
     /// To whom it was sent.
@@ -36,7 +36,7 @@ final class DigestVotes {
 
     func members(for digest: UInt64) -> [Member] { others.filter { $0.digest == digest }.map(\.member) }
 
-    /// A digest, not the primary's own, that at least `majority` members have.
+    /// A digest, not the leader's own, that at least `majority` members have.
     func winner(majority: Int) -> UInt64? {
         others.map(\.digest).first { $0 != digest && members(for: $0).count >= majority }
     }

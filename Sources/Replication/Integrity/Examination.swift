@@ -19,7 +19,7 @@ extension Replica {
         }
     }
 
-    /// From whom alone the table is to be mended, where an operator said so.
+    /// From whom alone the table is to be repaired, where an operator said so.
     var mendSource: Member? {
         get { examination?.mendSource }
         set { Examination.change(&examination, isNeeded: newValue != nil) { $0.mendSource = newValue } }

@@ -4,8 +4,8 @@ import TorcModel
 /// Keeps a corrupt entry from spreading. The scrub takes minutes to find one, and a write computed from it in the meantime would be
 /// replicated like any other.
 ///
-/// Invariant: a primary enters nothing in its log, and takes no step of a relocation, on the strength of an entry that fails its checksum
-/// (`Store.isCorrupt`). It discards the computation and becomes unsound; the request is held until the copy is repaired.
+/// Invariant: a leader enters nothing in its log, and takes no step of a relocation, on the strength of an entry that fails its checksum
+/// (`Store.isCorrupt`). It discards the computation and becomes corrupt; the request is held until the copy is repaired.
 ///
 /// Plain reads are not verified. Neither is the data of a shard with a single copy, which could not be repaired.
 extension Integrity {
@@ -30,7 +30,7 @@ extension Integrity {
     }
 
     package func noteCorruptEntry(in replica: Replica) {
-        if !replica.isUnsound, !hasCorruptEntry(replica) { corruptSlots.append(replica.shard) }
+        if !replica.isCorrupt, !hasCorruptEntry(replica) { corruptSlots.append(replica.shard) }
     }
 
     /// Whether a corrupt entry was found that `stopIfCorrupt` has not dealt with yet.
@@ -48,7 +48,7 @@ extension Integrity {
         corruptSlots.removeAll { $0 == replica.shard }
         // The version of the discarded write will be given to another.
         delegate?.onEntryDiscarded(in: replica)
-        if replica.holding == .whole { becomeUnsound(replica, "has an entry that fails its checksum") }
+        if replica.holding == .whole { markCorrupt(replica, "has an entry that fails its checksum") }
         return true
     }
 

@@ -4,9 +4,9 @@ import TorcStore
 
 /// Stops a shard whose copies differ while no digest has a majority, so that the right copy cannot be told.
 ///
-/// Invariant: from when its primary knows that until a majority has the same digest again, it takes no write and answers
+/// Invariant: from when its leader knows that until a majority has the same digest again, it takes no write and answers
 /// no read at `quorum` or `all`; both are refused at once, with the reason. Its log goes on to be followed. A member
-/// that was told of another digest than its own remembers that, over a restart as well, so that a primary that takes
+/// that was told of another digest than its own remembers that, over a restart as well, so that a leader that takes
 /// over stops as well.
 ///
 /// The dispute ends when a member's scrub finds its own copy corrupt, when an absent member returns, or when an operator picks a
@@ -21,7 +21,7 @@ extension Integrity {
         if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
 
-    /// A majority has the same digest as the primary.
+    /// A majority has the same digest as the leader.
     func settle(_ replica: Replica) {
         guard replica.isDisputed else { return }
         mark(replica, isDisputed: false)
@@ -31,11 +31,11 @@ extension Integrity {
 
     /// Why the shard serves nothing, in words for an operator; nil: it serves.
     package func stopReason(_ replica: Replica) -> String? {
-        guard replica.isUnsound || replica.isDisputed else { return nil }
-        return replica.isUnsound ? unsoundWords(replica) : stopWords(replica)
+        guard replica.isCorrupt || replica.isDisputed else { return nil }
+        return replica.isCorrupt ? corruptionReason(replica) : stopWords(replica)
     }
 
-    private func unsoundWords(_ replica: Replica) -> String {
+    private func corruptionReason(_ replica: Replica) -> String {
         let remedy =
             replica.memberCount > 1
             ? "waits to be mended from another member; see STATUS"
@@ -49,7 +49,7 @@ extension Integrity {
             + "(\(votesWords(replica))); see REPAIR"
     }
 
-    /// Each member's digest, as far as the primary knows.
+    /// Each member's digest, as far as the leader knows.
     func votesWords(_ replica: Replica) -> String {
         let own = "digest \(replica.votes?.digest ?? replica.tally.digest) at \(me.node)"
         let others = (replica.configuration?.members ?? []).filter { $0 != me }.map { member in
@@ -64,10 +64,10 @@ extension Integrity {
     /// The copy of `source` is taken for the right one: every other member makes its own equal to it.
     func takeCopy(of source: Member, for replica: Replica) {
         guard replica.isMember(me), replica.isMember(source), replica.isHeld else { return }
-        mark(replica, isUnsound: false, isDisputed: false, source: nil)
+        mark(replica, isCorrupt: false, isDisputed: false, source: nil)
         guard source == me else {
-            becomeUnsound(replica, "has digest \(replica.tally.digest); an operator takes the copy of \(source.node)")
-            return mark(replica, isUnsound: true, isDisputed: false, source: source)
+            markCorrupt(replica, "has digest \(replica.tally.digest); an operator takes the copy of \(source.node)")
+            return mark(replica, isCorrupt: true, isDisputed: false, source: source)
         }
         notice(.warning("slot \(replica.shard): an operator takes the copy here for the right one"))
         forgetScrub(of: replica)

@@ -13,11 +13,11 @@ import TorcWire
 /// What was kept of the tally is what should be, so it does not follow the mending; only at the end it becomes what
 /// was counted, which differs where an entry had been overwritten after it had rotted.
 extension Integrity {
-    func becomeUnsound(_ replica: Replica, _ what: String) {
-        guard !replica.isUnsound else { return }
+    func markCorrupt(_ replica: Replica, _ what: String) {
+        guard !replica.isCorrupt else { return }
         notice(.contradiction("slot \(replica.shard) \(what); it answers nothing until it is mended from another member"))
-        mark(replica, isUnsound: true, isDisputed: replica.isDisputed, source: nil)
-        replica.leadership?.becameUnsound = true
+        mark(replica, isCorrupt: true, isDisputed: replica.isDisputed, source: nil)
+        replica.leadership?.becameCorrupt = true
         // They compared the copy as it was before.
         replica.votes = nil
         // Waiting reads may have seen what was never written: they are read anew (`answerReads`).
@@ -31,17 +31,17 @@ extension Integrity {
     /// The copy is replaced as a whole, or gone.
     func forgetScrub(of replica: Replica) {
         replica.scrub = nil
-        mark(replica, isUnsound: false, isDisputed: false, source: nil)
+        mark(replica, isCorrupt: false, isDisputed: false, source: nil)
         replica.votes = nil
     }
 
     /// Records the copy's condition durably.
     /// - Parameter source: the only member to repair it from.
-    func mark(_ replica: Replica, isUnsound: Bool, isDisputed: Bool, source: Member?) {
-        guard replica.isUnsound != isUnsound || replica.isDisputed != isDisputed || replica.mendSource != source else {
+    func mark(_ replica: Replica, isCorrupt: Bool, isDisputed: Bool, source: Member?) {
+        guard replica.isCorrupt != isCorrupt || replica.isDisputed != isDisputed || replica.mendSource != source else {
             return
         }
-        replica.isUnsound = isUnsound
+        replica.isCorrupt = isCorrupt
         replica.isDisputed = isDisputed
         replica.mendSource = source
         replicator.saveRecord(of: replica)
@@ -49,11 +49,11 @@ extension Integrity {
 
     /// As `mark`, where only that changes.
     func mark(_ replica: Replica, isDisputed: Bool) {
-        mark(replica, isUnsound: replica.isUnsound, isDisputed: isDisputed, source: replica.mendSource)
+        mark(replica, isCorrupt: replica.isCorrupt, isDisputed: isDisputed, source: replica.mendSource)
     }
 
     func stepMend(_ replica: Replica) {
-        guard replica.isUnsound else { return }
+        guard replica.isCorrupt else { return }
         watch(replica)
         guard replica.isHeld, replica.pull == nil else { return }
         if let scrub = replica.scrub, let source = scrub.source, replicator.session(with: source.node) == scrub.session,
@@ -189,7 +189,7 @@ extension Integrity {
         sync.counters.entriesMended += scrub.mended
         replica.tally = scrub.tally
         replica.scrub = nil
-        mark(replica, isUnsound: false, isDisputed: false, source: nil)
+        mark(replica, isCorrupt: false, isDisputed: false, source: nil)
         replica.mendAttempts = 0
         replica.nextVouchAt = now
         replicator.markProgress(of: replica)

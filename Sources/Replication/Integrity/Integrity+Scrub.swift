@@ -5,9 +5,9 @@ import TorcWire
 /// The scrub checks, at a bounded rate, that the tables hold what was written to them.
 ///
 /// Each shard's tally is kept write by write. The scrub reads every entry again, bounded in bytes per second, and adds
-/// up: where that is not what was kept, something has changed without a write. Such a copy is *unsound*: it goes on
+/// up: where that is not what was kept, something has changed without a write. Such a copy is *corrupt*: it goes on
 /// to keep the log, acknowledge and vote, for all of that rests on the log; but it answers no read, computes no
-/// write and supplies no copy until it is mended from another member (`Integrity+Mend`).
+/// write and supplies no copy until it is repaired from another member (`Integrity+Mend`).
 extension Integrity {
     /// What it costs to look for the next entry, in bytes of entries read.
     private static let seekCost = 1_024
@@ -23,14 +23,14 @@ extension Integrity {
 
     /// Scrubs the shard before all others.
     func hurryScrub(of replica: Replica) {
-        guard replica.scrub == nil, !replica.isUnsound else { return }
+        guard replica.scrub == nil, !replica.isCorrupt else { return }
         scrubs.hurry(replica.shard)
     }
 
     private func mayScrub(_ shard: ShardID) -> Bool {
         guard replicator.isConfigured(shard) else { return false }
         let replica = replica(shard)
-        return replica.holding == .whole && replica.pull == nil && !replica.isUnsound
+        return replica.holding == .whole && replica.pull == nil && !replica.isCorrupt
     }
 
     /// - Returns: how many bytes were read.
@@ -71,6 +71,6 @@ extension Integrity {
             replicator.noteChange()
             return replicator.markProgress(of: replica)
         }
-        becomeUnsound(replica, what)
+        markCorrupt(replica, what)
     }
 }

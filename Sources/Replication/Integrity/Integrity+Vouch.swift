@@ -2,10 +2,10 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Compares the digests of a shard's members at one position: the primary puts its own into the stream, right behind
+/// Compares the digests of a shard's members at one position: the leader puts its own into the stream, right behind
 /// the commit position that it is of, and each member says what its own is there.
 ///
-/// A member that is outvoted, even the primary, is repaired from one of the others. Where no digest has
+/// A member that is outvoted, even the leader, is repaired from one of the others. Where no digest has
 /// a majority the shard stops (`Integrity+Dispute`), and all count anew what they hold: a copy that rotted finds that
 /// out by itself.
 extension Integrity {
@@ -14,13 +14,13 @@ extension Integrity {
         Vouch(shard: replica.shard, epoch: replica.epoch, position: replica.log.commit, digest: replica.tally.digest)
     }
 
-    // MARK: At the primary
+    // MARK: At the leader
 
     /// Behind the stream of the turn.
     func emitVouch(of replica: Replica, _ leadership: Leadership) {
         guard replica.owesVouch else { return }
         replica.owesVouch = false
-        guard leadership.phase == .open, replica.isComplete, !replica.isUnsound, replica.scrub?.source == nil else {
+        guard leadership.phase == .open, replica.isComplete, !replica.isCorrupt, replica.scrub?.source == nil else {
             return
         }
         replica.nextVouchAt = now + (replica.isDisputed ? settings.pullTimeout : settings.antiEntropyInterval)
@@ -40,16 +40,16 @@ extension Integrity {
     }
 
     func stepVouch(_ replica: Replica) {
-        guard !replica.isUnsound else { return }
+        guard !replica.isCorrupt else { return }
         judge(replica)
-        guard now >= replica.nextVouchAt, !replica.isUnsound else { return }
+        guard now >= replica.nextVouchAt, !replica.isCorrupt else { return }
         replica.owesVouch = true
         replicator.hurryStream(of: replica)
     }
 
     func onVerdict(_ vouch: Vouch, from member: Member) {
         let replica = replica(vouch.shard)
-        guard replica.epoch == vouch.epoch, replica.leadership != nil, replica.isMember(member), !replica.isUnsound,
+        guard replica.epoch == vouch.epoch, replica.leadership != nil, replica.isMember(member), !replica.isCorrupt,
             let votes = replica.votes, votes.position == vouch.position
         else { return }
         votes.add(vouch.digest, of: member)
@@ -65,7 +65,7 @@ extension Integrity {
         if replica.isDisputed || !votes.differing.isEmpty { watch(replica) }
         guard !votes.differing.isEmpty else { return }
         if let digest = votes.winner(majority: configuration.majority) {
-            becomeUnsound(
+            markCorrupt(
                 replica, "has digest \(votes.digest) at \(votes.position), and a majority has another, \(digest)")
         } else if votes.isAnsweredByAll || now.since(votes.since) > settings.pullTimeout {
             dispute(replica, votes)
@@ -84,16 +84,16 @@ extension Integrity {
     func onVouch(_ vouch: Vouch, from member: Member) {
         let replica = replica(vouch.shard)
         guard replica.epoch == vouch.epoch, replica.configuration?.primary == member, member != me,
-            replica.isComplete, replica.pull == nil, !replica.isUnsound, replica.log.commit == vouch.position
+            replica.isComplete, replica.pull == nil, !replica.isCorrupt, replica.log.commit == vouch.position
         else { return }
         let own = ownVouch(of: replica)
         if replicator.isReader {
-            // The primary may be the one that has rotted: it is told by the others, and asks again.
+            // The leader may be the one that has rotted: it is told by the others, and asks again.
             guard own != vouch, replica.isDisputed else {
                 mark(replica, isDisputed: own != vouch)
                 return own != vouch ? hurryScrub(of: replica) : ()
             }
-            return becomeUnsound(replica, "has digest \(own.digest) here, and \(vouch.digest) at its primary \(member.node)")
+            return markCorrupt(replica, "has digest \(own.digest) here, and \(vouch.digest) at its primary \(member.node)")
         }
         send(.verdict(own), to: member.node)
         mark(replica, isDisputed: own != vouch)
@@ -105,14 +105,14 @@ extension Integrity {
         hurryScrub(of: replica)
     }
 
-    /// A majority has another digest than this copy had when it was asked. Where it has been mended since, or was found
+    /// A majority has another digest than this copy had when it was asked. Where it has been repaired since, or was found
     /// equal, that is over: to mend a sound copy could only bring rot from another one into it.
     func onMend(_ shard: ShardID, epoch: Epoch, from member: Member) {
         let replica = replica(shard)
         guard replica.epoch == epoch, replica.configuration?.primary == member, member != me, replica.isComplete,
             replica.isDisputed
         else { return }
-        becomeUnsound(replica, "has digest \(replica.tally.digest), and a majority has another")
+        markCorrupt(replica, "has digest \(replica.tally.digest), and a majority has another")
     }
 
     /// A copy that was taken from this node did not match its digest.

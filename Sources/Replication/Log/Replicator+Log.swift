@@ -44,8 +44,8 @@ extension Replicator {
         if isAnyDropped || replica.requestsForgotten != last { markProgress(of: replica) }
     }
 
-    /// The epoch ends: its primary may send again what it has not seen committed (`RequestID.isOfPrimary`). What this
-    /// node knows to be committed the primary had answered before it said so.
+    /// The epoch ends: its leader may send again what it has not seen committed (`RequestID.isOfPrimary`). What this
+    /// node knows to be committed the leader had answered before it said so.
     func rememberPending(of replica: Replica) {
         // Else the copy begins anew, with what its source remembers.
         guard replica.holding == .whole, !has(.forgetPendingRequests) else { return }

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// One member's log of one shard: the writes beyond `start`, in the primary's order.
+/// One member's log of one shard: the writes beyond `start`, in the leader's order.
 ///
 ///     start        commit            position
 ///       |  applied   |    pending       |

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// How old the copies of a reader may be.
+/// How old the copies of a read replica may be.
 ///
 /// Invariant: the copy of a shard shows all that was committed, and that clients had heard of, when `latest` says. So what is read
 /// in it is at most as old as the time since.
@@ -10,7 +10,7 @@ struct CopyAges {
     private static let questionInterval = Duration.milliseconds(500)
 
     private var latest = [Instant](repeating: .zero, count: ShardID.count)
-    /// When the reader began to follow the shard's stream: an answer to a question from before says nothing of what was missed
+    /// When the read replica began to follow the shard's stream: an answer to a question from before says nothing of what was missed
     /// until then.
     private var followedSince = [Instant](repeating: .zero, count: ShardID.count)
     private var nextQuestionAt = Instant.zero

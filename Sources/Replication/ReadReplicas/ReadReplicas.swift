@@ -12,7 +12,7 @@ import TorcWire
 /// Invariant: a leader names a shard in its answer only if a majority has confirmed it since the question came, and if all that was
 /// committed until then has already left on the same connection.
 package final class ReadReplicas: ReplicationPart {
-    /// Nil: this is no reader.
+    /// Nil: this is no read replica.
     private var copyAges: CopyAges?
     private var readerQuestions = ReaderQuestions()
 
@@ -48,7 +48,7 @@ package final class ReadReplicas: ReplicationPart {
         }
     }
 
-    /// Whether the reader has, with the streams of this turn, all that is committed. What it has not been told leaves with them.
+    /// Whether the read replica has, with the streams of this turn, all that is committed. What it has not been told leaves with them.
     private func follows(_ reader: Member, _ replica: Replica, _ round: UInt64) -> Bool {
         guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed,
             let flow = leadership.flow(to: reader), flow.isDeclared, flow.sent != nil,
@@ -67,7 +67,7 @@ package final class ReadReplicas: ReplicationPart {
         return lag <= lagMax
     }
 
-    /// How far a reader may be behind in that shard; nil: that is not known yet, or this is none.
+    /// How far a read replica may be behind in that shard; nil: that is not known yet, or this is none.
     package func lag(of shard: ShardID) -> Duration? { copyAges?.age(of: shard, now: now) }
 
     /// The same of the shard in which it is most behind.

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Readers that want to know in which shards they follow this node. Each is answered once a majority has confirmed that this node
+/// Read replicas that want to know in which shards they follow this node. Each is answered once a majority has confirmed that this node
 /// still leads them.
 struct ReaderQuestions {
     /// For so long who does not confirm is waited for; then the answer leaves those shards out.

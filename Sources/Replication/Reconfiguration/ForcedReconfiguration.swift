@@ -4,7 +4,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Shards that have lost their majority for ever: what an operator hears of them, and has them do (`Repairs`).
+/// REPAIR: reports the shards that have lost their majority for good, and carries out the operator's orders (`Repairs`).
 package final class ForcedReconfiguration: ReplicationPart {
     /// Until then who has forgotten an operator's word is told again (`OperatorsWord`).
     private var repeatsRepairsUntil = Instant.zero
@@ -28,7 +28,7 @@ package final class ForcedReconfiguration: ReplicationPart {
     }
 
     private func reportedCopy(of replica: Replica) -> SlotCopy? {
-        // A reader is never a member, not for a shard that has no other copy either.
+        // A read replica is never a member, not for a shard that has no other copy either.
         guard !replicator.isReader, let configuration = replica.configuration, replica.holding != .nothing || replica.isMember(me)
         else {
             return nil
@@ -36,7 +36,7 @@ package final class ForcedReconfiguration: ReplicationPart {
         let trouble: SlotCopy.Trouble
         if hasLostMajority(configuration) {
             trouble = .majorityLost
-        } else if replica.isMember(me), replica.isDisputed || replica.isUnsound {
+        } else if replica.isMember(me), replica.isDisputed || replica.isCorrupt {
             trouble = .differs
         } else {
             return nil
@@ -82,7 +82,7 @@ package final class ForcedReconfiguration: ReplicationPart {
 
     /// A node that was killed soon after the operator's word has forgotten it, or never heard it. Only for the first while, so that nodes
     /// do not keep it alive among themselves.
-    func repeatOperatorsWord(to node: NodeID) {
+    func repeatOrders(to node: NodeID) {
         guard now < repeatsRepairsUntil else { return }
         let orders = replicator.configuredReplicas.compactMap { replica in
             now < replica.repairUntil

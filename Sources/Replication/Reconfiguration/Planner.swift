@@ -11,7 +11,7 @@ import TorcModel
 ///
 /// It knows nothing of connections and logs: it is told how each member stands.
 struct Planner {
-    /// How a node stands to a shard, as the shard's primary sees it.
+    /// How a node stands to a shard, as the shard's leader sees it.
     struct Standing: OptionSet {
         let rawValue: UInt8
         /// It was heard of late.
@@ -22,18 +22,18 @@ struct Planner {
         static let isReady = Standing(rawValue: 4)
         /// The same, and it is not about to stop.
         static let mayLead = Standing(rawValue: 8)
-        /// It has all that the primary has.
+        /// It has all that the leader has.
         static let hasEverything = Standing(rawValue: 16)
     }
 
-    /// The shard's primary.
+    /// The shard's leader.
     let me: Member
     /// Whether it is about to stop, or cannot serve the shard.
     let isStopping: Bool
     /// The shard's targets, first the one that should lead.
     let wanted: [Member]
 
-    /// The members that shall follow, the primary first; nil while no change is wanted or possible.
+    /// The members that shall follow, the leader first; nil while no change is wanted or possible.
     /// - Parameter standing: of any node but this one.
     func successors(of present: [Member], _ standing: (Member) -> Standing) -> [Member]? {
         guard !wanted.isEmpty, present != wanted || isStopping else { return nil }

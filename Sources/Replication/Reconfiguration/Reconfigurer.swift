@@ -4,7 +4,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// What brings each shard from its configuration to what the ring records wish for.
+/// Moves each shard that this node leads towards its targets: invites learners, closes the shard, and proposes the next members.
 package final class Reconfigurer: ReplicationPart {
     private(set) var closings: Closings
     private(set) var use: ClientUse
@@ -113,7 +113,7 @@ package final class Reconfigurer: ReplicationPart {
         guard next.count >= present.count || present.allSatisfy({ next.contains($0) || replicator.areTargetsCurrent($0) }) else {
             return
         }
-        // The next primary would have to run it from the start.
+        // The next leader would have to run it from the start.
         if !replicator.isStopping, delegate?.delaysTransfer(of: replica) == true { return }
         guard now >= leadership.nextPlanAt else {
             watch(replica)
@@ -171,7 +171,7 @@ package final class Reconfigurer: ReplicationPart {
         if next.count < replica.memberCount, !haveSpoken(next, since: since) {
             closings.waitForWord(replica.shard)
         } else if isSettled(next, replica, leadership) {
-            return paxos.proposeAsPrimary(next, for: replica, leadership)
+            return paxos.proposeAsLeader(next, for: replica, leadership)
         }
         guard now.since(since) > settings.closingTimeout else { return }
         closings.end()
@@ -206,17 +206,17 @@ package final class Reconfigurer: ReplicationPart {
         closings.hurry(
             countMax: isQuiet ? max(settings.closingMax, settings.closingMaxAtQuietStop) : settings.closingMax)
         for node in replicator.connectedPeers { send(.stopping, to: node) }
-        giveLeadsAway()
+        transferLeaderships()
     }
 
     /// In every tick. Writes make batches, reads at `quorum` and above rounds of confirmations.
     func noteUse() { use.note(store.durable &+ confirmations.roundsForReads, now: now) }
 
-    /// Whether a shard is on its way to another primary.
-    package var isGivingAway: Bool { closings.areAny }
+    /// Whether a shard is on its way to another leader.
+    package var isTransferring: Bool { closings.areAny }
 
     /// Looks at all that this node still leads: somebody may be ready for it now.
-    package func giveLeadsAway() {
+    package func transferLeaderships() {
         for replica in replicator.configuredReplicas where replica.leadership != nil { closings.wait(replica.shard) }
     }
 }

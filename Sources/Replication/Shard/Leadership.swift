@@ -3,7 +3,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What the primary of a shard keeps while it leads.
+/// What the leader of a shard keeps while it leads.
 package final class Leadership {
     ///     opening ──▶ open ──▶ closing ──▶ (a new epoch)
     ///                   ▲─────────┘ the change did not come about
@@ -11,7 +11,7 @@ package final class Leadership {
         /// Until a majority of the epoch's members is complete nothing is served.
         case opening
         case open
-        /// A change of members or primary is wanted: new writes wait, those under way finish.
+        /// A change of members or leader is wanted: new writes wait, those under way finish.
         case closing(next: [Member], since: Instant)
     }
 
@@ -25,14 +25,14 @@ package final class Leadership {
     var stable = Version.zero
     var sparse: SparseLeadershipState?
     package internal(set) var earlyWindow: EarlyWindow = EarlyWindow()
-    /// What the primary's own copy added up to when it opened, before any write of its epoch: other copies that stand
+    /// What the leader's own copy added up to when it opened, before any write of its epoch: other copies that stand
     /// there must add up to the same.
     var opened: Vouch?
     /// Whether a copy that was to be given up was found to differ from this one.
     var hasDoubted = false
     /// Whether the copy here was found wrong while it led.
-    var becameUnsound = false
-    /// Whether the ballot that belongs to the primary of the epoch has been used.
+    var becameCorrupt = false
+    /// Whether the ballot that belongs to the leader of the epoch has been used.
     var hasProposed = false
     let budget: EpochBudget
 
@@ -51,7 +51,7 @@ package final class Leadership {
     /// Whether that member said on this connection that it is complete and unsealed.
     func isDeclared(_ member: Member) -> Bool { flow(to: member)?.isDeclared ?? false }
 
-    /// Whether something may be committed or answered, now that the primary has more of its log durably.
+    /// Whether something may be committed or answered, now that the leader has more of its log durably.
     func mayCommit(beyond commit: Version) -> Bool {
         // Where there are learners only, nobody else has a say.
         !flows.contains(where: \.isMember) || waiting.hasOthers || flows.contains { $0.acknowledged > commit }

@@ -5,10 +5,10 @@ import TorcWire
 
 extension Replica {
     // On disk: do not change them.
-    private static let unsoundFlag: UInt8 = 1
+    private static let corruptFlag: UInt8 = 1
     private static let disputedFlag: UInt8 = 2
 
-    /// All that a change of hands must remember (docs/design/handover.md).
+    /// All that a reconfiguration must remember (docs/design/handover.md).
     func encodeRecord() -> [UInt8] {
         var writer = ByteWriter()
         writer.write(configuration)
@@ -19,7 +19,7 @@ extension Replica {
         writer.write(acceptor.promised)
         writer.write(acceptor.accepted)
         writer.write(floor)
-        writer.write((isUnsound ? Self.unsoundFlag : 0) | (isDisputed ? Self.disputedFlag : 0))
+        writer.write((isCorrupt ? Self.corruptFlag : 0) | (isDisputed ? Self.disputedFlag : 0))
         writer.write(mendSource)
         return writer.bytes
     }
@@ -37,7 +37,7 @@ extension Replica {
         // Records of earlier versions end here.
         if !reader.isAtEnd {
             let flags = try reader.readUInt8()
-            isUnsound = flags & Self.unsoundFlag != 0
+            isCorrupt = flags & Self.corruptFlag != 0
             isDisputed = flags & Self.disputedFlag != 0
             mendSource = try reader.readOptional()
         }
@@ -54,7 +54,7 @@ extension Replica {
         isHeldDurably = false
         forgetSuccession()
         floor = .zero
-        isUnsound = false
+        isCorrupt = false
         isDisputed = false
         mendSource = nil
     }

@@ -6,7 +6,7 @@ import TorcStore
 ///
 /// Invariants:
 /// - `heldEpoch` = h and `holding` = whole mean: table and log are a prefix of the shard's order as the
-///   primaries up to epoch h gave it, and contain everything up to the base of h.
+///   leaders up to epoch h gave it, and contain everything up to the base of h.
 /// - The node is *complete* when that holds for the epoch of `configuration`, durably. Only then does it
 ///   acknowledge, confirm, promise, accept, or supply others.
 /// - `acceptor` and `proposer` are about the successor of `configuration` and fall away with it.
@@ -29,7 +29,7 @@ package final class Replica {
     package internal(set) var tally: Tally {
         didSet { node.note(oldValue, tally, of: shard.slot, isLed: leadership != nil) }
     }
-    /// There while this node is the primary of `configuration` and has been since it was decided.
+    /// There while this node is the leader of `configuration` and has been since it was decided.
     package internal(set) var leadership: Leadership? {
         get { currentLeadership }
         set {
@@ -56,8 +56,8 @@ package final class Replica {
     /// Whether `holding` and `heldEpoch` are on disk, or follow from what is there: where the configuration was accepted
     /// here, durably, it is not forgotten, and all up to its base is there.
     var isHeldDurably = false { didSet { unsettle() } }
-    /// The table holds something that was not written so: good for nothing but to be mended. The log is sound.
-    package internal(set) var isUnsound = false { didSet { unsettle() } }
+    /// The table holds something that was not written so: good for nothing but to be repaired. The log is sound.
+    package internal(set) var isCorrupt = false { didSet { unsettle() } }
     /// Its digest differs from another member's, and no majority has said yet which of them is right.
     package internal(set) var isDisputed = false { didSet { unsettle() } }
     /// This node leads the shard by a configuration from before its start. It no longer knows which versions it gave to writes, so a
@@ -68,7 +68,7 @@ package final class Replica {
             unsettle()
         }
     }
-    /// The primary's stream went on beyond the end of the log here: what lies between is missing, and has to be fetched.
+    /// The leader's stream went on beyond the end of the log here: what lies between is missing, and has to be fetched.
     var hasGap = false { didSet { unsettle() } }
     var owesVouch = false
     /// Whether it waits in `ExpiryRound`.
@@ -100,11 +100,11 @@ package final class Replica {
     /// promised. A copy that does not reach it does not make the member complete again.
     var floor = Version.zero
 
-    /// The epoch in which the primary asked for a learner here.
+    /// The epoch in which the leader asked for a learner here.
     var invitedEpoch: Epoch = 0 { didSet { unsettle() } }
     /// No entry of the table expires before; at first nothing is known.
     package var soonestExpiry = Timestamp(milliseconds: 0) { didSet { node.expiries.setSoonest(soonestExpiry, in: shard.slot) } }
-    /// When the primary compares its digest with those of the other members next.
+    /// When the leader compares its digest with those of the other members next.
     var nextVouchAt = Instant.zero
     /// What they said of it the last time.
     var votes: DigestVotes?
@@ -154,7 +154,7 @@ package final class Replica {
     package var isComplete: Bool { isHeld && isHeldDurably }
 
     /// Complete, and not known to hold anything wrong.
-    package var isTrusted: Bool { isComplete && !isUnsound }
+    package var isTrusted: Bool { isComplete && !isCorrupt }
 
     package func isMember(_ member: Member) -> Bool { configuration?.members.contains(member) ?? false }
 

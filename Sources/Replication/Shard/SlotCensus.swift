@@ -6,7 +6,7 @@ import TorcStore
 ///
 /// Invariants, which the simulator checks by counting anew:
 /// - `counts` are the sums over all replicas of the node;
-/// - a shard that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its primary has fallen silent;
+/// - a shard that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its leader has fallen silent;
 /// - a shard in `sole` is this node's alone (`Admission.isSole`), one in `steady` is led steadily (`Admission.isLedSteadily`).
 package final class SlotCensus {
     package struct Counts: Equatable, Sendable {
@@ -45,7 +45,7 @@ package final class SlotCensus {
     package var sole = ShardSet()
     /// Shards that were seen to be led steadily and have not changed since (`Admission.isLedSteadily`).
     package var steady = ShardSet()
-    /// Shards whose tally `needsHousekeeping`.
+    /// Shards whose tally `needsUpkeep`.
     package private(set) var housekept: SlotSet = SlotSet()
 
     /// What shards took of `maxmemory` when this node began to lead them, summed since its start.
@@ -58,8 +58,8 @@ package final class SlotCensus {
     init() {}
 
     func note(_ old: Tally, _ new: Tally, of slot: Slot, isLed: Bool) {
-        if old.needsHousekeeping != new.needsHousekeeping {
-            if new.needsHousekeeping { housekept.insert(slot) } else { housekept.remove(slot) }
+        if old.needsUpkeep != new.needsUpkeep {
+            if new.needsUpkeep { housekept.insert(slot) } else { housekept.remove(slot) }
         }
         if new.spaces.flushMarkers > 0 { flushing.insert(slot) }
         let keys = new.keys &- old.keys

@@ -35,7 +35,7 @@ extension Leadership {
         set { SparseLeadershipState.change(&sparse, isNeeded: newValue != .zero) { $0.nextPlanAt = newValue } }
     }
 
-    /// What the primary's own copy added up to when the digests of the members were seen to be equal: other copies that
+    /// What the leader's own copy added up to when the digests of the members were seen to be equal: other copies that
     /// stand there must add up to the same.
     var proven: Vouch? {
         get { sparse?.proven }

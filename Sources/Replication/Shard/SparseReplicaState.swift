@@ -39,7 +39,7 @@ extension Replica {
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.operatorsWord = newValue } }
     }
 
-    /// When a copy that nobody needs any more asks its shard's primary next whether it may go.
+    /// When a copy that nobody needs any more asks its shard's leader next whether it may go.
     var nextDropQueryAt: Instant {
         get { sparse?.nextDropQueryAt ?? .zero }
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != .zero) { $0.nextDropQueryAt = newValue } }

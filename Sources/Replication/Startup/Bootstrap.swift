@@ -3,7 +3,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// How a node comes to its shards: a new ring has all of them here, a start takes up what the store remembers.
+/// Creates the shards of a new ring, or restores them from the store at a start.
 package final class Bootstrap: ReplicationPart {
     /// Makes this the first node of a new ring: it leads every shard, at epoch 1.
     /// - Parameter shards: fewer than all only where a test wants a small ring.
@@ -107,12 +107,12 @@ package final class Bootstrap: ReplicationPart {
         }
     }
 
-    /// A copy that was found wrong counts itself anew. If it is as it should be, because it was mended already, it is only in
+    /// A copy that was found wrong counts itself anew. If it is as it should be, because it was repaired already, it is only in
     /// doubt, and is compared: to mend it once more could bring rot into it, from a copy that has rotted since. Not so
     /// where an operator has said whose copy is right.
     private func restoreDoubts(_ replica: Replica) {
-        if replica.isUnsound, replica.mendSource == nil, integrity.counted(replica) == replica.tally {
-            integrity.mark(replica, isUnsound: false, isDisputed: true, source: nil)
+        if replica.isCorrupt, replica.mendSource == nil, integrity.counted(replica) == replica.tally {
+            integrity.mark(replica, isCorrupt: false, isDisputed: true, source: nil)
         }
         if replica.isDisputed { integrity.hurryScrub(of: replica) }
     }

@@ -30,7 +30,7 @@ extension StatusReporter {
             Bound(what: "miscounted slots", count: isCensusRight ? 0 : 1, max: 0),
             Bound(
                 what: "slots wrongly listed or not listed for housekeeping",
-                count: replicas.count { replicator.census.housekept.contains($0.shard.slot) != $0.tally.needsHousekeeping },
+                count: replicas.count { replicator.census.housekept.contains($0.shard.slot) != $0.tally.needsUpkeep },
                 max: 0),
             Bound(
                 what: "slots wrongly taken for settled",

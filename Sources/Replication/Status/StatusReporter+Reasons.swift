@@ -9,7 +9,7 @@ extension StatusReporter {
     package func waiting(for replica: Replica) -> (what: String, why: String)? {
         guard let configuration = replica.configuration else { return nil }
         if let pull = replica.pull { return ("copy", "data from \(pull.source.node)") }
-        if replica.isUnsound { return ("mending", "an intact copy from \(names(integrity.mendSources(of: replica)))") }
+        if replica.isCorrupt { return ("mending", "an intact copy from \(names(integrity.mendSources(of: replica)))") }
         if copier.wantsPull(replica) { return ("copy", pullReason(replica, configuration)) }
         if surplusCopies.isSuperfluous(replica) { return ("drop", dropReason(replica, configuration)) }
         guard replica.isMember(me) else {
@@ -21,7 +21,7 @@ extension StatusReporter {
         if replica.isSealed || replica.mustReopen {
             return has(.hideDecisions) ? nil : ("new epoch", majorityReason(configuration))
         }
-        guard let leadership = replica.leadership else { return backupReason(replica, configuration) }
+        guard let leadership = replica.leadership else { return followerReason(replica, configuration) }
         switch leadership.phase {
         case .opening: return ("opening", "\(majorityReason(configuration)) to catch up")
         case .closing(let next, _): return ("hand-over", "\(names(next)) to have every write")
@@ -29,7 +29,7 @@ extension StatusReporter {
         }
     }
 
-    private func backupReason(_ replica: Replica, _ configuration: Configuration) -> (what: String, why: String)? {
+    private func followerReason(_ replica: Replica, _ configuration: Configuration) -> (what: String, why: String)? {
         if failover.suspects(configuration.primary) {
             return ("takeover", "\(majorityReason(configuration)) to replace \(configuration.primary.node) as leader")
         }

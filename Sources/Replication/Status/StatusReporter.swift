@@ -4,7 +4,7 @@ import TorcWire
 /// Tells operators what this node holds, what is pending and why.
 package final class StatusReporter: ReplicationPart {
 
-    /// Shards that may wait for something are those that changed of late, and those of primaries that are silent.
+    /// Shards that may wait for something are those that changed of late, and those of leaders that are silent.
     package func beginStatusWalk() -> StatusWalk {
         var restless = replicator.census.unsettled
         for primary in replicator.configurations.led.primaries where failover.suspects(primary) {
@@ -84,9 +84,9 @@ package final class StatusReporter: ReplicationPart {
         return waiting
     }
 
-    /// Whether nothing waits here for that shard, but for word of its primary: as with nearly all shards nearly always.
+    /// Whether nothing waits here for that shard, but for word of its leader: as with nearly all shards nearly always.
     func isAtRest(_ replica: Replica) -> Bool {
-        guard let configuration = replica.configuration, replica.pull == nil, !replica.isUnsound, !replica.hasGap,
+        guard let configuration = replica.configuration, replica.pull == nil, !replica.isCorrupt, !replica.hasGap,
             replica.acceptor.parked == nil, !replica.isSealed, !replica.mustReopen
         else { return false }
         guard replica.isMember(me) else {
@@ -142,7 +142,7 @@ package final class StatusReporter: ReplicationPart {
         members.map(\.node.text).joined(separator: ", ")
     }
 
-    /// Says so if a shard's primary is silent while this node hears a majority of its members; nil: that is not the case.
+    /// Says so if a shard's leader is silent while this node hears a majority of its members; nil: that is not the case.
     package func silentPrimaryWords(in shard: ShardID) -> String? {
         guard let configuration = replicator.configuration(of: shard.slot), !isAlive(configuration.primary),
             configuration.members.count(where: isAlive) >= configuration.majority

@@ -1,7 +1,7 @@
 import TorcModel
 import TorcWire
 
-/// The stream of a shard from its primary to one member or learner.
+/// The stream of a shard from its leader to one member or learner.
 package final class Flow {
     // What each write looks at comes first: it lies in as few lines of the processor's cache as may be.
     /// The node of that member, whoever answers there at present.
@@ -21,7 +21,7 @@ package final class Flow {
     package let isMember: Bool
     /// Whether it is to stay a learner.
     package let isReader: Bool
-    /// Under which ballot of this primary it has accepted the next configuration, as it said on this connection.
+    /// Under which ballot of this leader it has accepted the next configuration, as it said on this connection.
     var accepted: Ballot?
     /// Whether it has spoken of a later epoch on this connection.
     var isAhead = false
@@ -52,7 +52,7 @@ package final class Flow {
         stableSent = .zero
     }
 
-    /// Who is complete knows without a word of the primary that all up to the base is committed.
+    /// Who is complete knows without a word of the leader that all up to the base is committed.
     /// - Parameter isAllForgotten: else it is to hear which log entries nobody needs any more.
     func knows(base: Version, isAllForgotten: Bool) {
         commitSent = base

@@ -19,7 +19,7 @@ package final class PeerConnection {
     var refusedSince: Instant?
     /// Whether it is about to stop, as it said on this connection.
     var isStopping = false
-    /// Whether it is a reader, by the ring records known here: it is asked for no confirmation.
+    /// Whether it is a read replica, by the ring records known here: it is asked for no confirmation.
     package internal(set) var isReader = false
     package internal(set) var isGateway: Bool = false
 

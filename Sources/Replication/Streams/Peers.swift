@@ -77,7 +77,7 @@ package struct Peers {
         confirmingCount -= peer.isReader ? 0 : 1
     }
 
-    /// Who of them is a reader has changed.
+    /// Who of them is a read replica has changed.
     mutating func note(_ readers: [Member]) {
         for peer in all { peer.isReader = peer.member.map(readers.contains) ?? false }
         confirmingCount = all.count { $0.isConnected && !$0.isReader }

@@ -1,7 +1,7 @@
 import TorcModel
 import TorcWire
 
-/// A member or learner that follows the stream of a shard's primary.
+/// A member or learner that follows the stream of a shard's leader.
 extension Replicator {
     /// - Parameter led: the shards that it leads: most of what is known of a shard need not be fetched from memory for that.
     @inline(__always)
@@ -42,7 +42,7 @@ extension Replicator {
         guard replica.epoch == settled.epoch, replica.isHeld, !replica.isSealed || has(.followWhileSealed),
             led.contains(settled.shard)
         else { return }
-        // Readers are not waited for: what was trimmed before they came has to be fetched.
+        // Read replicas are not waited for: what was trimmed before they came has to be fetched.
         guard settled.position <= replica.log.position else {
             replica.hasGap = true
             return attend(replica)
@@ -63,7 +63,7 @@ extension Replicator {
         return false
     }
 
-    /// Tells the primary where this member stands.
+    /// Tells the leader where this member stands.
     func declare(_ replica: Replica) {
         guard let primary = replica.configuration?.primary, primary != me else { return }
         readReplicas.onFollow(replica.shard)
@@ -98,7 +98,7 @@ extension Replicator {
         outgoing.acknowledge(ShardPosition(shard: replica.shard, epoch: replica.epoch, position: replica.log.durable), to: peer)
     }
 
-    /// Sends what was acknowledged in the turn, one message to each primary.
+    /// Sends what was acknowledged in the turn, one message to each leader.
     package func sendAcknowledgements() {
         guard !outgoing.acknowledging.isEmpty else { return }
         for peer in outgoing.acknowledging { sendAcknowledgements(to: peer) }

@@ -18,7 +18,7 @@ extension Replicator {
         capacity.onSessionOpened(with: member.node)
         delegate?.onSessionOpened(with: member.node)
         spreader.sendDigests(to: member.node)
-        forced.repeatOperatorsWord(to: member.node)
+        forced.repeatOrders(to: member.node)
         for replica in configuredReplicas where concerns(replica, member) {
             agenda.review(replica.shard, isIntroduction: replica.configuration?.primary == member)
             if replica.isSealed || replica.mustReopen || replica.pull != nil { attend(replica) }
@@ -72,7 +72,7 @@ extension Replicator {
     }
 
     /// The connection to who leads the shard; nil: there is none, or this node does.
-    package func connectionToPrimary(of replica: Replica) -> PeerConnection? {
+    package func connectionToLeader(of replica: Replica) -> PeerConnection? {
         guard let primary = replica.primary, let peer = peers[primary.node], peer.isConnected, peer.member == primary
         else { return nil }
         return peer

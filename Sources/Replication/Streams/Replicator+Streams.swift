@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// The streams of writes from primaries to their members and learners.
+/// The streams of writes from leaders to their members and learners.
 ///
 /// A write goes into the streams as it is entered in the log (`stream`). Members hear that it is committed when all of them have
 /// it, and forget its log entry with that (`tellWhatIsSettled`). So most writes take two messages to each member. Members that are
@@ -11,7 +11,7 @@ import TorcWire
 /// All that a turn has for a peer, of whatever shards, is one message. News of commits travels with the next such message, or by
 /// itself after a moment (`Outgoing`).
 extension Replicator {
-    /// To be called with each write that this primary has entered in the log.
+    /// To be called with each write that this leader has entered in the log.
     /// - Parameter previous: the position before it.
     func stream(_ entry: LogEntry, after previous: Version, of replica: Replica, _ leadership: Leadership) {
         guard !leadership.flows.isEmpty else { return }
@@ -20,7 +20,7 @@ extension Replicator {
             stable: leadership.stable)
         for flow in leadership.flows {
             guard flow.sent == previous, flow.peer.isConnected else {
-                // A reader that has no place in the stream yet gets one when it is complete.
+                // A read replica that has no place in the stream yet gets one when it is complete.
                 if !flow.isReader || flow.sent != nil { untold.insert(replica.shard) }
                 continue
             }
@@ -43,7 +43,7 @@ extension Replicator {
         trim(replica, through: commit)
     }
 
-    /// What every member and every learner on the stream has durably; readers are waited for by nobody.
+    /// What every member and every learner on the stream has durably; read replicas are waited for by nobody.
     private func stablePosition(of replica: Replica, _ leadership: Leadership) -> Version {
         var stable = min(replica.log.commit, replica.log.durable)
         for flow in leadership.flows where flow.isMember || (flow.sent != nil && !flow.isReader) {

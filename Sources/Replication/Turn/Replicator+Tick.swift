@@ -23,7 +23,7 @@ extension Replicator {
         readReplicas.onTick()
         supplier.tellWaiting()
         warnOfStall()
-        failover.watchPrimaries()
+        failover.watchLeaders()
         spreader.onTick()
         lastTick = now
     }

@@ -47,7 +47,7 @@ extension Replicator {
     /// Starts the work that has a budget for each turn.
     package func beginFlush() {
         paxos.beginTurn()
-        if failover.suspicions.isLookDue { failover.watchPrimaries() }
+        if failover.suspicions.isLookDue { failover.watchLeaders() }
         supplier.supplyWaiting()
         if !copier.places.parked.isEmpty { copier.takeParked() }
         spreader.tellOfConfigurations()

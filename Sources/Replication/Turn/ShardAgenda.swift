@@ -10,7 +10,7 @@ struct ShardAgenda {
     private var reviewsLeft: Int
     /// Shards that are looked at a few in each turn, since the ring or a connection has changed.
     private var reviews = ShardSet()
-    /// Those of them whose primary is to hear where this node stands.
+    /// Those of them whose leader is to hear where this node stands.
     private var introductions = ShardSet()
     /// Shards that are looked at before this turn ends.
     private var due = ShardSet()
@@ -32,7 +32,7 @@ struct ShardAgenda {
     mutating func takeDue() -> ShardSet { due.take() }
 
     /// Has the shard looked at soon, when its turn comes.
-    /// - Parameter isIntroduction: there is a new connection to its primary, which is to hear where this node stands.
+    /// - Parameter isIntroduction: there is a new connection to its leader, which is to hear where this node stands.
     mutating func review(_ shard: ShardID, isIntroduction: Bool = false) {
         reviews.insert(shard)
         if isIntroduction { introductions.insert(shard) }

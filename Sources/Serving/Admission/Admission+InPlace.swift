@@ -32,7 +32,7 @@ extension Admission {
 
     /// Whether a read can run in place: no write is pending, and enough members follow to confirm it.
     @inline(__always)
-    func mayReadTogether(_ replica: Replica) -> Bool {
+    func mayReadInPlace(_ replica: Replica) -> Bool {
         replica.log.commit == replica.log.position && (isLedSteadily(replica) || isFollowed(replica, by: replica.memberCount / 2))
     }
 

@@ -40,7 +40,7 @@ package final class Admission: ServingPart {
         if leadership.isClosing { found.formUnion(.closing) }
         if replica.isSealed { found.formUnion(.sealed) }
         if !replica.isComplete { found.formUnion(.incomplete) }
-        if replica.isUnsound { found.formUnion(.corrupt) }
+        if replica.isCorrupt { found.formUnion(.corrupt) }
         if replica.isDisputed { found.formUnion(.disputed) }
         if queue.hasAny(in: replica) { found.formUnion(.waiters) }
         return found
@@ -86,7 +86,7 @@ package final class Admission: ServingPart {
     @inline(__always)
     package func admit(_ request: ForwardedRequest, from origin: Origin) {
         guard replicator.isBeyondMemory else { return dispatch(request, from: origin) }
-        parking.takeOrPark(HeldRequest(request: request, origin: origin, since: now))
+        parking.dispatchOrPark(HeldRequest(request: request, origin: origin, since: now))
     }
 
     /// - Parameters:

@@ -6,7 +6,7 @@ import TorcWire
 
 /// Keeps requests alive that wait for a long command, and answers `BUSY` once a script has taken too long for that.
 ///
-/// Invariant: a held request counts as new only when its coordinator has been told to wait for it. So, as elsewhere, the primary
+/// Invariant: a held request counts as new only when its coordinator has been told to wait for it. So, as elsewhere, the leader
 /// does not carry out what was given up long ago, unless the notice was lost.
 package final class BusyNotices: ServingPart {
     private var nextNoticeAt: Instant = .zero
@@ -34,7 +34,7 @@ package final class BusyNotices: ServingPart {
         }
     }
 
-    /// True if the shard works on a long command or transaction, its own or one that an earlier primary has left, and is getting on with it.
+    /// True if the shard works on a long command or transaction, its own or one that an earlier leader has left, and is getting on with it.
     private func isBusy(_ replica: Replica) -> Bool {
         guard
             lockTable.longCommand(in: replica) != nil

@@ -54,12 +54,12 @@ package final class Parking: ServingPart {
         replica.log.pendingCount >= Self.admittedWritesPerSlotMax || replicator.coldStore?.isOverloaded == true
     }
 
-    func takeOrPark(_ item: HeldRequest) {
+    func dispatchOrPark(_ item: HeldRequest) {
         let request: ForwardedRequest = item.request
         let key: ParkedRequests.Key = ParkedRequests.Key(item.origin, request.lane, request.slot)
         let isBehind: Bool = isBehindParked(request.lane, of: item.origin, in: request.slot)
         let isLate: Bool = !isBehind && needsAdmission(request) && mustAwaitAdmission(replica(request.slot))
-        if !isBehind, !isLate, tryToTake(item, mayDrop: true) { return }
+        if !isBehind, !isLate, tryToDispatch(item, mayDrop: true) { return }
         guard parked.count < Limits.requestsInFlightMax else { return refuseParked(item) }
         let queue: ParkedRequests.Queue = parked.append(item, to: key)
         guard queue.requests.count == 1 else { return }
@@ -80,7 +80,7 @@ package final class Parking: ServingPart {
     }
 
     /// - Returns: false if nothing was done, because the keys in `ColdReads.missedKeys` are cold.
-    private func tryToTake(_ item: HeldRequest, mayDrop: Bool) -> Bool {
+    private func tryToDispatch(_ item: HeldRequest, mayDrop: Bool) -> Bool {
         // These change the state of a lock as they are computed.
         let isStep: Bool =
             switch item.request.operation {
@@ -158,7 +158,7 @@ package final class Parking: ServingPart {
             return nil
         }
         if needsAdmission(item.request), isOverloaded(replica(queue.key.slot)) { return .overload }
-        while !tryToTake(item, mayDrop: mayFetchAgain(queue)) {
+        while !tryToDispatch(item, mayDrop: mayFetchAgain(queue)) {
             if let obstacle = fetchMisses(of: queue) { return obstacle }
         }
         return nil

@@ -31,7 +31,7 @@ extension BackupCuts {
 
     /// - Returns: false if the table is being repaired, or is ahead of its log.
     private func keepOriginals(changedBy entry: LogEntry, in snapshot: SlotSnapshot, _ replica: Replica) -> Bool {
-        var isSound: Bool = !replica.isUnsound
+        var isSound: Bool = !replica.isCorrupt
         entry.forEachKey { key in
             guard SlotPiece.carries(key, in: replica.slot), case let name = Array(key) else { return }
             snapshot.keep(name) {
@@ -53,7 +53,7 @@ extension BackupCuts {
     }
 
     private func isCurrent(_ snapshot: SlotSnapshot, of replica: Replica) -> Bool {
-        snapshot.through == replica.log.commit && replica.holding == .whole && !replica.isUnsound
+        snapshot.through == replica.log.commit && replica.holding == .whole && !replica.isCorrupt
     }
 
     /// Nil if the cut is not open, or if the slot has passed it and this node has no snapshot.

@@ -3,10 +3,10 @@ import TorcModel
 import TorcReplication
 import TorcStore
 
-/// What the primary gives of a slot to who takes a copy outside of the ring (`SlotPiece`).
+/// Gives a backup the pieces of a slot (`SlotPiece`).
 ///
-/// A page has no more than `chunkBytesMax`, and one entry at least. The log since the first of several is kept while the backlog has
-/// room: what it says of the keys in it makes the pages the slot of one moment, however long they took.
+/// A page has at least one entry, and otherwise at most `chunkBytesMax`. The log since the first page is kept while the backlog has room.
+/// Its changes bring all pages to one moment, however long they took.
 package final class BackupReader: ServingPart {
     /// - Returns: nil: the store failed.
     func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, of replica: Replica, _ state: SlotState) -> SlotAnswer? {

@@ -3,8 +3,8 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Requests that came together from the coordinator of another node. Each comes as far as it can from where it lies, as those
-/// of this node's own clients do.
+/// Serves the requests that another node has sent in one message. Each runs straight from that buffer if it can, and is copied and
+/// admitted otherwise.
 package final class RequestRuns: ServingPart {
     private let readPath: ReadPath
     private let writePath: WritePath

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// What a primary keeps in memory about the locks and decisions of its shards. The next one finds all of it again in their entries.
+/// What a leader keeps in memory about the locks and decisions of its shards. The next one finds all of it again in their entries.
 struct Locks: ~Copyable {
     /// Shards that may have one of these.
     var shards = ShardSet()

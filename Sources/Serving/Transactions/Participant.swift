@@ -4,10 +4,10 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// The steps of a cross-slot transaction that write nothing, at a slot's leader.
+/// One shard's side of a transaction across shards. This file has the steps that write nothing.
 ///
-/// Invariant: a fetch is answered without asking the slot's members. What it has shown counts only after a later step under the same
-/// ticket has been committed or confirmed.
+/// Invariant: a fetch is answered without asking the members. What it has shown counts only after a later step under the same ticket has
+/// been committed or confirmed.
 package final class Participant: ServingPart {
     /// Strings from this size on are sent only on demand.
     private static let elidedBytesMin: Int = 16 << 10

@@ -74,7 +74,7 @@ package final class Reservations: ServingPart {
     func onTick() {
         guard !shards.isEmpty || !neglectedSince.isEmpty else { return renewed = [] }
         neglectedSince = neglectedSince.filter { shard, since in
-            now.since(since) < Self.neglectMax * 6 / 5 && longCommands.hasOverdueHousekeeping(replica(shard))
+            now.since(since) < Self.neglectMax * 6 / 5 && longCommands.hasOverdueUpkeep(replica(shard))
         }
         for replica in shards.map(replica) {
             guard let held = lockTable.reservation(in: replica) else {
@@ -85,7 +85,7 @@ package final class Reservations: ServingPart {
             if !held.isPrepared || !lockTable.hasStoredLock(replica), !isReservedActively(replica) {
                 end(held.ticket, of: replica)
             }
-            if neglectedSince[replica.shard] == nil, longCommands.hasOverdueHousekeeping(replica) {
+            if neglectedSince[replica.shard] == nil, longCommands.hasOverdueUpkeep(replica) {
                 neglectedSince[replica.shard] = now
             }
         }

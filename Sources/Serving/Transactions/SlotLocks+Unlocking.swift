@@ -2,9 +2,9 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// A lock that is committed or aborted needs no other slot any more: its primary works it off, a piece with each write.
+/// A lock that is committed or aborted needs no other slot any more: its leader works it off, a piece with each write.
 ///
-/// Invariants: how far that has come stands in the lock, so the next primary goes on; each key goes from its old value to its new one
+/// Invariants: how far that has come stands in the lock, so the next leader goes on; each key goes from its old value to its new one
 /// in one write, so a read at `one` finds either.
 extension SlotLocks {
     /// - Returns: whether the lock goes with this write.
@@ -32,7 +32,7 @@ extension SlotLocks {
                 continue
             }
             if !budget.isSpent, replica.log.pendingCount < LongCommands.stagedEntriesMax {
-                // Where it is not this primary's to do now, `LockWatch` brings it up again.
+                // Where it is not this leader's to do now, `LockWatch` brings it up again.
                 guard admission.isClear(replica, .forUnlocking) else {
                     continue
                 }

@@ -4,11 +4,11 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// The steps of relocations at a slot's primary (docs/design/relocation.md).
+/// Takes, decides and removes the stored locks of relocations and transactions (docs/design/relocation.md).
 ///
-/// Invariants: from the entry of a lock into the log to the commit of its removal the primary takes up nothing but steps, and removes
-/// nothing by itself. A lock leaves `open` once, and a step changes nothing but through the open lock that it names. A lock or a
-/// decision that is corrupt is never acted on, because the home may have committed: the slot stays locked until the entry is repaired.
+/// Invariants: from a lock's append to the commit of its removal, the leader admits only steps and does no upkeep. A lock leaves `open` once,
+/// and a step acts only through the open lock that it names. A corrupt lock or decision is never acted on, because the home may have
+/// committed: the slot stays locked until the record is repaired.
 package final class SlotLocks: ServingPart {
     var locks = Locks()
 

@@ -2,10 +2,10 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// Removes the pages of deleted collections at the primary, a few at a time, by ordinary deletes in the slot's order.
+/// Removes the pages of deleted collections at the leader, a few at a time, by ordinary deletes in the slot's order.
 ///
 /// Invariants: nothing replaces a head unseen, so the write that takes its id away names that as garbage (`Draft.noteGarbage`); that entry
-/// goes with the last page and not before, so the next primary goes on with it.
+/// goes with the last page and not before, so the next leader goes on with it.
 package final class GarbageCollector: ServingPart {
     /// In one step: some tenths of a millisecond.
     private static let removalsMax = 256

@@ -95,7 +95,7 @@ final class HandOverTests: XCTestCase {
         nodes.turn(primary) { node in
             let replica = node.replicator.replica(self.slot)
             guard let leadership = replica.leadership else { return }
-            node.replicator.paxos.proposeAsPrimary([members[0], members[2], members[1]], for: replica, leadership)
+            node.replicator.paxos.proposeAsLeader([members[0], members[2], members[1]], for: replica, leadership)
         }
         nodes.run(for: .milliseconds(50))
         let others = members.dropFirst().compactMap { member in nodes.hosts.first { $0.id == member.node } }

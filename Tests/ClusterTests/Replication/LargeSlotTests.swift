@@ -138,12 +138,12 @@ final class LargeSlotTests: XCTestCase {
         let replica = try replica(at: primary)
         let epoch = replica.epoch
         primary.store.remove(key: key(299), in: slot)
-        nodes.turn(primary) { $0.replicator.integrity.becomeUnsound(replica, "has rotted") }
+        nodes.turn(primary) { $0.replicator.integrity.markCorrupt(replica, "has rotted") }
         guard case .written = nodes.ask(primary, .set(value: [2], ttlMilliseconds: nil), key(0)) else {
             return XCTFail("not written")
         }
-        XCTAssertTrue(replica.isUnsound)
-        XCTAssertTrue(nodes.run(until: { !replica.isUnsound }))
+        XCTAssertTrue(replica.isCorrupt)
+        XCTAssertTrue(nodes.run(until: { !replica.isCorrupt }))
         XCTAssertEqual(replica.epoch, epoch + 1)
         XCTAssertTrue(nodes.run(until: { replica.leadership != nil }, within: .seconds(2)))
         XCTAssertEqual(primary.store.entry(in: slot, key: key(299))?.value, [1])

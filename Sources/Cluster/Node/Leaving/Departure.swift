@@ -191,9 +191,9 @@ final class Departure {
         guard left > 0, !local.linkedNodes.isEmpty else { return local.end(code: exitCode) }
         watch.note(left, now: local.now)
         let isStuck: Bool = watch.rests(
-            for: replicator.reconfigurer.isGivingAway ? Self.transferPatience : Self.stopPatience, now: local.now)
+            for: replicator.reconfigurer.isTransferring ? Self.transferPatience : Self.stopPatience, now: local.now)
         guard !isStuck, local.now.since(watch.begunAt) < Self.stopTimeMax else { return local.end(code: exitCode) }
-        if !replicator.reconfigurer.isGivingAway { replicator.reconfigurer.giveLeadsAway() }
+        if !replicator.reconfigurer.isTransferring { replicator.reconfigurer.transferLeaderships() }
     }
 
     // MARK: Other nodes

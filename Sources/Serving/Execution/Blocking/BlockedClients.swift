@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Blocking commands at the primary (docs/design/procedures.md#waiting). It takes nothing for them: it tells the first waiters of a line when their
+/// Blocking commands at the leader (docs/design/procedures.md#waiting). It takes nothing for them: it tells the first waiters of a line when their
 /// commands would be served, and their coordinators send them as any other. So nothing is ever popped for a node that is dead or asleep, and a
 /// waiter needs no rule of replication.
 package final class BlockedClients: ServingPart {

@@ -47,7 +47,7 @@ extension Executor {
     /// Runs a command that reads, if nothing in the slot is pending. The caller sees to the confirmation of the leadership.
     /// - Returns: whether `see` was called.
     func show(_ command: CommandView, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
-        admission.mayReadTogether(replica) && showLatest(command, of: replica, see)
+        admission.mayReadInPlace(replica) && showLatest(command, of: replica, see)
     }
 
     /// The same behind all writes in the log.

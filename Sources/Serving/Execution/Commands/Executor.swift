@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Procedures at the primary (docs/design/procedures.md).
+/// Procedures at the leader (docs/design/procedures.md).
 ///
 /// Invariant: the effects of a procedure and its whole reply take effect with one entry of the log. A short reply is remembered with the request id. A
 /// long one is one more effect, an entry of `Space.replies`, until its coordinator deletes it or it expires. So whoever has the effects
@@ -152,7 +152,7 @@ package final class Executor: ServingPart {
     }
 
     /// Runs a read at `one` on the committed writes of this node's copy.
-    /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the primary.
+    /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the leader.
     func readCopy(_ procedure: Procedure, of replica: Replica) -> Outcome {
         guard let runner = runner, !procedure.isInquiry, !isTurnLong() else {
             return .refused(.interrupted)

@@ -2,7 +2,7 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// A slot at its primary, for one write after the other. Nothing but its draft is changed.
+/// A slot at its leader, for one write after the other. Nothing but its draft is changed.
 final class ProcedureView: SlotView {
     /// Not counted: the service keeps this view, and the thread of a long command must not keep the service.
     private let owner: Unmanaged<ShardService>

@@ -2,7 +2,7 @@ import CTorcXXHash
 import TorcModel
 
 /// The versions that keys had when they were removed lately: WATCH of a missing key has to notice one that came and went. Every
-/// member keeps them, so a takeover loses none.
+/// member keeps them, so a failover loses none.
 ///
 /// Invariant: it errs only by forgetting. Libraries drop a job whose transaction is aborted, taking it for one that is there already.
 struct RemovedKeys {

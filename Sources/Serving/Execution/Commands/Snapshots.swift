@@ -3,10 +3,10 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// Collections as they were when a long reply began, at their primary: the head, and the earlier state of each page that has changed since.
+/// Collections as they were when a long reply began, at their leader: the head, and the earlier state of each page that has changed since.
 ///
 /// Invariant: a snapshot over the slot shows the collection of that moment, or it is gone. It goes with its epoch, since what another
-/// primary wrote is not in it; when nobody asks for it; and, the oldest first, when they are too many or too large.
+/// leader wrote is not in it; when nobody asks for it; and, the oldest first, when they are too many or too large.
 final class Snapshots {
     final class Snapshot {
         fileprivate let number: UInt64

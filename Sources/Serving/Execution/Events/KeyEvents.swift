@@ -4,10 +4,9 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// What writes did to keys, for who wants to hear it (`onKeyEvent`).
+/// Reports what writes did to keys: as keyspace events (`onKeyEvent`), and to the caches of clients (`changes`).
 ///
-/// Invariant: an event is told by the primary that computed its write, at most once, in the slot's order, and only when the write is
-/// committed.
+/// Invariant: only the leader that computed a write publishes its events, at most once, in log order, and after the commit.
 package final class KeyEvents: ServingPart {
     /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
     package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }

@@ -5,7 +5,7 @@ import TorcReplication
 import TorcStore
 import TorcWire
 
-/// Which keys there are. Pages of them come from the table in its order; what one turn reads for them is bounded.
+/// Lists, counts and samples keys, for SCAN, DBSIZE, RANDOMKEY and INFO. One call reads a bounded part of the table.
 package final class KeyQueries: ServingPart {
     let places = PlaceMemory()
     private var slotDraw = SlotDraw()

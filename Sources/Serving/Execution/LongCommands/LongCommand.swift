@@ -11,7 +11,7 @@ final class LongCommand {
     ///
     /// Before `applying` nothing has taken effect, so the command can be dropped and its request taken up again.
     enum Phase {
-        /// The node runs as many long commands as it may, or eviction or housekeeping has to catch up.
+        /// The node runs as many long commands as it may, or eviction or upkeep has to catch up.
         case queued
         case running(SlicedRun<LongResult>, ProcedureView)
         case computed(WriteAnswer)
@@ -30,7 +30,7 @@ final class LongCommand {
     var events: ArraySlice<NameEvent> = []
     var dueAt: Instant
     /// True if a planned change of the slot's members waits for the end.
-    var delaysHandover: Bool = false
+    var delaysTransfer: Bool = false
     /// A write that all members must have room for until the decision; nil if the command only removes data.
     var roomNeeded: Write?
     /// How long it has been queued and running, without pauses of the process.

@@ -7,7 +7,7 @@ import TorcStore
 /// Puts the effects of a long command into the log. Those that do not fit one entry are staged under a `SlotLock`, as the keys of a
 /// relocation are, and the last piece carries the decision and the request id.
 ///
-/// Invariants: no key changes before the decision is committed. After it every primary of the slot applies all staged effects before it
+/// Invariants: no key changes before the decision is committed. After it every leader of the slot applies all staged effects before it
 /// serves anything, and no copy is read meanwhile. An open lock whose command is gone is aborted: only that command could have decided it.
 extension LongCommands {
     /// Entries of one command that may be uncommitted. A member may get them all in one turn.

@@ -6,13 +6,13 @@ import TorcWire
 
 /// Runs procedures that have used up their share of a turn once more, from the start and in slices (docs/design/long-commands.md).
 ///
-/// Invariant: from the start of a long command to its answer the primary takes up no other request of the slot (`isLocked`). From the
+/// Invariant: from the start of a long command to its answer the leader takes up no other request of the slot (`isLocked`). From the
 /// first slice on it removes nothing by itself either. So all slices see one state of the slot, and the command is one step in its order.
 package final class LongCommands: ServingPart {
     /// The slots with a long command, in the order of their next steps.
     private(set) var shards: [ShardID] = []
     private(set) var nextStepAt: Instant?
-    private(set) var pauses: [ShardID: HousekeepingPause] = [:]
+    private(set) var pauses: [ShardID: UpkeepPause] = [:]
 
     /// Each has a thread, a draft and an interpreter.
     private static let runningMax: Int = 16
@@ -33,7 +33,7 @@ package final class LongCommands: ServingPart {
         guard case .procedure(let procedure) = request.operation else { return }
         replicator.check(!lockTable.isLocked(replica), "a long command begins only in a free shard")
         lockTable.set(longCommand: LongCommand(procedure, for: request, from: origin, now: now), in: replica)
-        pauses[request.slot.shard, default: HousekeepingPause()].onCommandQueued(at: now)
+        pauses[request.slot.shard, default: UpkeepPause()].onCommandQueued(at: now)
         executor.clearOverrun()
         shards.append(request.slot.shard)
         nextStepAt = now
@@ -67,7 +67,7 @@ package final class LongCommands: ServingPart {
             }
         }
         switch command.phase {
-        case .queued where waitsForHousekeeping(command, replica): command.skipTime(until: now)
+        case .queued where waitsForUpkeep(command, replica): command.skipTime(until: now)
         case .queued, .running:
             command.countTime(until: now)
             if command.runTime > scriptTimeLimit { return command.phase = .computed(.refused(.procedureTooSlow)) }
@@ -85,12 +85,12 @@ package final class LongCommands: ServingPart {
         }
     }
 
-    private func waitsForHousekeeping(_ command: LongCommand, _ replica: Replica) -> Bool {
+    private func waitsForUpkeep(_ command: LongCommand, _ replica: Replica) -> Bool {
         guard command.allowsRemovals else { return false }
-        return pauses[replica.shard]?.holds(at: now, hasWork: hasOverdueHousekeeping(replica)) == true
+        return pauses[replica.shard]?.holds(at: now, hasWork: hasOverdueUpkeep(replica)) == true
     }
 
-    func hasOverdueHousekeeping(_ replica: Replica) -> Bool {
+    func hasOverdueUpkeep(_ replica: Replica) -> Bool {
         replica.soonestExpiry.milliseconds < wallTime.milliseconds.less(Self.expiryLagMilliseconds)
             || collector.hasWork(in: replica.slot) || census.flushing.contains(replica.slot)
     }
@@ -183,7 +183,7 @@ package final class LongCommands: ServingPart {
         removeLongCommand(in: replica)
         answering()
         // Before the next request, which may be long too.
-        if command.delaysHandover { replicator.step(replica) }
+        if command.delaysTransfer { replicator.step(replica) }
         admission.resumeBlocked()
     }
 

@@ -3,7 +3,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// GETs that one client sent together, read at the primary of their slots.
+/// GETs that one client sent together, read at the leader of their slots.
 ///
 /// Their answers were made at once, and hold when a round of confirmations has come from a majority of each slot's
 /// members. Until then a client's connection keeps them, or the group itself, for the coordinator of another node. Where a slot

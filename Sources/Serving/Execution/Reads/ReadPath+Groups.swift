@@ -39,7 +39,7 @@ extension ReadPath {
     /// - Returns: whether it was shown.
     @inline(__always)
     func show(_ request: RequestView, of replica: Replica, _ see: (EntryView?) -> Void) -> Bool {
-        guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed), admission.mayReadTogether(replica) else {
+        guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed), admission.mayReadInPlace(replica) else {
             return false
         }
         return showCommitted(request, see)

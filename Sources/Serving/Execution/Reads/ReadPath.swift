@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Reads: at the primary after a majority has confirmed it, at `one` wherever there is a complete copy.
+/// Computes reads, and keeps their results until a majority has confirmed the leader and the writes that they show are committed.
 package final class ReadPath: ServingPart {
     var reads = WaitingReads()
 
@@ -35,7 +35,7 @@ package final class ReadPath: ServingPart {
 
     /// What a read comes to where nobody has to be asked and nothing to be waited for: at `one` where the copy here is
     /// complete, else where this node decides alone for the slot and has committed all that it has of it.
-    /// - Returns: nil: it is to be sent to the primary.
+    /// - Returns: nil: it is to be sent to the leader.
     package func readAtOnce(_ key: [UInt8], in slot: Slot, _ consistency: Consistency) -> Outcome? {
         admission.mayReadAtOnce(slot, consistency) ? cold.attempt { readEntry(key, in: slot) } : nil
     }
@@ -107,7 +107,7 @@ package final class ReadPath: ServingPart {
         case .entries(let keys):
             return entries(of: keys) { keyspace.visibleEntry($0, in: replica.slot) }.map { .entries($0) }
         case .entriesSince(let keys, _):
-            // A table that is being mended or has just been copied may be ahead of the log.
+            // A table that is being repaired or has just been copied may be ahead of the log.
             return entries(of: keys) { keyspace.visibleEntry($0, in: replica.slot) }.map { entries in
                 .entriesAt(entries, entries.reduce(replica.log.commit) { max($0, $1?.version ?? .zero) })
             }
@@ -131,7 +131,7 @@ package final class ReadPath: ServingPart {
         }
     }
 
-    /// Members beside this one, the primary, that have `version` durably; none where it has not.
+    /// Members beside this one, the leader, that have `version` durably; none where it has not.
     private func holders(of version: Version, in replica: Replica) -> Int {
         guard let leadership = replica.leadership, let configuration = replica.configuration else { return 0 }
         // In an async database a member may have it first, and that one copy is no majority.
@@ -200,8 +200,8 @@ package final class ReadPath: ServingPart {
             let replica = read.replica
             guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, !replica.isDisputed
             else { return false }
-            guard !replica.isUnsound else {
-                // Its table may have shown what was never written: once it is mended it is read again.
+            guard !replica.isCorrupt else {
+                // Its table may have shown what was never written: once it is repaired it is read again.
                 read.snapshot = nil
                 // A procedure would see what is pending by then.
                 if case .procedure = read.request.operation {

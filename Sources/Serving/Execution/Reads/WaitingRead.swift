@@ -3,7 +3,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// A read at the primary that waits for its majority or for pending writes of its keys.
+/// A read at the leader that waits for its majority or for pending writes of its keys.
 final class WaitingRead: AwaitsRound {
     let request: ForwardedRequest
     let origin: Origin

@@ -3,14 +3,12 @@ import TorcModel
 import TorcReplication
 import TorcStore
 
-/// Writes of this node's own clients in slots that are this node's alone: they go into the table as they come, past the
-/// log.
+/// Serves this node's own clients in shards that have no other member. Their writes go straight into the table, past the log.
 ///
-/// Invariant: such a write is in the table, under its version and in the sums, and no answer to a client leaves the node before
-/// the batch that has it is committed, and where it is durable later than that, before it is durable (`RingNode.unsettled`);
-/// until then no message of replication leaves for a peer either (`send`). Nobody can ask for its log entry: there is no other
-/// member, no learner and no copy under way. It is not remembered by its request id: it has its answer here and now, and whoever
-/// gave it the id, this node's coordinator, never sends it again. So a write that its client named goes the long way.
+/// Invariant: no reply and no message leaves the node before such a write is durable (`Replicator.unsettled`).
+///
+/// No learner or copy can ask for the missing log entry, since there is none in such a shard. The request id is not recorded, since this
+/// node's coordinator never resends the write. So a write with an id from its client takes the usual path.
 package final class LoneShards: ServingPart {
     private let admission: Admission
     private let keyspace: Keyspace
@@ -25,7 +23,7 @@ package final class LoneShards: ServingPart {
         super.init(replicator)
     }
 
-    /// - Returns: what the write came to; nil: it is to be sent to the primary.
+    /// - Returns: what the write came to; nil: it is to be sent to the leader.
     package func writeAtOnce(_ operation: Operation, key: [UInt8], in slot: Slot) -> Outcome? {
         guard mayPassLog(in: slot), admission.isSole(slot), operation.isOf(slot) else { return nil }
         if case .procedure = operation, executor.isTurnLong() { return nil }
@@ -89,7 +87,7 @@ package final class LoneShards: ServingPart {
     }
 
     /// The same with copies of the request and of what is there.
-    /// - Returns: nil: it is to be sent to the primary.
+    /// - Returns: nil: it is to be sent to the leader.
     package func carryOutAtOnce(_ request: RequestView) -> Outcome? {
         guard !request.isCommand else { return nil }
         if request.isWrite {

@@ -3,12 +3,10 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Writes at the primary: computed through those that are pending, each entered in the log with its answer.
+/// Computes each write on top of the pending ones, appends it with its answer, and answers when it is committed.
 ///
-/// What changes nothing, a lost compare-and-set or an addition to what is no number, is entered as well. So it
-/// has a place in the slot's order and is answered when that is committed: the answer is as linearizable as a
-/// write's. And it is remembered: a copy of the request that is still on its way cannot take effect after its
-/// client was told that it did not.
+/// A write that changes nothing, such as a failed compare-and-set, is appended too. That makes its answer linearizable, and records its id:
+/// a duplicate that is still on its way cannot take effect after the client was told that it did not.
 package final class WritePath: ServingPart {
     let admission: Admission
     let memory: MemoryLimits

@@ -3,7 +3,7 @@ import TorcEngine
 import TorcModel
 import TorcWire
 
-/// The primary's part in keeping large keys and values from nodes below `FeatureLevel.five`.
+/// The leader's part in keeping large keys and values from nodes below `FeatureLevel.five`.
 ///
 /// Invariant: while a member may be below that level, no log entry exceeds the former limits.
 /// Commands check each key and value themselves (`Context+Sizes`), and so does the coordinator for other operations. What is left

@@ -5,7 +5,8 @@ import TorcReplication
 import TorcStore
 import TorcWire
 
-/// Writes of more than one step are computed in the node's one `Draft`.
+/// Owns the node's one `Draft`, in which commands are computed. It fills the draft from the log and the table, and completes it with
+/// timers, garbage and flush markers.
 package final class WriteSets: ServingPart {
     /// Slots that have had blocked clients, or have made pages, which no tally counts while they are pending.
     private(set) var watched: SlotSet = SlotSet()

@@ -56,7 +56,7 @@ extension Expirer {
     }
 
     /// Every tick. The round of the expirer also finds the garbage and the locks that an earlier leader has left.
-    func doHousekeeping() {
+    func runUpkeep() {
         keyspace.watchFlushes()
         expirer.onTick(led: replicator.ledSlots) { replica in
             collector.notice(replica)

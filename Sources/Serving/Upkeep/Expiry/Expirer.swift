@@ -2,7 +2,7 @@ import TorcModel
 import TorcReplication
 import TorcStore
 
-/// Removes expired entries at the primary, by ordinary deletes in the slot's order.
+/// Removes expired entries at the leader, by ordinary deletes in the slot's order.
 ///
 /// Invariant: a removal enters the log only where its entry, with an expiry that has passed by the ring's time
 /// (`RingClock`), is what the key holds after all writes before it, pending ones included. So no newer value is ever
@@ -38,7 +38,7 @@ package final class Expirer: ServingPart {
 
     /// - Parameters:
     ///   - led: the slots that this node leads.
-    ///   - visit: is called about once a second with each of them whose tally `needsHousekeeping`.
+    ///   - visit: is called about once a second with each of them whose tally `needsUpkeep`.
     func onTick(led: SlotSet, visit: (Replica) -> Void) {
         fieldsLeft = Self.fieldsMax
         var slots: SlotSet = led

@@ -75,7 +75,7 @@ struct StuckWatch {
         var kinds: [String] = []
         if isMember, !replica.isComplete { kinds.append("copy") }
         if isMember, replica.isChangingHands || replica.mustReopen { kinds.append("decision") }
-        if isMember, replica.isUnsound { kinds.append("mending") }
+        if isMember, replica.isCorrupt { kinds.append("mending") }
         if node.isReader { return replica.isComplete ? [] : ["copy"] }
         if !isMember, replica.holding != .nothing, !wanted.contains(node.member) { kinds.append("drop") }
         if replica.leadership != nil, !wanted.allSatisfy(configuration.members.contains) { kinds.append("growth") }

@@ -45,6 +45,6 @@ extension World {
         guard let replica = node.process?.replicator.replica(slot) else { return false }
         return replica.isTrusted && replica.configuration == checks.model(of: slot)?.latest
             && replica.configuration?.members.count ?? 0 >= 3 && replica.isMember(node.member) && checks.rot.mayRot(slot)
-            && !nodes.contains { $0.process?.replicator.replica(slot).isUnsound == true }
+            && !nodes.contains { $0.process?.replicator.replica(slot).isCorrupt == true }
     }
 }

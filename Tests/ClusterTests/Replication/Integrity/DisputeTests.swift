@@ -47,12 +47,12 @@ final class DisputeTests: XCTestCase {
         let replica = try XCTUnwrap(member.node?.replicator.replica(slot))
         let mend = PeerMessage.mend(SlotEpoch(slot: slot, epoch: replica.epoch))
         nodes.turn(member) { $0.onMessage(mend, from: primary.id) }
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertFalse(replica.isCorrupt)
         member.spoil(slot, by: "another copy")
         compare(primary)
         XCTAssertTrue(nodes.run(until: { replica.isDisputed }))
         nodes.turn(member) { $0.onMessage(mend, from: primary.id) }
-        XCTAssertTrue(replica.isUnsound)
+        XCTAssertTrue(replica.isCorrupt)
     }
 
     func test_threeDifferentCopies_takeNoWritesAndNoQuorumReads_andSaySo() throws {
@@ -109,7 +109,7 @@ final class DisputeTests: XCTestCase {
         nodes.isSilenced = { $0 !== member }
         let replicator = try XCTUnwrap(member.node?.replicator)
         spoil(member)
-        nodes.turn(member) { _ in replicator.integrity.becomeUnsound(replicator.replica(slot), "has rotted") }
+        nodes.turn(member) { _ in replicator.integrity.markCorrupt(replicator.replica(slot), "has rotted") }
         nodes.run(for: .milliseconds(100))
         nodes.kill(member)
         let again = try nodes.restart(member)
@@ -120,14 +120,14 @@ final class DisputeTests: XCTestCase {
     func test_restart_ofAnUnsoundCopy_isInDoubt_untilItIsCompared() throws {
         let ring = nodes.makeRing(3)
         let (again, replica) = try restartUnsound(ring)
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertFalse(replica.isCorrupt)
         XCTAssertTrue(replica.isDisputed)
         nodes.isSilenced = { _ in false }
         let primary = try XCTUnwrap(ring.first { $0.node?.replicator.replica(slot).leadership != nil })
         XCTAssertTrue(nodes.run(until: { self.nodes.areAtRest([again, primary]) }))
         compare(primary)
         XCTAssertTrue(nodes.run(until: { !replica.isDisputed }))
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertFalse(replica.isCorrupt)
     }
 
     /// What it holds is not what it counted with each write.
@@ -141,9 +141,9 @@ final class DisputeTests: XCTestCase {
                 value: [9], version: Version(epoch: 1, sequence: 1), timestamp: Timestamp(milliseconds: 1), expiry: nil)
             member.store.put(rotten, key: key, in: slot)
         }
-        XCTAssertTrue(replica.isUnsound)
+        XCTAssertTrue(replica.isCorrupt)
         nodes.isSilenced = { _ in false }
-        XCTAssertTrue(nodes.run(until: { !replica.isUnsound }))
+        XCTAssertTrue(nodes.run(until: { !replica.isCorrupt }))
         XCTAssertEqual(again.store.entry(in: slot, key: key)?.value, [1])
     }
 

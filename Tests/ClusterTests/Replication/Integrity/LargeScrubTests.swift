@@ -44,7 +44,7 @@ final class LargeScrubTests: XCTestCase {
                 if replica.scrub?.counting != nil { wasCounting = true }
                 return wasCounting && replica.scrub == nil
             }))
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertFalse(replica.isCorrupt)
         XCTAssertNotNil(member.store.entry(in: slot, key: key)?.digest)
     }
 
@@ -57,8 +57,8 @@ final class LargeScrubTests: XCTestCase {
             Entry(value: rotten, version: sound.version, timestamp: sound.timestamp, expiry: nil, digest: sound.digest), key: key,
             in: slot)
         let replica = try hurry(member)
-        XCTAssertTrue(nodes.run(until: { replica.isUnsound }))
-        XCTAssertTrue(nodes.run(until: { !replica.isUnsound }))
+        XCTAssertTrue(nodes.run(until: { replica.isCorrupt }))
+        XCTAssertTrue(nodes.run(until: { !replica.isCorrupt }))
         XCTAssertEqual(member.store.entry(in: slot, key: key), sound)
     }
 
@@ -70,7 +70,7 @@ final class LargeScrubTests: XCTestCase {
             return XCTFail("not written")
         }
         XCTAssertTrue(nodes.run(until: { replica.scrub == nil && self.nodes.areAtRest(ring) }))
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertFalse(replica.isCorrupt)
         XCTAssertEqual(member.store.entry(in: slot, key: key)?.value, [1])
     }
 
@@ -93,7 +93,7 @@ final class LargeScrubTests: XCTestCase {
         var wasUnsound = false
         XCTAssertTrue(
             nodes.run(until: {
-                if replica.isUnsound { wasUnsound = true }
+                if replica.isCorrupt { wasUnsound = true }
                 return replica.scrub == nil && self.nodes.areAtRest(ring)
             }))
         XCTAssertFalse(wasUnsound)
@@ -116,8 +116,8 @@ final class LargeScrubTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { replica.scrub?.cursor != nil }))
         for round in 2...UInt8(4) { writeKeys(every: 7, round) }
         XCTAssertNotNil(replica.scrub, "it ended before all was written")
-        XCTAssertTrue(nodes.run(until: { replica.scrub == nil || replica.isUnsound }))
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertTrue(nodes.run(until: { replica.scrub == nil || replica.isCorrupt }))
+        XCTAssertFalse(replica.isCorrupt)
     }
 
     /// A value that changes more often than it can be counted keeps nobody else from being looked at.
@@ -128,7 +128,7 @@ final class LargeScrubTests: XCTestCase {
         write([UInt8](repeating: 8, count: 3 << 20), key, at: ring[0])
         XCTAssertTrue(nodes.run(until: { replica.scrub?.counting == nil && replica.scrub?.cursor == self.key }))
         XCTAssertTrue(nodes.run(until: { replica.scrub == nil }))
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertFalse(replica.isCorrupt)
     }
 
     /// Where there is no other copy; it is not said twice, whatever comes of the entry.

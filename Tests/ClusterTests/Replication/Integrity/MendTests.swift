@@ -43,7 +43,7 @@ final class MendTests: XCTestCase {
         let replica = replicator.replica(slot)
         XCTAssertLessThan(before, replica.log.commit)
         nodes.turn(member) { _ in
-            replicator.integrity.becomeUnsound(replica, "has rotted")
+            replicator.integrity.markCorrupt(replica, "has rotted")
             replica.mendSource = source.node?.replicator.me
         }
         XCTAssertTrue(nodes.run(until: { replica.scrub?.source?.node == source.id }, within: .seconds(2)))
@@ -51,7 +51,7 @@ final class MendTests: XCTestCase {
         let supply = Supply(
             shard: slot.shard, epoch: replica.epoch, number: replica.scrub?.number ?? 0, content: .difference(difference))
         nodes.turn(member) { $0.onMessage(.supply(supply), from: source.id) }
-        XCTAssertFalse(replica.isUnsound)
+        XCTAssertFalse(replica.isCorrupt)
     }
 
     /// Found by a seed: what the source does not have yet was left as it was, and counted as right from then on.

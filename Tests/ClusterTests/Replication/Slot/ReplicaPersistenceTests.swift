@@ -34,7 +34,7 @@ final class ReplicaPersistenceTests: XCTestCase {
                 value: Configuration(epoch: 4, members: [member], base: version(3, 1))))
         replica.floor = version(3, 1)
         let endOfEarlierRecords = replica.encodeRecord().count - 2
-        replica.isUnsound = true
+        replica.isCorrupt = true
         replica.isDisputed = true
         replica.mendSource = member
         let bytes = replica.encodeRecord()
@@ -44,7 +44,7 @@ final class ReplicaPersistenceTests: XCTestCase {
         XCTAssertTrue(restored.isComplete)
         XCTAssertTrue(restored.isSealed)
         XCTAssertEqual(restored.bases[2], version(1, 1))
-        XCTAssertTrue(restored.isUnsound)
+        XCTAssertTrue(restored.isCorrupt)
         XCTAssertTrue(restored.isDisputed)
         XCTAssertEqual(restored.mendSource, member)
         for length in 0..<bytes.count where length != endOfEarlierRecords {
@@ -59,7 +59,7 @@ final class ReplicaPersistenceTests: XCTestCase {
         let restored = try self.replica()
         try restored.restoreRecord(Array(bytes.dropLast(2)))
         XCTAssertEqual(restored.encodeRecord(), bytes)
-        XCTAssertFalse(restored.isUnsound || restored.isDisputed)
+        XCTAssertFalse(restored.isCorrupt || restored.isDisputed)
     }
 
     func test_restoreLog_withinAnEpoch_knowsWhatCameBefore() throws {

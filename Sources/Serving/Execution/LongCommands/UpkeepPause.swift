@@ -4,10 +4,10 @@ import TorcBase
 ///
 /// Invariant: such work gets a pause after each `seriesMax` for which long commands have kept it out. A pause ends as soon as the work is
 /// done, and a command that follows a gap never waits.
-struct HousekeepingPause {
+struct UpkeepPause {
     private static let seriesMax: Duration = .seconds(1)
     private static let pauseMax: Duration = .seconds(1)
-    /// Two ticks: housekeeping has had its turn in such a gap.
+    /// Two ticks: upkeep has had its turn in such a gap.
     private static let gapMin: Duration = .milliseconds(100)
 
     private var seriesStart: Instant = .zero

@@ -1,19 +1,19 @@
 import TorcBase
 import TorcModel
 
-/// A primary that this node believes to be out of reach: when to take its shards over, and on whose word.
+/// A leader that this node believes to be out of reach: when to take its shards over, and on whose word.
 ///
 /// The first living backup of a shard begins at once, each further one later: else they would get in each other's way. And nobody
-/// begins before a majority of the shard's members says that it has not heard from the primary either.
-struct PrimarySuspicion {
+/// begins before a majority of the shard's members says that it has not heard from the leader either.
+struct LeaderSuspicion {
     let since: Instant
     var lastPoll: Instant?
-    /// When a takeover from it was last seen to go on.
+    /// When a failover from it was last seen to go on.
     var lastProgress = Instant.zero
     /// Who has not heard from it either, and when they said so.
     var agreed: [NodeID: Instant] = [:]
 
-    /// Whether `me` may have itself follow the primary of `configuration`.
+    /// Whether `me` may have itself follow the leader of `configuration`.
     func allowsTakeover(
         of configuration: Configuration, by me: Member, now: Instant, _ settings: ReplicatorSettings, isAlive: (Member) -> Bool
     ) -> Bool {
