@@ -7,10 +7,12 @@ import TorcWire
 /// One job of serving, with state of its own. It reaches the other parts through the `ShardService` that owns it.
 package class ServingPart {
     final let replicator: Replicator
+    final let store: any Store
+    final let census: SlotCensus
     /// Not counted, since the owner keeps the part.
     private var owner: Unmanaged<ShardService>?
 
-    init(_ replicator: Replicator) { self.replicator = replicator }
+    init(_ replicator: Replicator) { (self.replicator, store, census) = (replicator, replicator.store, replicator.census) }
 
     final func attach(to service: ShardService) { owner = Unmanaged.passUnretained(service) }
 }
@@ -20,11 +22,9 @@ extension ServingPart: PartAccess {
     var service: ShardService { owner.unsafelyUnwrapped._withUnsafeGuaranteedRef { $0 } }
     var me: Member { replicator.me }
     var settings: ReplicatorSettings { replicator.settings }
-    var store: any Store { replicator.store }
     var now: Instant { replicator.now }
     var wallTime: Timestamp { replicator.wallTime }
     var failure: StoreError? { replicator.failure }
-    var census: SlotCensus { replicator.census }
     var integrity: Integrity { replicator.integrity }
     var confirmations: Confirmations { replicator.confirmations }
 

@@ -4,7 +4,8 @@ import TorcModel
 struct RiskQueue {
     private var shards: [ShardSet] = []
 
-    var isEmpty: Bool { shards.allSatisfy(\.isEmpty) }
+    /// Every turn asks. A key path into the generic set would be interpreted at run time.
+    var isEmpty: Bool { shards.allSatisfy { $0.isEmpty } }
     var count: Int { shards.reduce(0) { $0 + $1.count } }
 
     /// Puts `shard` into the queue, or to another place in it.
