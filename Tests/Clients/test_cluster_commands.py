@@ -64,6 +64,11 @@ class ClusterCommandsTests(GuardedCase):
         self.torc(node, 'RING', 'cluster-commands=auto')
         self.assertEqual(rueidis.mode(node.address, 'rueidis'), 'standalone')
 
+    def test_a_setting_that_waits_for_the_upgrade_holds_back_no_other(self):
+        old = self.node().start('-storage', 'memory', binaries=release_without_the_setting()).await_ready()
+        self.node().start('-storage', 'memory', '-join', f'{HOST}:{old.port}', '-maxmemory', 123456789, '-slowlog-max-len', 7)
+        until(lambda: '123456789' in str(old.ask('CONFIG', 'GET', 'maxmemory')), 60, 'the ring has the bound')
+
     def test_a_released_ring_ignores_the_flag_and_takes_the_setting_once_all_nodes_are_upgraded(self):
         older = release_without_the_setting()
         nodes, join = self.three_nodes()

@@ -40,6 +40,14 @@ class RingSettingsTests(GuardedCase):
         client.pipeline().config_set(name, 0).execute()
         client.config_set('timeout', 900)
         self.assertEqual((client.config_get(name)[name], self.stored(node)[name]), ('0', '10000'))
+        self.torc(node, 'RING', f'{name}=default')
+        self.assertEqual(client.config_get(name)[name], '10000')
         self.torc(node, 'RING', f'{name}=-1')
         client.slowlog_reset()
         self.assertEqual((client.config_get(name)[name], self.stored(node)[name], client.slowlog_len()), ('-1', '-1', 0))
+
+    def test_a_cluster_client_sets_the_slow_log_of_one_node(self):
+        node = self.node().start('-storage', 'memory', '-replicas', 1, '-redis-cluster').await_ready()
+        client, name = self.client(node), 'slowlog-max-len'
+        client.config_set(name, 5)
+        self.assertEqual((client.config_get(name)[name], self.stored(node)[name]), ('5', '128'))

@@ -26,8 +26,11 @@ extension RingNode {
         do { perform(try AdminOperation.read(text), token: token) } catch { onAdministered(token, .refused(error.reason)) }
     }
 
-    package func perform(_ operation: AdminOperation, token: UInt64) {
-        administration.perform(operation) { [unowned self] in onAdministered(token, $0) }
+    package func perform(_ operation: AdminOperation, token: UInt64, onStored: @escaping (SettingsChange) -> Void = { _ in }) {
+        administration.perform(operation) { [unowned self] answer in
+            if case .change(let change) = operation, case .told = answer { onStored(change) }
+            onAdministered(token, answer)
+        }
     }
 
     package func purge(_ completion: @escaping (PurgeReport) -> Void) {

@@ -31,10 +31,13 @@ package final class ParameterOffer {
         guard let time = nextOffer, time <= local.now, local.isInRing, let known = settings.current?.parameters else { return }
         guard parameters.assigned.contains(where: { known[$0.key] == nil }) else { return endOffer(known) }
         nextOffer = local.now + Self.offerInterval
-        guard levels.obstacle(to: parameters.level) == nil else { return }
+        // One that has to wait for an upgrade must not hold back the others.
+        let allowed: [Parameter] = parameters.assigned.filter { levels.obstacle(to: Parameters([$0]).level) == nil }
+        guard allowed.contains(where: { known[$0.key] == nil }) else { return }
         nextOffer = local.now + Self.offerTimeout
-        keeper.update({ [unowned self] in addUnsetParameters(to: &$0) }) { [unowned self] end in
+        keeper.update({ [unowned self] in addUnset(allowed, to: &$0) }) { [unowned self] end in
             switch end {
+            case _ where allowed.count < parameters.assigned.count: nextOffer = local.now + Self.offerInterval
             case .written(let history), .unchanged(let history): endOffer(history.state.settings?.parameters ?? known)
             case .failed, .unknown: nextOffer = local.now + Self.offerInterval
             }
@@ -51,8 +54,8 @@ package final class ParameterOffer {
         return ["the ring settings of this node's configuration do not apply yet: \(obstacle)"]
     }
 
-    private func addUnsetParameters(to history: inout RingHistory) {
-        for parameter in parameters.assigned where !history.assigns(parameter.key) {
+    private func addUnset(_ allowed: [Parameter], to history: inout RingHistory) {
+        for parameter in allowed where !history.assigns(parameter.key) {
             editor.record(.parameter(parameter), parameter.summary, by: "the configuration", in: &history)
         }
     }

@@ -129,7 +129,8 @@ extension RedisNode {
     private func store(_ change: Change, for conversation: RedisConversation) {
         store(change.required) { [self] failure in
             if let failure { return conversation.end { conversation.failSetup(failure) } }
-            let new: [Parameter] = change.optional.filter { $0.value != settings.stored.value(of: $0.key.name) }
+            // Cluster clients set these at each node.
+            let new: [Parameter] = change.optional.filter { !redirects && $0.value != settings.stored.value(of: $0.key.name) }
             store(new) { [self] failure in
                 var rest: Change = change
                 if failure == nil { rest.optional.removeAll { new.contains($0) && settings.current.contains($0) } }
@@ -160,6 +161,16 @@ extension RedisNode {
             [$0.key.text, Parameter($0.key, $0.value ?? $0.key.defaultValue).valueText]
         }
         peers.ask(CommandQuestion(RESPCommand((["CONFIG", "SET"] + pairs).map { Array($0.utf8) }))) { _ in done() }
+    }
+
+    /// An operator has stored these settings. They replace values in memory even if the stored ones were the same before.
+    package func onStored(_ change: SettingsChange) {
+        switch change {
+        case .parameter(let parameter) where parameter.key.name.spec.scope == .ringOrMemory:
+            applyInMemory(Change(optional: [parameter])) {}
+        case .several(let changes): changes.forEach(onStored)
+        case .parameter, .replicas, .pin: break
+        }
     }
 
     /// CONFIG SET or RESETSTAT as another node passes it on.

@@ -132,7 +132,7 @@ extension TorcNode: NodeDesk {
         case .purge: purge(token: token)
         default:
             log.unrecorded.info("an operator asks: \(operation.command)")
-            ringNode.perform(operation, token: token)
+            ringNode.perform(operation, token: token) { [unowned self] in redis.onStored($0) }
         }
     }
 }
