@@ -135,6 +135,17 @@ class Ending(Case):
         until(lambda: source.ask('HDEL', 'jobs', next(fields)) and follower.process.poll() is not None, 60, 'it ends')
         self.assertEqual(follower.process.returncode, 1)
 
+    def test_a_replica_that_is_promoted_before_the_snapshot_arrives_is_noticed(self):
+        master = self.source()
+        replica = self.replica(master)
+        run(master, 'CONFIG SET repl-diskless-sync-delay 1000')
+        follower = self.start(url(master))
+        until(lambda: info(master)['connected_slaves'] == 2, 60, 'the import waits for its snapshot')
+        run(replica, 'REPLICAOF NO ONE', 'SET late 1')
+        run(master, 'CONFIG SET repl-diskless-sync-delay 0')
+        follower.await_state('imported')
+        self.end_in_doubt(follower, 'promoted')
+
     def end_in_doubt(self, follower, words):
         follower.process.send_signal(signal.SIGINT)
         while words not in follower.await_state('behind').get('reason', ''): pass
@@ -209,6 +220,7 @@ class Harmlessness(Case):
         master = self.source()
         replicas = [self.replica(master) for _ in range(2)]
         run(master, 'CONFIG SET min-replicas-to-write 2')
+        until(lambda: info(master)['min_slaves_good_slaves'] == 2, 30, 'the master counts both replicas')
         follower = self.follow(url(master))
         self.await_write(master, self.node)
         replicas[0].end()

@@ -10,6 +10,8 @@ final class FollowSession {
     /// How long the source may be away, and how long it may be away or in doubt after the signal.
     private static let absenceMax: Duration = .seconds(300)
     private static let endingMax: Duration = .seconds(30)
+    /// How long the source must get no write for the application to count as stopped.
+    private static let quietTime: Duration = .seconds(1)
 
     private let command: ImportCommand
     private let source: SourceServer
@@ -24,15 +26,15 @@ final class FollowSession {
     private var isEnding: Bool = false
     private var deadline: ContinuousClock.Instant?
 
-    init(_ command: ImportCommand, _ source: SourceServer, _ stream: ReplicationStream) {
+    init(_ command: ImportCommand, _ source: SourceServer, _ stream: ReplicationStream, _ masterCheck: MasterCheck) {
         (self.command, self.source, self.stream) = (command, source, stream)
-        masterCheck = MasterCheck(source) { command.printer.error($0) }
+        self.masterCheck = masterCheck
         recovery = Recovery(source, stream, masterCheck)
         follower = Follower(source, stream, command.loader, in: 0)
     }
 
     func run(from snapshot: FileSnapshot) throws(BackupError) -> ExitCode {
-        // Learns the master's replicas, one of which may be promoted during the load.
+        // A replica may have attached during the transfer.
         _ = try? masterCheck.run(isFinal: false)
         try load(snapshot, onLoaded: catchSignals)
         defer { for signal in signals { signal.close() } }
@@ -103,7 +105,7 @@ final class FollowSession {
     /// - Returns: nil while there is a doubt.
     private func finish() throws(BackupError) -> ExitCode? {
         var counts: [(writes: Int, removals: Int, ownRemovals: Int64)] = []
-        for pause: Duration in [.zero, .milliseconds(100)] {
+        for pause: Duration in [.zero, Self.quietTime] {
             source.loop.run(atMost: pause)
             let finding: MasterCheck.Finding = try masterCheck.run(isFinal: true)
             if let doubt = try finding.doubt == nil ? catchUp(with: finding.offset) : finding.doubt {

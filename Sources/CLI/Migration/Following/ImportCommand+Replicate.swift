@@ -6,6 +6,9 @@ extension ImportCommand {
         let stream: ReplicationStream = try ReplicationStream(from: source, follows: options.follows) { [printer] in
             printer.error($0)
         }
+        let masterCheck: MasterCheck = MasterCheck(source) { [printer] in printer.error($0) }
+        // Learns the master's replicas, one of which may be promoted during the transfer or the load.
+        if options.follows { _ = try? masterCheck.run(isFinal: false) }
         let snapshot: FileSnapshot
         do throws(BackupError) {
             snapshot = try fetchSnapshot(from: stream)
@@ -17,7 +20,7 @@ extension ImportCommand {
             printer.error("\(error.message), so it is scanned. Writes during the scan may be missed")
             return try load(ScannedSnapshot(source: source))
         }
-        return try options.follows ? FollowSession(self, source, stream).run(from: snapshot) : load(snapshot)
+        return try options.follows ? FollowSession(self, source, stream, masterCheck).run(from: snapshot) : load(snapshot)
     }
 
     func fetchSnapshot(from stream: ReplicationStream, of replicationID: String? = nil) throws(BackupError) -> FileSnapshot {
