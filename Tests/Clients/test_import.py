@@ -178,6 +178,16 @@ def url(server, login=''): return f'redis://{login}{HOST}:{server.port}'
 
 
 class Copying(Case):
+    def test_the_end_names_keys_that_flush_has_left_and_a_ring_at_its_maxmemory(self):
+        source = self.source()
+        source.ask('SET', 'job', 1)
+        self.torc('import', url(source), '-map', '0:3')
+        self.assertIn('database 3 of the ring keeps its keys', self.torc('import', url(source), '-flush'))
+        self.assertNotRegex(self.torc('import', url(source) + '/0', '-flush'), 'keeps its keys|maxmemory')
+        self.addCleanup(self.torc, 'RING', 'maxmemory=default')
+        source.ask('CONFIG', 'SET', 'maxmemory', 1)
+        self.assertIn('has reached its maxmemory', self.torc('import', url(source), '-flush', '-settings'))
+
     def test_each_server_goes_in_and_comes_out_again(self):
         for name, diskless in ('debian', 'no'), ('redis', 'yes'), ('valkey', 'yes'):
             with self.subTest(name):

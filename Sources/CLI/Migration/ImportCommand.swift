@@ -19,6 +19,7 @@ final class ImportCommand {
     /// Nil with `-verify`, and once it has been applied.
     private var configuration: ConfigurationImport?
     private var loadedLibraries: [[UInt8]] = []
+    private var audit: RingAudit?
 
     static func run(_ options: ImportOptions, _ place: RingPlace, printer: Printer, printsJSON: Bool) throws(BackupError)
         -> ExitCode
@@ -85,6 +86,7 @@ final class ImportCommand {
         }
         if let summary = configuration.summary { say("configured", "imported \(summary)", fields: configuration.addFields) }
         configuration.warnings.forEach(printer.error)
+        audit?.warnings { options.flushes && loader.databases.isUnusedTarget($0) }.forEach(printer.error)
     }
 
     private func end() {
@@ -133,6 +135,7 @@ final class ImportCommand {
                 "\(Amount.count(survey.unsupportedCount, "key")) cannot be imported, so nothing was written; -skip-unsupported imports the others"
             )
         }
+        audit = audit ?? RingAudit(ring)
         try loader.claim(survey.keyCounts.keys.sorted())
         try loader.setLibraries(survey.libraries)
         loadedLibraries = survey.libraries

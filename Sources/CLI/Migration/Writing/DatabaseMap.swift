@@ -12,6 +12,11 @@ struct DatabaseMap {
 
     func includes(_ database: Int) -> Bool { only ?? database == database }
 
+    /// Whether an imported database of the source goes to this one of the ring, and has brought no key.
+    func isUnusedTarget(_ target: Int) -> Bool {
+        used[target] == nil && ([target] + moves.keys).contains { includes($0) && moves[$0] ?? $0 == target }
+    }
+
     /// - Returns: the ring's database, and whether this is its first use.
     mutating func use(_ database: Int) throws(BackupError) -> (target: Int, isNew: Bool) {
         let target: Int = moves[database] ?? database
