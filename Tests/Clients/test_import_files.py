@@ -85,6 +85,12 @@ class AppendOnlyFiles(FileCase):
             self.assertIn('redis-check-aof', self.torc('import', self.write('bad.aof', whole + rest), '-flush', code=2))
         self.assertEqual(self.strings(), {'a': '1'})
 
+    def test_an_empty_base_file_is_refused(self):
+        self.write('a.1.base.rdb', b'')
+        self.write('a.1.incr.aof', aof('SET a 1'))
+        manifest = self.write('a.manifest', b'file a.1.base.rdb seq 1 type b\nfile a.1.incr.aof seq 1 type i\n')
+        self.assertIn('copy it again', self.torc('import', manifest, '-flush', code=2))
+
     def test_one_part_is_never_taken_for_the_whole(self):
         base = self.write('aof/my app.2.base.rdb', rdb(b'\xfa\x08aof-base\xc0\x01', b'\x00\x01a\x011'))
         first = self.write('aof/my app.2.incr.aof', aof('INCR a', 'SELECT 3'))

@@ -2,8 +2,6 @@ import Glibc
 
 /// A queue of bytes in a temporary file.
 final class Spool {
-    /// The source or a node may share the disk, and both refuse writes when it is full.
-    private static let reserveBytes: Int = 64 << 20
     private static let bytesPerCheck: Int = 8 << 20
 
     let file: BackupFile
@@ -18,7 +16,7 @@ final class Spool {
 
     /// A failure is thrown by the next call that reads.
     func append(_ bytes: UnsafeRawBufferPointer) {
-        if (end + bytes.count) / Self.bytesPerCheck > end / Self.bytesPerCheck { checkFreeSpace() }
+        if (end + bytes.count) / Self.bytesPerCheck > end / Self.bytesPerCheck { failure = failure ?? file.lackOfSpace }
         var rest: UnsafeRawBufferPointer = bytes
         while !rest.isEmpty, failure == nil {
             let written: Int = pwrite(file.descriptor, rest.baseAddress, rest.count, end)
@@ -26,14 +24,6 @@ final class Spool {
             guard written > 0 else { return failure = BackupFile.failure("cannot write \(file.name)") }
             (end, rest) = (end + written, UnsafeRawBufferPointer(rebasing: rest[written...]))
         }
-    }
-
-    private func checkFreeSpace() {
-        var disk: statvfs = statvfs()
-        guard fstatvfs(file.descriptor, &disk) == 0, disk.f_blocks > 0, disk.f_bavail &* disk.f_frsize < Self.reserveBytes else {
-            return
-        }
-        failure = .refused("\(file.name) would fill its disk: set TMPDIR to a folder with more space")
     }
 
     func check() throws(BackupError) { if let failure { throw failure } }

@@ -53,7 +53,7 @@ final class Decompressor {
             if isBetweenFrames { rest = rest.drop { $0 == 0 } }
             guard !rest.isEmpty || mayHaveOutput else { return }
             guard let (read, written) = rest.withUnsafeBytes(step) else { throw failure("is corrupt") }
-            try file.write(Array(output[..<written]))
+            try file.writeKeepingReserve(Array(output[..<written]))
             (rest, mayHaveOutput) = (rest.dropFirst(read), written == output.count && !isBetweenFrames)
         }
     }

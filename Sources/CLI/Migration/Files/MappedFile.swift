@@ -29,7 +29,7 @@ final class MappedFile {
         let copy: BackupFile = try BackupFile.temporary()
         var piece: [UInt8] = head
         while !piece.isEmpty {
-            if let decompressor { try decompressor.expand(piece, into: copy) } else { try copy.write(piece) }
+            if let decompressor { try decompressor.expand(piece, into: copy) } else { try copy.writeKeepingReserve(piece) }
             piece = try file.read(Decompressor.pieceBytes)
         }
         try decompressor?.finish()

@@ -64,6 +64,9 @@ struct SourceFiles {
     private func open(_ manifest: AOFManifest) throws(BackupError) -> any Snapshot {
         let files: [MappedFile] = try manifest.openFiles()
         let base: FileSnapshot? = try FileSnapshot(atStartOf: files[0])
+        guard base != nil || !SourcePath(files[0].name).plainName.hasSuffix(".rdb") else {
+            throw .refused("\(files[0].name) is empty or damaged: copy it again")
+        }
         if let base, base.length == files.reduce(0, { $0 + $1.bytes.count }) { return base }
         return try AOFSnapshot(files, base: base, report: report)
     }
