@@ -31,7 +31,7 @@ def page(nonce):
 
 def policy(nonce):
     """That of the node, from its source."""
-    with open(os.path.join(settings.ROOT, 'Sources', 'Server', 'HTTP', 'HTTPBoard.swift'), encoding='utf-8') as file: source = file.read()
+    with open(os.path.join(settings.ROOT, 'Sources', 'HTTPServer', 'HTTPBoard.swift'), encoding='utf-8') as file: source = file.read()
     return re.search(r"default-src.*?'none'(?=\n)", source, re.DOTALL)[0].replace('\\(nonce)', nonce).replace('\\\n', '').replace('  ', '')
 
 
