@@ -53,7 +53,9 @@ class Scripts(unittest.TestCase):
         listener.subscribe('released')
         self.assertEqual(listener.get_message(timeout=10)['type'], 'subscribe')
         number, connection = caller.client_id(), caller.connection_pool.get_connection()
-        watcher.ping()
+        # A node whose script lease has run out starts no script until its peers answer. This gives it a new lease.
+        watcher.script_flush()
+        watcher.eval('return 1', 0)
         with stopped(*ring.nodes[1:]):
             connection.send_command('EVAL', "redis.call('PUBLISH', 'released', 'free')", 0)
             until(lambda: watcher.client_list(client_id=[number])[0]['cmd'] == 'eval', 10, 'the script is under way')
