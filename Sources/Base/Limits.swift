@@ -9,14 +9,11 @@ package enum Limits {
     /// The reply of one command, script or transaction.
     package static let replyBytesMax: Int = 512 * 1024 * 1024
 
-    // The limits below feature level five. A node of such a release closes a link on which anything larger arrives. Do not change them.
+    // The limits of 0.1.0. Stored names (`OwnEntry`) depend on the first two: do not change them. Some buffers and fast paths keep to them too.
     package static let formerKeyBytesMax: Int = 4 * 1024
     package static let formerNameBytesMax: Int = formerKeyBytesMax + 64
-    /// Also of a reply.
     package static let formerValueBytesMax: Int = 16 * 1024 * 1024
     package static let formerProcedureBytesMax: Int = formerValueBytesMax + 64 * 1024
-    /// The effects and the reply of one write together.
-    package static let formerEntryBytesMax: Int = 24 * 1024 * 1024
 
     /// A value of so many bytes is a large one: it is not copied where it can be shared, and has a digest.
     package static let largeValueBytes = 64 * 1024

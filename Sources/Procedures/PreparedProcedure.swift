@@ -24,7 +24,6 @@ package final class PreparedProcedure {
         self.call = call
         procedure = Procedure(call.commands, in: call.database, version, isWrite: call.isWrite)
         (procedure.expectations, procedure.watchedAt) = (call.expectations, call.watchedAt)
-        procedure.usesOnlyStrings = call.usesOnlyStrings && call.database == .zero
         procedure.spansSlots = call.spansSlots
         if call.addsData { procedure.need = .room }
         for case (let index, let kind?) in call.scripts.enumerated() {

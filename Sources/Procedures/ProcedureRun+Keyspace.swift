@@ -63,11 +63,11 @@ extension ProcedureRun {
     private func flush(_ command: RESPCommand) throws(RedisFault) {
         guard NodeCommand.isFlush(command) else { throw .syntax }
         guard let view = try view(ofKeysFrom: []) else { return }
-        guard database == .zero || view.obstacle(to: .five) != nil else {
+        guard database == .zero else {
             draft.flushDatabase()
             return context.reply.ok()
         }
-        // The sharded database 0 has no marker, and an earlier release would not heed it.
+        // The sharded database 0 has no marker.
         try forEachPage(ofKeysFrom: [], on: view) { names in
             for name in names { context.delete(name.withUnsafeBytes(draft.events == nil ? draft.unread : draft.entry)) }
         }

@@ -35,9 +35,7 @@ extension RedisConversation {
                 if answers.isEmpty { scriptBytesUnderWay = 0 }
                 while reader.showWords(behind: size, add) {}
                 let taken: UnsafeBufferPointer<RequestView> = UnsafeBufferPointer(rebasing: requests[..<count])
-                guard count > 0, !areBetterAsSeries(taken, size: size, isOnStrings: found[0].isOnStrings),
-                    redis.obstacle() == nil
-                else { return false }
+                guard count > 0, !areBetterAsSeries(taken, size: size, isOnStrings: found[0].isOnStrings) else { return false }
                 return hand(taken, UnsafeBufferPointer(found), openMax: openMax)
             }
         }

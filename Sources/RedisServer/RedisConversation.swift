@@ -95,7 +95,6 @@ final class RedisConversation: Conversation {
         earlyWrites = redis.earlyWrites
         answers = AnswerQueue(first: firstSequence)
         session = RedisSession(id: redis.nextClientID())
-        session.obstacle = { [unowned redis] in redis.obstacle() }
         begin = clients.ring?.time ?? Timestamp(milliseconds: clients.loop.walltime)
         followLayout()
     }

@@ -14,8 +14,6 @@ package final class ShardService {
     }
     /// Why the ring cannot yet do what needs that level; nil if it can.
     package var obstacle: (FeatureLevel) -> String? = { _ in nil }
-    /// Whether there is no such obstacle. Unlike that question, this one does not bind the ring to the level.
-    package var hasLevel: (FeatureLevel) -> Bool = { _ in true }
 
     package let lockTable: LockTable = LockTable()
     package let admission: Admission

@@ -58,9 +58,6 @@ class SizeTests(unittest.TestCase):
             client.mset({keys[1]: 1, keys[2]: 2})
             client.rpush('list', value)
         first = list(ring.nodes)
-        # The ring records the level a moment after its first use. Without that, a new gateway cannot tell what a dead node runs.
-        history = [os.path.join(settings.binaries, 'torc'), '-server', f'{HOST}:{first[0].port}', 'HISTORY']
-        processes.until(lambda: 'uses feature level' in processes.run(history, 20)[1], 20, 'the level is recorded')
         for node in first: node.end()
         for node in first: node.start(*first)
         for node in first: node.await_ready()

@@ -59,7 +59,6 @@ extension RingNode {
             return end(code: RingNode.startsAnew)
         }
         links.open(to: record.node, features)
-        levels.onLinkOpened(with: record.node, features)
         // The node waits for this number before it answers a command about users.
         if let users { send(.users(.number(users.number)), to: record.node) }
         introduceClock(to: record.node)

@@ -71,7 +71,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     var founding: Founding?
     var foundingWatch = FoundingWatch()
     /// How the ring was founded, if this process took part in that.
-    var foundingPlan: FoundingPlan? { didSet { levels.onFoundingPlan(foundingPlan) } }
+    var foundingPlan: FoundingPlan?
     /// The batch that discards what an aborted founding left in the store.
     var discardTicket: Ticket?
     /// Hears what an operator's commands came to.
@@ -164,9 +164,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         channels.mayLead = !settings.isGateway
         channels.changes.onWanted = { [unowned self] in service.keyEvents.changes = $0 ? channels.changes : nil }
         replicator.isGateway = settings.isGateway
-        service.executor.olderNode = { [levels] in levels.nodeBelowLevelTwo }
         service.obstacle = { [levels] in levels.obstacle(toUsing: $0) }
-        service.hasLevel = { [levels] in levels.obstacle(to: $0) == nil }
         replicator.confirmations.setClock { [unowned host] in host.readClock() }
         replicator.notice = { [unowned host] in host.note($0) }
         replicator.isLost = { [unowned self] in isLost($0) }

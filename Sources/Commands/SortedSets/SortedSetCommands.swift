@@ -46,10 +46,7 @@ enum SortedSetCommands {
     private static func rank(_ context: Context, from side: Side) throws(RedisFault) {
         guard context.count <= 4 else { throw .arity(context.name) }
         let withScore: Bool = context.count == 4
-        if withScore {
-            guard context[3].means("withscore") else { throw .syntax }
-            try context.require(.five, for: "WITHSCORE")
-        }
+        guard !withScore || context[3].means("withscore") else { throw .syntax }
         guard let set = try set(context), let score = try set.score(of: context[2]) else {
             return withScore ? context.reply.nullArray() : context.reply.null()
         }

@@ -15,12 +15,8 @@ struct Consumer {
         active = time == 0 ? nil : time
     }
 
-    /// Leaves `active` out during a rolling upgrade.
     static func packed(_ number: UInt64, seen: UInt64, active: UInt64?, in context: Context) -> Bytes {
-        guard active != seen, (try? context.require(.five, for: "the active time")) != nil else {
-            return context.packed([number, seen])
-        }
-        return context.packed([number, seen, active ?? 0])
+        active == seen ? context.packed([number, seen]) : context.packed([number, seen, active ?? 0])
     }
 }
 

@@ -101,7 +101,6 @@ struct StreamRead {
     }
 
     private func idBeforeLastMessage(of stream: Stream?) throws(RedisFault) -> StreamID {
-        try c.require(.five, for: "XREAD with +")
         guard let stream, try stream.count > 0 else { return .zero }
         return try stream.id(at: stream.count - 1).previous ?? .zero
     }

@@ -8,7 +8,6 @@ enum StoringCommands {
         "set": { context throws(RedisFault) in
             let options: SetOptions = try SetOptions(context, from: 3)
             guard !options.persists else { throw .syntax }
-            if options.compares { try context.require(.five, for: "SET with a comparison") }
             try set(context, to: 2, options)
         },
         "setex": { context throws(RedisFault) in try setExpiring(context, .seconds) },

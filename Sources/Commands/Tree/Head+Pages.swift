@@ -64,7 +64,7 @@ extension Head {
     // MARK: Overflow
 
     func addOverflow(_ bytes: Bytes) throws(RedisFault) -> Item.Overflow {
-        try context.admit(elementOf: bytes.count)
+        try context.admit(stringOf: bytes.count)
         try context.expect(copyOf: bytes.count)
         return Item.Overflow(page: try addPage(bytes).number, count: bytes.count)
     }

@@ -33,7 +33,6 @@ struct Scan {
         while index < context.count {
             if context[index].means("novalues") {
                 guard context[0].means("hscan") else { throw RedisFault("ERR NOVALUES option can only be used in HSCAN") }
-                try context.require(.five, for: "NOVALUES")
                 (omitsValues, index) = (true, index + 1)
                 continue
             }

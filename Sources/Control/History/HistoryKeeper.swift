@@ -43,7 +43,7 @@ package final class HistoryKeeper {
     }
 
     private func begin(isReady: Bool) {
-        guard isReady, records.leads(RingHistory.slot), levels.nodeBelowLevelTwo == nil else { return }
+        guard isReady, records.leads(RingHistory.slot) else { return }
         let replicas: Int = settings.replicas
         write([(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")")] + changes(since: .init()))
     }
@@ -113,9 +113,6 @@ package final class HistoryKeeper {
             switch $0 {
             case .failure(let fault): completion(.failure(.ofSettings(fault.reason)))
             case .success((let known, let condition)):
-                if settings.current == nil, let obstacle = levels.obstacle(to: .two) {
-                    return completion(.failure(.ofSettings(obstacle)))
-                }
                 var draft = HistoryDraft(known: known, condition: condition, next: known)
                 if let current = settings.current { draft.next.takeOver(current, at: local.ringTime) }
                 do throws(RefusedChange) { try change(&draft.next) } catch { return completion(.failure(error)) }

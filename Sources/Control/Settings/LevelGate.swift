@@ -1,18 +1,16 @@
 import TorcBase
 import TorcModel
-import TorcWire
 
 /// The one gate for rolling upgrades: whatever an earlier release could not store or honour names its `FeatureLevel`, and asks here.
 ///
 /// Invariant: nothing passes while a member may run a release below its level. Once the ring's settings record a level, the handshake
-/// keeps lower ones out, so from then on it does not matter who is away.
+/// keeps lower ones out, so from then on it does not matter who is away. Every member has `FeatureLevel.oldestPeer`.
 package final class LevelGate {
-    /// The highest level that a request has used here.
-    package private(set) var usedLevel: FeatureLevel = .one
+    /// The highest level that the ring's settings should record.
+    private var usedLevel: FeatureLevel = .one
     private var nextRecording: Instant = .zero
     /// As of each node's latest link, open or not.
     private var lastLevels: NodeTable<FeatureLevel> = NodeTable()
-    private var founders: [NodeID] = []
 
     private unowned let local: any LocalNode
     private let settings: ReplicatedSettings
@@ -21,24 +19,23 @@ package final class LevelGate {
 
     package var knownPeers: [NodeID] { lastLevels.sortedNodes }
 
-    package func onLinkOpened(with node: NodeID, _ features: PeerFeatures) { lastLevels[node] = FeatureLevel(of: features) }
-
-    /// Founders count as level two: one that dies in a ring's first second must not hold up databases and scripts.
-    package func onFoundingPlan(_ plan: FoundingPlan?) {
-        founders = plan.map { plan in plan.records.map(\.node).filter { !plan.olderNodes.contains($0) } } ?? []
+    /// This release uses `oldestPeer` without asking. A node of 0.2.0 still asks, and unless the level is recorded, an absent member
+    /// makes it refuse commands and take backups without a cut.
+    package func onLinkOpened(with node: NodeID, _ features: PeerFeatures) {
+        let level: FeatureLevel = FeatureLevel(of: features)
+        if level == .oldestPeer { usedLevel = max(usedLevel, level) }
+        if !features.contains(.isGateway) { lastLevels[node] = level }
     }
 
     /// The members that are below `level`, or of which this process cannot tell. Evicted nodes are not members.
     /// - Parameter orAway: whether to list every member without a link, too.
     package func nodes(below level: FeatureLevel, orAway: Bool = false) -> [NodeID] {
         let isRecorded: Bool = settings.level >= level
-        // Newer commands ask each time they run.
-        if isRecorded, !orAway, level <= .oldestPeer { return [] }
         let (local, me): (any LocalNode, NodeID) = (local, local.me)
         func isBelow(_ node: NodeID) -> Bool {
             guard node != me else { return false }
             if local.isLinked(node) { return FeatureLevel(of: local.features(of: node)) < level }
-            return orAway || !isRecorded && lastLevel(of: node) < level
+            return orAway || !isRecorded && (lastLevels[node] ?? .oldestPeer) < level
         }
         var found: [NodeID] = []
         for record in local.ring.records where record.status != .down && record.status != .gone && isBelow(record.node) {
@@ -72,9 +69,4 @@ package final class LevelGate {
         nextRecording = local.now + .seconds(1)
         return usedLevel
     }
-
-    /// Cheap enough for every request. A ring with settings has level two, which scripts, databases and the history itself need.
-    package var nodeBelowLevelTwo: NodeID? { settings.current?.level == nil ? nodes(below: .two).first : nil }
-
-    private func lastLevel(of node: NodeID) -> FeatureLevel { lastLevels[node] ?? (founders.contains(node) ? .two : .one) }
 }

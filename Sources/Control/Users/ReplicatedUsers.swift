@@ -200,5 +200,5 @@ package final class ReplicatedUsers {
     }
 
     /// The first users need every member: one that is away would keep letting everybody in.
-    private var obstacle: String? { latest == nil ? levels.obstacle(to: .two, orAway: true) : nil }
+    private var obstacle: String? { latest == nil ? levels.obstacle(to: .oldestPeer, orAway: true) : nil }
 }

@@ -97,12 +97,8 @@ package final class Coordinator: LocalCoordinator {
             return replies.complete(token, with: .unavailable(reason), servedBy: replicator.me.node)
         }
         let slot = slot ?? Slot(key: key)
-        if operation.needsProcedures(key: key, in: slot), let reason = service.executor.obstacleToProcedures {
-            let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
-            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
-        }
-        if let outcome = refusal(bySizeOf: operation, key: key, in: slot, isRetry: isRetry) {
-            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
+        if operation.namesOwnEntry(key: key) {
+            return conclude(token, operation, in: slot, consistency, with: .refused(.reservedKey), servedBy: replicator.me.node)
         }
         if isolation != nil, let reason = cutOffReason(for: slot, needsMajority: consistency != .one || operation.isWrite) {
             let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
@@ -119,7 +115,7 @@ package final class Coordinator: LocalCoordinator {
         if request == nil, operation.isWrite, !hasWaiting(in: slot, before: token),
             let outcome = service.lone.writeAtOnce(operation, key: key, in: slot)
         {
-            return conclude(token, operation, in: slot, consistency, with: explained(outcome), servedBy: replicator.me.node)
+            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
         if case .procedure(let procedure) = operation, !procedure.isWrite, !hasWaiting(in: slot, before: token),
             let outcome = service.executor.readAtOnce(procedure, in: slot)
@@ -293,7 +289,7 @@ package final class Coordinator: LocalCoordinator {
     private func finish(_ number: UInt64, with outcome: Outcome, servedBy node: NodeID) {
         guard let request = remove(number) else { return }
         if case .written(_, _, .reply(let reply?)) = outcome { fetched.note(reply, to: request) }
-        complete(request, with: explained(outcome), servedBy: node)
+        complete(request, with: outcome, servedBy: node)
         goOnBehind(request)
     }
 

@@ -45,8 +45,7 @@ extension Coordinator {
         switch operation {
         case .procedure(let procedure): procedure.spansSlots
         case .batch(let items): !operation.isOf(slot) && items.allSatisfy { Database(of: $0.key, in: slot) == .zero }
-        // During a rolling upgrade these stay relocations, which the earlier release knows.
-        case .relocation(.whole(.move)), .relocation(.whole(.copy)): service.obstacle(.five) == nil
+        case .relocation(.whole(.move)), .relocation(.whole(.copy)): true
         default: false
         }
     }
@@ -59,11 +58,6 @@ extension Coordinator {
         // It has taken the place of a procedure whose leaders kept vanishing, and has found that one's refusal.
         if case .procedure(let procedure) = operation, procedure.isInquiry {
             return conclude(request, with: .unavailable("the leader of slot \(slot) went away"))
-        }
-        // An earlier release would not understand a lock in a slot that it comes to lead.
-        if let obstacle = service.obstacle(.five) {
-            let reason: String = "keys of several slots in one step need a newer release on all nodes: \(obstacle)"
-            return conclude(request, with: .unavailable(reason))
         }
         guard hasRoom else { return conclude(request, with: .busy(lackOfRoom)) }
         guard let driver = crossSlot.queues[slot], request.mayShare else { return begin(together: [request]) }

@@ -8,7 +8,7 @@ package struct Topic: Hashable, Sendable {
     /// The lines of MONITOR, as nodes publish them to each other. No client can name it.
     package static var monitor: Topic { Topic(.monitor, []) }
 
-    /// The names of changed keys, for nodes whose clients keep caches. It needs `FeatureLevel.five`, and no client can name it.
+    /// The names of changed keys, for nodes whose clients keep caches. No client can name it.
     package static var changes: Topic { Topic(.changes, []) }
 
     /// The channel of the longest key's events has room.

@@ -47,8 +47,6 @@ package struct Procedure: Equatable, Sendable {
     package var lossesMax = UInt8(3)
     /// A script that has run before is hardly why a node died, and libraries take its errors badly, so it gets a second primary.
     package static let lossesOfProvenScriptMax: UInt8 = 2
-    /// True if it leaves nothing but strings of database 0, which every release can store. Only its coordinator knows this.
-    package var usesOnlyStrings: Bool = false
     /// For a read at `one`: the copy must have reached this version. Only its coordinator knows this.
     package var floor: Version = .zero
     /// True if it is to run as a cross-slot transaction. Only its coordinator knows this.

@@ -57,15 +57,16 @@ extension Operation {
 }
 
 extension Operation {
-    /// Whether all nodes must have `PeerFeatures.procedures` for it: any may come to keep what it leaves.
-    package func needsProcedures(key: [UInt8], in slot: Slot) -> Bool {
+    /// Whether it names one of the ring's own entries, which no client may do. The commands of a procedure check their keys as they run.
+    package func namesOwnEntry(key: [UInt8]) -> Bool {
+        if OwnEntry.isName(key) { return true }
         switch self {
-        case .procedure(let procedure): !procedure.usesOnlyStrings
-        case .relocation, .crossSlot: true
-        case .get: Space(of: key, in: slot) != nil
-        case .write(let write): Space(of: key, in: slot) != nil || write.setsCollection
-        case .batch(let items): items.contains { Space(of: $0.key, in: slot) != nil || $0.write.setsCollection }
-        case .query: false
+        case .batch(let items): return items.contains { OwnEntry.isName($0.key) }
+        case .procedure(let procedure): return procedure.expectations.contains { OwnEntry.isName($0.key) }
+        case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): return keys.contains { OwnEntry.isName($0) }
+        case .relocation(.whole(.move(let source, let target))), .relocation(.whole(.copy(let source, let target, _))):
+            return OwnEntry.isName(source.name) || OwnEntry.isName(target.name)
+        case .get, .write, .query, .relocation, .crossSlot: return false
         }
     }
 }

@@ -48,10 +48,6 @@ package struct Write: Equatable, Sendable {
         self.lifetime = lifetime
         self.answersOld = answersOld
     }
-
-    var setsCollection: Bool {
-        if case .set(let content) = action { content.isCollection } else { false }
-    }
 }
 
 extension Write.Action {

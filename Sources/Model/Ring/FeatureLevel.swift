@@ -24,15 +24,9 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
 
     package init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// The level of a node that announces `features`.
+    /// The level of a node that announces `features`. All releases before 0.2.0 count as level one, since none gets a link.
     package init(of features: PeerFeatures) {
-        guard features.isSuperset(of: [.settings, .procedures, .readers]) else {
-            self = .one
-            return
-        }
-        // Each level needs its own feature and those of the levels below it.
-        let steps: [PeerFeatures] = [.leases, .layouts, .largeJobsAndCaches, .clusterCommands]
-        self.init(rawValue: Self.two.rawValue + UInt8(steps.prefix(while: features.contains).count))
+        self = !features.contains(.baseline) ? .one : features.contains(.clusterCommands) ? .six : .five
     }
 
     package static func < (left: FeatureLevel, right: FeatureLevel) -> Bool { left.rawValue < right.rawValue }

@@ -11,26 +11,8 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// What 0.2.0 announces, and so every linked peer. Nodes of 0.2.0 still test these bits one by one: never reuse any.
     package static let baseline: PeerFeatures = PeerFeatures(rawValue: 0x1_7FAF_FFFF)
 
-    /// `PeerMessage.settings`, and names longer than keys.
-    package static let settings = PeerFeatures(rawValue: 1 << 10)
-
-    /// Nodes of weight 0, and what they ask (`PeerMessage.freshnessQuestion`).
-    package static let readers = PeerFeatures(rawValue: 1 << 12)
-
-    /// `Operation.procedure`, `SlotQuery.names`, and entries of a `Space`.
-    package static let procedures = PeerFeatures(rawValue: 1 << 13)
-
-    /// `PeerMessage.leaseRequest`, and the setting `read-leases` with its changes in the ring's history.
-    package static let leases: PeerFeatures = PeerFeatures(rawValue: 1 << 28)
-
-    /// `RingSettings.layout`, `Hello.layout`, and `Database.zeroInOneSlot` in requests.
-    package static let layouts: PeerFeatures = PeerFeatures(rawValue: 1 << 29)
-
     /// A role, not a capability: the sender is a gateway.
     package static let isGateway: PeerFeatures = PeerFeatures(rawValue: 1 << 31)
-
-    /// `SlotQuery.emptySlots`, and everything that needs `FeatureLevel.five`.
-    package static let largeJobsAndCaches: PeerFeatures = PeerFeatures(rawValue: 1 << 32)
 
     /// Everything that needs `FeatureLevel.six`.
     package static let clusterCommands: PeerFeatures = PeerFeatures(rawValue: 1 << 33)

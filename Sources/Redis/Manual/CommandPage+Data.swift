@@ -81,20 +81,20 @@ extension CommandPage {
                 takes: """
                     key [increment(BYFLOAT float:double|BYINT integer:integer)] [SATURATE] [LBOUND lowerbound] [UBOUND upperbound] \
                     [expiration(\(expiry)|PERSIST)] [ENX]
-                    """, level: .five, "Adds to a number within bounds, and changes its expiry."),
+                    """, "Adds to a number within bounds, and changes its expiry."),
             .init(
                 "msetex", -4, "8.4.0", flags: "write denyoom movablekeys", keys: [.counted("OW update", at: 1, step: 2)],
                 tips: "request_policy:multi_shard response_policy:all_succeeded", cost: "O(N)",
-                takes: "numkeys:integer data(key value)... [condition(NX|XX)] [expiration(\(expiry)|KEEPTTL)]", level: .five,
+                takes: "numkeys:integer data(key value)... [condition(NX|XX)] [expiration(\(expiry)|KEEPTTL)]",
                 "Sets several values with one expiry, all or none."),
             .init(
                 "delex", -2, "8.4.0", flags: "write fast", keys: [.one("RW delete variable_flags")],
-                takes: "key [condition(\(comparisons))]", level: .five, "Deletes a key if its value passes a comparison."),
+                takes: "key [condition(\(comparisons))]", "Deletes a key if its value passes a comparison."),
             .init(
-                "delifeq", 3, "9.0.0", flags: "write fast", keys: [.one("RM delete")], takes: "key value", level: .five,
+                "delifeq", 3, "9.0.0", flags: "write fast", keys: [.one("RM delete")], takes: "key value",
                 "Deletes a key if it has this value."),
             .init(
-                "digest", 2, "8.4.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(N)", takes: "key", level: .five,
+                "digest", 2, "8.4.0", flags: "readonly fast", keys: [.one("RO access")], cost: "O(N)", takes: "key",
                 "Returns the hash of a value that IFDEQ and IFDNE compare."),
         ])
 

@@ -13,20 +13,20 @@ extension CommandPage {
             showing("hpexpiretime", "The Unix times in milliseconds at which fields expire."),
             Self(
                 "hpersist", -5, "7.4.0", flags: "write fast", keys: [.one("RW update")], cost: "O(M log N)",
-                takes: "key \(fieldList)", level: .five, "Removes the expiry of fields."),
+                takes: "key \(fieldList)", "Removes the expiry of fields."),
             Self(
                 "hgetdel", -5, "8.0.0", flags: "write fast", keys: [.one("RW access delete")], cost: "O(M log N)",
-                takes: "key \(fieldList)", level: .five, "Removes fields and returns their values."),
+                takes: "key \(fieldList)", "Removes fields and returns their values."),
             Self(
                 "hgetex", -5, "8.0.0", flags: "write fast", keys: [.one("RW access update")], cost: "O(M log N)",
-                takes: "key [expiration(\(fieldExpiry)|PERSIST)] \(fieldList)", level: .five,
+                takes: "key [expiration(\(fieldExpiry)|PERSIST)] \(fieldList)",
                 "Returns the values of fields and changes their expiry."),
             Self(
                 "hsetex", -6, "8.0.0", flags: "write denyoom fast", keys: [.one("RW update")], cost: "O(M log N)",
                 takes: """
                     key [condition(FNX|FXX)] [expiration(\(fieldExpiry)|KEEPTTL)] \
                     FIELDS fields(numfields:integer data(field value)...)
-                    """, level: .five, "Sets fields together with their expiry."),
+                    """, "Sets fields together with their expiry."),
         ])
 
     private static let fieldList: String = "FIELDS fields(numfields:integer field...)"
@@ -36,12 +36,12 @@ extension CommandPage {
     private static func expiring(_ name: String, _ time: String, _ summary: String) -> CommandPage {
         Self(
             name, -6, "7.4.0", flags: "write fast", keys: [.one("RW update")], cost: "O(M log N)",
-            takes: "key \(time) [condition(NX|XX|GT|LT)] \(fieldList)", level: .five, summary)
+            takes: "key \(time) [condition(NX|XX|GT|LT)] \(fieldList)", summary)
     }
 
     private static func showing(_ name: String, tips: String = "", _ summary: String) -> CommandPage {
         Self(
             name, -5, "7.4.0", flags: "readonly fast", keys: [.one("RO access")], tips: tips, cost: "O(M log N)",
-            takes: "key \(fieldList)", level: .five, summary)
+            takes: "key \(fieldList)", summary)
     }
 }

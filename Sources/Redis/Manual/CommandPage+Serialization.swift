@@ -6,7 +6,7 @@ extension CommandPage {
             [
                 .init(
                     "dump", 2, "2.6.0", flags: "readonly", keys: [.one("RO access")], tips: "nondeterministic_output",
-                    cost: "O(N)", takes: "key", level: .five, "Returns a key's value in Redis's serialized format."),
+                    cost: "O(N)", takes: "key", "Returns a key's value in Redis's serialized format."),
                 restore("restore", since: "2.6.0", flags: "write denyoom", "Creates a key from the output of DUMP."),
             ])
         + pages(
@@ -21,6 +21,6 @@ extension CommandPage {
         CommandPage(
             name, -4, since, flags: flags, categories: "keyspace dangerous", keys: [.one("OW update")], cost: "O(N log N)",
             takes: "key ttl:integer serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds:integer] [FREQ frequency:integer]",
-            level: .five, summary)
+            summary)
     }
 }

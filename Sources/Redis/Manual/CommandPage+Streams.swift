@@ -10,7 +10,7 @@ extension CommandPage {
                 "Says that a group is done with messages."),
             Self(
                 "xackdel", -6, "8.2.0", flags: "write fast", keys: [.one("RW update delete")], cost: "O(M log N)",
-                takes: "key group \(removalOptions)", level: .five, "Acknowledges messages for a group, and deletes them."),
+                takes: "key group \(removalOptions)", "Acknowledges messages for a group, and deletes them."),
             Self(
                 "xadd", -5, "5.0.0", flags: "write denyoom fast", keys: [.one("RW update")], tips: "nondeterministic_output",
                 cost: "O(log N)",
@@ -34,7 +34,7 @@ extension CommandPage {
                 "Removes messages."),
             Self(
                 "xdelex", -5, "8.2.0", flags: "write fast", keys: [.one("RW delete")], cost: "O(M log N)",
-                takes: "key \(removalOptions)", level: .five, "Deletes messages, with regard to the groups that still need them."),
+                takes: "key \(removalOptions)", "Deletes messages, with regard to the groups that still need them."),
             Self(
                 "xgroup", -2, "5.0.0", categories: "", "Changes the groups of a stream.",
                 beneath: [

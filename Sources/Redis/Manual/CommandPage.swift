@@ -37,7 +37,7 @@ package struct CommandPage: Sendable {
     init(
         _ name: String, _ arity: Int, _ since: String, flags: String = "", categories: String? = nil, keys: [KeyPositions] = [],
         tips: String = "", cost: String = "O(1)", deprecated: (String, String)? = nil, takes words: String = "",
-        level: FeatureLevel = .one, _ summary: String, beneath: [CommandPage] = []
+        level: FeatureLevel = .oldestPeer, _ summary: String, beneath: [CommandPage] = []
     ) {
         self.name = name
         self.arity = arity

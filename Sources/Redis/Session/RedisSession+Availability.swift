@@ -15,22 +15,17 @@ extension RedisSession {
         }
     }
 
-    /// Notes that commands in `database` may follow. The ring may lack databases during an upgrade.
-    mutating func willUse(_ database: Database) throws(RedisFault) {
-        guard database != .zero else { return }
-        guard !isOfCluster else { throw RedisFault("ERR SELECT is not allowed in cluster mode") }
-        mayLackDatabases = obstacle() != nil
+    func checkSelection(of database: Database) throws(RedisFault) {
+        guard database == .zero || !isOfCluster else { throw RedisFault("ERR SELECT is not allowed in cluster mode") }
     }
 
     @inline(never)
-    mutating func checkAvailability(of info: CommandInfo) throws(RedisFault) {
+    func shed(_ info: CommandInfo) throws(RedisFault) {
         switch info.kind {
         case .data, .script: break
         case .node(let kind) where kind.isOfDatabase: break
         case .node, .session: return
         }
-        if isShedding { throw RedisFault(.unavailable("an earlier command of this pipeline timed out")) }
-        guard let reason = obstacle() else { return mayLackDatabases = false }
-        if queue?.database ?? database != .zero { throw RedisFault(.unavailable(reason)) }
+        throw RedisFault(.unavailable("an earlier command of this pipeline timed out"))
     }
 }

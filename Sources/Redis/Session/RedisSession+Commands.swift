@@ -60,7 +60,7 @@ extension RedisSession {
     }
 
     mutating func select(_ database: Database) throws(RedisFault) {
-        try willUse(database)
+        try checkSelection(of: database)
         self.database = database
     }
 

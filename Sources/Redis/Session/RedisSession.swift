@@ -74,10 +74,6 @@ package struct RedisSession: ~Copyable {
     package var memoryRefusal: String?
     /// True on the read-only port. Its `rights` refuse the writes.
     package var isOfReplica: Bool = false
-    /// Why the ring has no databases but 0 yet; nil: it has.
-    package var obstacle: () -> String? = { nil }
-    /// True if there was an obstacle when a database was selected, and none of the commands since has found it gone.
-    var mayLackDatabases: Bool = false { didSet { updateTakesPlain() } }
     /// True while commands on keys are refused because their pipeline has run out of time.
     package var isShedding: Bool = false { didSet { updateTakesPlain() } }
     /// The place of the latest command in `CommandTable.pages`; -1: there was none, or nobody has it.
@@ -118,7 +114,7 @@ package struct RedisSession: ~Copyable {
     }
 
     private var isUndisturbed: Bool {
-        muting == .none && listening.isEmpty && !mayLackDatabases && !isShedding && !isTrackingCommands
+        muting == .none && listening.isEmpty && !isShedding && !isTrackingCommands
     }
 
     /// Whether commands on keys are simply queued.
@@ -181,7 +177,7 @@ package struct RedisSession: ~Copyable {
             if info.isContainer { lastCommand = try info.checkedPlace(of: command) }
             if let rights, let step = deny(command, info, by: rights, &writer) { return step }
             if !listening.isEmpty { try checkWhileListening(info) }
-            if mayLackDatabases || isShedding { try checkAvailability(of: info) }
+            if isShedding { try shed(info) }
             if queue != nil, info.addsData, let memoryRefusal { throw RedisFault(.full(memoryRefusal)) }
             hasRejected = false
             if queue != nil, !info.isForQueue { return try enqueue(command, info, &writer) }
@@ -233,7 +229,7 @@ package struct RedisSession: ~Copyable {
         _ command: RESPCommand, _ info: CommandInfo, _ writer: inout RESPWriter
     ) throws(RedisFault) -> Step {
         try queue?.add(command, info)
-        if let chosen = queue?.database, chosen != database { try willUse(chosen) }
+        if let chosen = queue?.database, chosen != database { try checkSelection(of: chosen) }
         writer.simple("QUEUED")
         return .answered
     }

@@ -24,9 +24,6 @@ final class FunctionStore {
     init(of node: RedisNode) { self.node = node }
 
     func read(orElse fail: @escaping Failure, _ take: @escaping (FunctionSet) -> Void) {
-        if let reason = node.obstacleToLevel(.five) {
-            return fail(RedisFault.needsNewerRelease("FCALL or FUNCTION", reason).outcome)
-        }
         node.askScriptSlot(.get, Self.shaName) { [self] outcome in
             switch outcome {
             case .found(let entry) where entry.value == latest.sha: take(latest)
@@ -40,7 +37,6 @@ final class FunctionStore {
     /// - Parameter isWhole: true if the change replaces everything. It then needs no read, and so works even if a stored library does
     ///   not load.
     func change(isWhole: Bool, _ change: @escaping Change, orElse fail: @escaping Failure, _ take: @escaping (Version) -> Void) {
-        if let reason = node.obstacleToLevel(.five) { return fail(RedisFault.needsNewerRelease("FUNCTION", reason).outcome) }
         func write(over old: FunctionSet, if expectation: Expectation) {
             let set: FunctionSet
             do throws(RedisFault) { set = try change(old) } catch { return fail(error.outcome) }

@@ -5,8 +5,8 @@ import TorcRedis
 
 /// FLUSHALL, FLUSHDB and SCRIPT FLUSH.
 ///
-/// A one-slot database is flushed by one write, which leaves a `FlushMarker`. Database 0 if it is sharded, scripts, and all databases of
-/// a ring with an earlier release are listed and deleted page by page. A flush of several slots first asks their leaders which are empty.
+/// A one-slot database is flushed by one write, which leaves a `FlushMarker`. Scripts, and database 0 if it is sharded,
+/// are listed and deleted page by page. A flush of several slots first asks their leaders which are empty.
 final class FlushJob: RedisJob {
     /// What is to be deleted in one slot.
     private struct Part {
@@ -29,7 +29,6 @@ final class FlushJob: RedisJob {
     /// If given, it finishes a job that has deleted everything.
     private let onSuccess: ((RedisConversation) -> Void)?
     private weak var conversation: RedisConversation?
-    private var usesMarkers: Bool = false
     private var unaskedLeaders: [Slot] = []
     private var emptySlots: SlotSet = SlotSet()
     /// The next one last. Nil until the leaders have answered.
@@ -48,7 +47,6 @@ final class FlushJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        usesMarkers = conversation.redis.obstacleToLevel(.five) == nil
         if scopes.contains(where: { $0.slots.count > 1 }) { unaskedLeaders = conversation.redis.slotOfEachLeader() }
         goOn()
     }
@@ -69,7 +67,7 @@ final class FlushJob: RedisJob {
     }
 
     private func begin(_ part: Part) {
-        guard usesMarkers, part.scope.space == .database, let database = Database(in: part.slot) else {
+        guard part.scope.space == .database, let database = Database(in: part.slot) else {
             let query: SlotQuery = part.scope.page(after: part.after, countMax: Self.pageMax, withExpired: true)
             return ask(.query(query), of: part.slot, .page(part))
         }

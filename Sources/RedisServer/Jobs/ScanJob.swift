@@ -89,11 +89,10 @@ final class ScanJob: RedisJob {
             writer.bulk(String(cursor.rawValue))
             writer.bulks(keys)
         }
-        // A ring with a node of an earlier release has strings only.
-        if let type = request.type, !keys.isEmpty, conversation.redis.obstacle() == nil {
+        if let type = request.type, !keys.isEmpty {
             conversation.begin(TypeFilterJob(keys, in: conversation.session.database, type: type, write: write))
         } else {
-            conversation.finish { write(request.type ?? "string" == "string" ? keys : [], &$0) }
+            conversation.finish { write(keys, &$0) }
         }
         return true
     }

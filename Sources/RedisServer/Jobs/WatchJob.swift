@@ -18,9 +18,6 @@ final class WatchJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        if database != .zero, let reason = conversation.session.obstacle() {
-            return fail(RedisFault(.unavailable(reason)), conversation)
-        }
         missing = keys.count
         found = Array(repeating: nil, count: keys.count)
         for (tag, key) in keys.enumerated() {

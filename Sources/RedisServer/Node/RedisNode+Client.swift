@@ -94,7 +94,6 @@ extension RedisNode {
     func killFilter(_ command: RESPCommand) throws(RedisFault) -> KillFilter {
         guard command.count != 3 else { return KillFilter(address: command.slice(2).text) }
         let filter: KillFilter = try KillFilter(command) { clients.access.book[$0] != nil }
-        if filter.ageLimit != nil, let reason = obstacleToLevel(.five) { throw .needsNewerRelease("MAXAGE", reason) }
         return filter
     }
 

@@ -23,7 +23,12 @@ package final class RedisNode {
     var ring: (any RingView)? { clients.ring }
     unowned let clients: Clients
     /// Whether a node that does not lead a key's slot answers with who does, as Redis Cluster.
-    package var redirects = false { didSet { updateTakesPlain() } }
+    package var redirects: Bool = false {
+        didSet {
+            hasCrossSlotTransactions = !redirects
+            updateTakesPlain()
+        }
+    }
     var settings: EffectiveSettings = EffectiveSettings()
     /// `-cluster-commands yes`. It stands in for the ring setting, which a ring cannot store during its upgrade.
     package var answersClusterProbes: Bool = false
@@ -80,10 +85,8 @@ package final class RedisNode {
     package var scriptTimeLimit: () -> Duration = { .seconds(60) }
     /// Ends the scripts that hold a slot here; returns how many there were.
     package var killLongScripts: () -> Int = { 0 }
-    /// Why the ring has no databases but 0 yet; nil: it has.
-    package var obstacle: () -> String? = { nil }
-    /// Why the ring cannot use what needs a feature level; nil if it can.
-    package var obstacleToLevel: (FeatureLevel) -> String? = { _ in nil }
+    /// False for cluster clients, whose commands on several slots run in parts.
+    var hasCrossSlotTransactions: Bool = true
     /// One slot for each node that leads any.
     package var slotOfEachLeader: () -> [Slot] = { [] }
     /// The databases in one slot that this node leads.
@@ -135,9 +138,8 @@ package final class RedisNode {
         case .randomKey: return .job(RandomKeyJob())
         case .flush, .flushAll:
             guard NodeCommand.isFlush(command) else { throw .syntax }
-            let isOfAll = kind == .flushAll && obstacle() == nil
             let scopes: [WalkScope] =
-                isOfAll
+                kind == .flushAll
                 ? [WalkScope(conversation.session.layout.zero), .otherDatabases] : [WalkScope(conversation.session.database)]
             return .job(
                 FlushJob(scopes) { [tracking] conversation in

@@ -102,7 +102,6 @@ extension Procedure {
     /// Accounts for the command that was appended last.
     mutating func note(_ info: CommandInfo, _ script: Script?) {
         let isFirst: Bool = commands.count == 1
-        usesOnlyStrings = (isFirst ? database == .zero : usesOnlyStrings) && info.isOnStrings
         // Refused before it is logged, so that clients that keep trying do not fill a full disk further.
         need = isFirst && info.addsData && !info.mayWait ? .room : .asItComes
         guard case .script(let kind) = info.kind else { return isWrite = isWrite || info.isWrite }

@@ -15,18 +15,15 @@ final class Barrier: RedisJob {
 /// - What is known to use several slots runs alone: after all that was sent before it, and before all that is sent after it.
 /// - A command that hands work to others takes effect no earlier than the writes that were sent before it.
 extension RedisConversation {
-    /// False for cluster clients, and while a node of an earlier release is in the ring.
-    var hasCrossSlotTransactions: Bool { !redis.redirects && redis.obstacleToLevel(.five) == nil }
-
     /// An MSET or DEL goes whole, so that it is atomic. Reads go in parts, and so do writes that the ring cannot take whole, or that
     /// would hold their database for longer than clients wait.
     func sendAtomicallyIfWrite(_ split: SplitCommand) {
         let slot: Slot = split.parts[0].slot
         if !split.info.isWrite || split.keyCount > Limits.atomicKeysMax || isAtomicInParts(split) {
             send(split, in: nil)
-        } else if split.spansSlots, hasCrossSlotTransactions {
+        } else if split.spansSlots, redis.hasCrossSlotTransactions {
             send(split.command, split.info, acrossSlotsFrom: slot)
-        } else if !split.spansSlots, redis.obstacleToLevel(.five) == nil {
+        } else if !split.spansSlots {
             send(split.command, split.info, to: slot)
         } else {
             send(split, in: nil)
@@ -72,7 +69,7 @@ extension RedisConversation {
         if info.hasHiddenKeys { seen?.seeUnknown() }
         // If each push of a pipeline waited for the record before it, there would be one round of syncs for each. So the rest of the
         // pipeline becomes one transaction.
-        if info.handsOver, mayGather, hasCrossSlotTransactions {
+        if info.handsOver, mayGather, redis.hasCrossSlotTransactions {
             series.procedure.spansSlots = true
             gather(into: series) { count, _ in count >= Self.seriesCountMin }
             series.procedure.spansSlots = series.procedure.commands.count > 1

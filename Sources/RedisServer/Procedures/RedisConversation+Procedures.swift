@@ -56,7 +56,7 @@ extension RedisConversation {
                     carryOut(call)
                 }))
         }
-        if let split = call.split, !hasCrossSlotTransactions { return send(split, in: call.transaction) }
+        if let split = call.split, !redis.hasCrossSlotTransactions { return send(split, in: call.transaction) }
         if call.commands.isEmpty, let transaction = call.transaction {
             var writer: RESPWriter = RESPWriter(session.version)
             transaction.write(at: now, to: &writer, serve: serve) { _ in }
@@ -128,7 +128,7 @@ extension RedisConversation {
 
     private func send(_ prepared: PreparedProcedure, to slot: Slot) {
         let sequence = answers.append(.procedure(prepared, slot, isMuted: session.muting != .none))
-        let mayBeUndone: Bool = prepared.procedure.usesOnlyStrings && prepared.procedure.isWrite
+        let mayBeUndone: Bool = prepared.call.usesOnlyStrings && prepared.call.database == .zero && prepared.procedure.isWrite
         submit(.procedure(prepared.procedure), [], slot, mayBeUndone ? session.consistency : levelOfLeader, sequence)
     }
 

@@ -84,8 +84,6 @@ final class ScriptLease {
 
     /// Empties the caches of all nodes. Calls `take` once, with nil or with the reason why that failed.
     func flush(_ take: @escaping (Outcome?) -> Void) {
-        // Earlier releases hold no lease, and would take the entry for a script.
-        guard node.obstacleToLevel(.five) == nil else { return tellNodes { _ in take(nil) } }
         let next: [UInt8] = Array("\(Int64.random(in: 1...Int64.max))".utf8)
         node.askScriptSlot(.set(value: next, ttlMilliseconds: nil), Self.name) { [self] outcome in
             guard case .written = outcome else { return take(outcome) }

@@ -16,7 +16,6 @@ extension RedisConversation {
             return target != nil
         }
         guard let mode else { return endTracking() }
-        if let reason = redis.obstacleToLevel(.five) { throw .needsNewerRelease("CLIENT TRACKING", reason) }
         session.tracking = mode
         let tracker: Tracker = tracker ?? tracking.addTracker(for: self)
         self.tracker = tracker

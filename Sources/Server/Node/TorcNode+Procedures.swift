@@ -13,8 +13,6 @@ extension TorcNode {
             now.microseconds + Self.turnMicrosecondsMax < TurnClock.read(loop).microseconds
         }
         redis.isTurnLong = service.executor.isTurnLong
-        redis.obstacle = { [unowned service] in service.executor.obstacleToProcedures }
-        redis.obstacleToLevel = { [unowned service] in service.obstacle($0) }
         redis.slotOfEachLeader = { [unowned service, unowned redis] in
             service.replicator.reporter.slotOfEachLeader.filter(redis.walksOver)
         }

@@ -33,9 +33,8 @@ package final class BackupCuts: ServingPart {
         return cuts.latest
     }
 
-    /// - Returns: the cut's number, or 0 in a ring that has no cross-slot transactions yet.
+    /// - Returns: the cut's number.
     func openCut() -> UInt64 {
-        guard service.hasLevel(.five) else { return 0 }
         let cut: Cut = Cut(number: max(wallTime.milliseconds, min(latestCut, .max - 1) + 1))
         note(cut)
         return cut.number
@@ -95,8 +94,6 @@ package final class BackupCuts: ServingPart {
     /// A relocation agrees on no number, so each slot marks itself, at the lock and again at the commit. A cut that one leader knows at the
     /// lock is known to all at the commit, so the relocation comes after it. Of a cut that came in between, that cannot be said.
     func markRelocation(in draft: Draft, isCommit: Bool) {
-        // A node that has restarted may not know the release of a member that is away, but only an upgraded ring opens cuts.
-        guard service.obstacle(.five) == nil || cuts.isAnyOpen else { return }
         raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft)
     }
 

@@ -121,11 +121,6 @@ final class CrossSlotTests: XCTestCase {
         XCTAssertEqual(ring.replica(at: ring.leader)?.log.position, before)
     }
 
-    func test_transaction_withAMemberOfAnEarlierRelease_namesTheNodeToUpgrade() {
-        ring.leader.node?.service.obstacle = { $0 == .five ? "upgrade n2" : nil }
-        XCTAssertEqual(ring.ask(transaction("mset {db1}a 1 {db2}b 1"))?.unavailability?.hasSuffix("upgrade n2"), true)
-    }
-
     func test_inquiry_thatFindsTheRefusalOfItsScript_isNotTakenForAnEmptyTransaction() {
         let (host, name) = (
             ring.leader, ClientRequest(id: RequestID(origin: RequestID.originOfClient(7), number: 1), isRetry: false)

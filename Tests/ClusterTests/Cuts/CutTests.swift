@@ -81,7 +81,7 @@ final class CutTests: XCTestCase {
     private func restartAll() throws {
         let hosts = ring.nodes.hosts
         for host in hosts { ring.nodes.kill(host) }
-        for host in hosts { try ring.nodes.restart(host).node?.service.executor.olderNode = { nil } }
+        for host in hosts { _ = try ring.nodes.restart(host) }
         ring.nodes.run(for: .seconds(5))
     }
 
@@ -206,27 +206,9 @@ final class CutTests: XCTestCase {
         XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, [])
     }
 
-    func test_swap_atNodesThatCannotTellTheRingsRelease_isStillLeftOut() {
-        ring.run("set ball 1")
-        let cut = openCut()
-        for host in ring.nodes.hosts { host.node?.service.obstacle = { $0 == .five ? "n2 is away" : nil } }
-        XCTAssertEqual(ring.ask(.relocation(.whole(.swap(DatabaseRing.one, DatabaseRing.two))))?.mayHaveWritten, true)
-        XCTAssertEqual([values(0, at: cut), values(1, at: cut)], [["1"], []])
-    }
-
     func test_cut_fromFarInTheFuture_isRefusedAndRaisesNoLaterOne() {
         let before = openCut()
         XCTAssertNil(values(0, at: Cut(number: .max)))
         XCTAssertLessThan(openCut().number, before.number + 10_000)
-    }
-
-    func test_cut_doesNotKeepTheEarlierReleaseOut() {
-        XCTAssertGreaterThan(openCut().number, 0)
-        XCTAssertFalse(ring.nodes.hosts.contains { $0.node?.levels.usedLevel == .five })
-    }
-
-    func test_ring_withAMemberOfAnEarlierRelease_opensNoCut() {
-        ring.leader.node?.service.hasLevel = { $0 < .five }
-        XCTAssertEqual(ring.ask(.query(.openCut)), .answer(.count(0)))
     }
 }

@@ -149,15 +149,6 @@ final class FirstEpochTests: XCTestCase {
         }
     }
 
-    func test_cofounder_thatDiesBeforeTheHistoryIsWritten_doesNotHoldUpDatabases() {
-        let hosts = start(settings(3))
-        nodes.run(until: { hosts.allSatisfy { $0.remembered != nil } })
-        XCTAssertNil(hosts[0].node?.sharedSettings)
-        nodes.kill(hosts[2])
-        nodes.bury(hosts[2])
-        for host in hosts.prefix(2) { XCTAssertNil(host.node?.service.executor.obstacleToProcedures) }
-    }
-
     func test_list_withDifferentReplicas_foundsNothingAndSaysWhy() {
         let hosts = start([TestNodes.settings(1), TestNodes.settings(2, replicas: 2)])
         nodes.run(for: .seconds(5))

@@ -47,15 +47,6 @@ final class HandshakeRulesTests: XCTestCase {
         XCTAssertEqual(rules.objection(to: hello, known: known)?.isFinal, true)
     }
 
-    func test_objection_readersAndEarlierReleases_areKeptApart() {
-        var rules = rules
-        let reader = Hello(
-            ring: nil, replicas: 3, record: Self.record("server2", disk: 2, status: .joining, weight: 0), dialled: nil)
-        XCTAssertNil(rules.objection(to: reader, known: nil))
-        rules.olderNode = NodeID("server3")
-        XCTAssertEqual(rules.objection(to: reader, known: nil)?.isFinal, false)
-    }
-
     /// Before the ring has settings of its own; who knows of these will hear them.
     func test_objection_otherReplicas_namesBothNumbers() {
         let answer = objection(replicas: 2)

@@ -12,12 +12,17 @@ final class LevelTests: XCTestCase {
     private let nodes = TestNodes()
 
     func test_level_ofEachRelease() {
-        let releases: [PeerFeatures] = [
-            Self.firstReleases[0], Self.firstReleases[1],
-            PeerFeatures.own.subtracting(.layouts), PeerFeatures.own.subtracting(.largeJobsAndCaches),
-            PeerFeatures.own.subtracting(.clusterCommands), .own,
-        ]
-        XCTAssertEqual(releases.map(FeatureLevel.init(of:)), [.one, .two, .three, .four, .five, .six])
+        let releases: [PeerFeatures] = Self.firstReleases + [Self.lastRelease, .own]
+        XCTAssertEqual(releases.map(FeatureLevel.init(of:)), [.one, .one, .five, .six])
+    }
+
+    func test_linkToTheLastRelease_recordsItsLevel() {
+        let ring = nodes.makeRing(2, slots: Self.slots)
+        nodes.run(for: .seconds(3))
+        XCTAssertEqual(ring[0].node?.sharedSettings?.level, .two)
+        ring[1].node?.levels.onLinkOpened(with: ring[0].id, Self.lastRelease)
+        nodes.run(for: .seconds(1))
+        XCTAssertEqual(ring[0].node?.sharedSettings?.level, .five)
     }
 
     func test_setting_aboveTheLevelOfSomeMembers_isRefusedWithTheirNames() {
@@ -57,7 +62,7 @@ final class LevelTests: XCTestCase {
         guard case .accepted = node.judge(hello) else { return XCTFail("0.2.0 was refused") }
     }
 
-    func test_memberThatThisProcessHasNotMet_blocksOnlyLevelsThatAreNotRecorded() throws {
+    func test_memberThatThisProcessHasNotMet_blocksOnlyLevelsAboveTheLastRelease() throws {
         let ring = nodes.makeRing(3, slots: Self.slots)
         nodes.run(for: .seconds(3))
         XCTAssertTrue(nodes.writeAll(at: ring[0]))
@@ -65,7 +70,7 @@ final class LevelTests: XCTestCase {
         nodes.kill(ring[0])
         let again = try nodes.restart(ring[0])
         nodes.run(for: .seconds(2))
-        XCTAssertEqual(again.node?.levels.nodes(below: .two), [])
-        XCTAssertEqual(again.node?.levels.nodes(below: .three), [ring[2].id])
+        XCTAssertEqual(again.node?.levels.nodes(below: .five), [])
+        XCTAssertEqual(again.node?.levels.nodes(below: .six), [ring[2].id])
     }
 }

@@ -6,10 +6,9 @@ import XCTest
 @testable import TorcCluster
 @testable import TorcReplication
 
-/// Large keys and values: the ring's own entries, earlier releases, and the time that they take.
+/// Large keys and values: the ring's own entries, and the time that they take.
 final class SizeTests: XCTestCase {
     private static let slots = (TestNodes.slots + [RingHistory.slot]).sorted()
-    private static let lastRelease = PeerFeatures.own.subtracting(.largeJobsAndCaches)
     private let nodes = TestNodes()
     private let key = TestNodes.keys[0]
     private var longKey: [UInt8] { Array("{".utf8) + key + Array("}".utf8) + repeatElement(120, count: 5_000) }
@@ -36,29 +35,11 @@ final class SizeTests: XCTestCase {
         }
     }
 
-    func test_belowLevelFive_sizesAboveTheFormerLimits_areRefusedWithTheNodesToUpgrade() throws {
-        let ring = nodes.makeRing(3, slots: Self.slots)
-        let primary = try primary(among: ring)
-        let older = try XCTUnwrap(ring.first { $0 !== primary })
-        primary.node?.links.open(to: older.id, Self.lastRelease)
-        XCTAssertTrue(isWritten(nodes.ask(primary, set(bytes: Limits.formerValueBytesMax), key)))
-        for (operation, key) in [(.get, longKey), (set(bytes: Limits.formerValueBytesMax + 1), key), (.append([1]), key)] {
-            let reason = nodes.ask(primary, operation, key)?.unavailability ?? ""
-            XCTAssertTrue(reason.contains("need a newer release on all nodes: \(older.id) is"), reason)
-        }
-        primary.node?.links.open(to: older.id, .own)
-        XCTAssertTrue(isWritten(nodes.ask(primary, .append([1]), key)))
-    }
-
-    func test_firstLongKey_recordsTheLevel() {
+    func test_sizesAboveTheFormerLimits_areWritten() {
         let ring = nodes.makeRing(2, slots: Self.slots)
         nodes.run(for: .seconds(3))
-        XCTAssertTrue(isWritten(nodes.ask(ring[1], set(bytes: 1), key)))
-        nodes.run(for: .seconds(1))
-        XCTAssertEqual(ring[0].node?.sharedSettings?.level, .two)
         XCTAssertTrue(isWritten(nodes.ask(ring[1], set(bytes: 1), longKey)))
-        nodes.run(for: .seconds(1))
-        XCTAssertEqual(ring[0].node?.sharedSettings?.level, .five)
+        XCTAssertTrue(isWritten(nodes.ask(ring[1], set(bytes: Limits.formerValueBytesMax + 1), key)))
     }
 
     func test_primaryWhoseFrameIsStillArriving_keepsItsSlots() throws {

@@ -20,7 +20,6 @@ final class LockTests: XCTestCase {
         let first = nodes.found(slots: places.map(\.slot))
         for number in 2...3 { _ = nodes.join(TestNodes.settings(number), through: first) }
         nodes.run(for: .seconds(8))
-        for host in nodes.hosts { host.node?.service.executor.olderNode = { nil } }
         for index in 0...1 { ask(.set(value: [UInt8(index)], ttlMilliseconds: nil), index) }
     }
 
@@ -118,14 +117,11 @@ final class LockTests: XCTestCase {
         XCTAssertEqual(values, [[0], [1]])
     }
 
-    func test_move_isATransaction_exceptDuringARollingUpgrade() throws {
+    func test_move_isATransaction() throws {
         let node = try XCTUnwrap(nodes.hosts[0].node)
         ask(.delete, 1)
         XCTAssertEqual(ask(.relocation(.whole(.move(places[0], to: places[1]))), 0)?.mayHaveWritten, true)
         XCTAssertEqual(values, [nil, [0]])
-        node.service.obstacle = { $0 == .five ? "upgrade n2" : nil }
-        XCTAssertEqual(ask(.relocation(.whole(.move(places[1], to: places[0]))), 0)?.mayHaveWritten, true)
-        XCTAssertEqual(values, [[0], nil])
         XCTAssertEqual(node.coordinator.crossSlot.counts.completed, 1)
     }
 

@@ -21,7 +21,6 @@ final class DatabaseRing {
     init(count: Int = 3, _ change: (inout NodeSettings) -> Void = { _ in }) {
         _ = nodes.makeRing(count, slots: [Self.slot, Self.two.slot(of: [])].sorted()) { change(&$0) }
         nodes.run(for: .seconds(8))
-        for host in nodes.hosts { host.node?.service.executor.olderNode = { nil } }
     }
 
     /// Of database 1.

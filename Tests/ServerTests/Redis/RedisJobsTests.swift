@@ -13,16 +13,6 @@ final class RedisJobsTests: RedisTestCase {
 
     private func keys(in reply: String) -> [String] { reply.split(separator: " ").map(String.init).filter { $0.hasPrefix("k") } }
 
-    func test_functions_duringARollingUpgrade_areRefusedBeforeAnySlotIsAsked() throws {
-        try serve()
-        let client = try connect()
-        for line in ["FCALL f 0", "FCALL_RO f 1 k", "FUNCTION LIST", "FUNCTION FLUSH", "FUNCTION DELETE lib"] {
-            let reply = reply(to: line, from: client)
-            XCTAssertTrue(reply.hasPrefix("-") && reply.contains("n2 is of an earlier release"), reply)
-        }
-        XCTAssertEqual(sink.submissions, 0)
-    }
-
     // MARK: Their place in the order
 
     func test_jobs_waitForWhatIsBefore_andHoldUpWhatIsBehind() throws {

@@ -25,6 +25,7 @@ final class RedisPauseTests: RedisTestCase {
     }
 
     func test_pause_ofWrites_holdsOnlyTheFormsOfFunctionThatWrite() throws {
+        answerInAnyOrder()
         let (client, other) = (try connect(), try connect())
         XCTAssertEqual(reply(to: "CLIENT PAUSE 60000 WRITE", from: other), "+OK")
         client.send("FUNCTION LIST\r\nFUNCTION FLUSH\r\n")

@@ -139,24 +139,6 @@ final class RedisRetryTests: RedisTestCase {
         XCTAssertEqual(try ask(["WATCH a", "MULTI", "SET a 1", "EXEC"]), [notDone, "+OK", "+QUEUED", "*-1"])
     }
 
-    func test_select_duringAnUpgrade_isAccepted_andNothingGoesToDatabaseZero() throws {
-        var obstacle: String? = "no majority"
-        redis.obstacle = { obstacle }
-        sink.answerAtOnce = { [unowned self] in outcome($0) }
-        let client = try connect()
-        XCTAssertEqual(reply(to: "SELECT 1", from: client), "+OK")
-        for command in ["SET a 1", "GET a", "MGET a b", "HSET h f v", "SCAN 0", "FLUSHDB", "DBSIZE", "WATCH a"] {
-            client.send(array(command))
-            let count = client.lineCount
-            run { client.lineCount > count }
-            XCTAssertTrue(client.text.hasSuffix(tryAgain + "\r\n"), command)
-        }
-        XCTAssertEqual(sink.submissions, 0)
-        obstacle = nil
-        XCTAssertEqual(reply(to: "SET a 1", from: client), "+OK")
-        XCTAssertEqual(log.map(\.slot), [Database(1)?.slot])
-    }
-
     func test_failedScriptLoad_closesAConnection_onlyBeforeItsFirstWrite() throws {
         sink.answerAtOnce = { [unowned self] in $0.slot == Space.scriptSlot ? down : outcome($0) }
         put(["a"])

@@ -19,8 +19,8 @@ class RedisTestCase: ClientsTestCase {
 
     override func serve(limits: ClientLimits = ClientLimits(), expectsLargeAnswers: Bool = false) throws {
         try super.serve(limits: limits, expectsLargeAnswers: expectsLargeAnswers)
-        // The sink knows no flush markers.
-        redis.obstacleToLevel = { $0 >= .five ? "n2 is of an earlier release" : nil }
+        // The sink runs a procedure in one slot only.
+        redis.hasCrossSlotTransactions = false
     }
 
     func put(_ keys: some Sequence<String>) {
@@ -57,6 +57,9 @@ class RedisTestCase: ClientsTestCase {
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
         case .query(.page), .query(.changes), .query(.openCut), .query(.closeCut), .relocation, .crossSlot:
             return .unavailable("node \(clients.node) does not know this question")
+        // The table holds no flush markers.
+        case .procedure(let procedure) where procedure.commands.first?[0] == Array("flushdb".utf8):
+            return .written(version: version, timestamp: Timestamp(milliseconds: 1))
         case .procedure(let procedure):
             if procedure.isWrite { sequence += 1 }
             return view.run(procedure, in: slot, as: version, at: Timestamp(milliseconds: 1)) { [unowned self] in

@@ -13,9 +13,6 @@ package struct HandshakeRules {
     /// The level that those settings record.
     var level: FeatureLevel = .one
 
-    /// A node of the ring that knows no readers, or may know none: no new one comes while it is there.
-    var olderNode: NodeID?
-
     /// What is known here of the id that the introduction names.
     struct Acquaintance {
         let record: RingRecord
@@ -52,9 +49,6 @@ package struct HandshakeRules {
         if record.member == own.member { return (KnownRefusal.itself.rawValue, false) }
         if let reason = misdirection(of: hello) { return (reason, false) }
         if let reason = shortfall(of: hello) { return (reason, true) }
-        if record.isReader, record.status == .joining, let olderNode {
-            return ("\(olderNode) is away, or of an earlier release, which knows no readers: upgrade or forget it first", false)
-        }
         // Soon the ring will say so itself, to all who hear it.
         if settings == 0, hello.settings == 0, Int(hello.replicas) != replicas {
             return (

@@ -59,7 +59,6 @@ extension RingNode {
         }
         var rules = HandshakeRules(own: presentRecord, ring: ringID, replicas: replicas, settings: sharedSettings?.number ?? 0)
         rules.level = replicatedSettings.level
-        rules.olderNode = levels.nodes(below: .two).first { $0 != hello.record.node }
         if let objection = rules.objection(to: hello, known: diskGuard.acquaintance(hello.record.node)) {
             return .refused(reason: objection.reason, isFinal: objection.isFinal)
         }

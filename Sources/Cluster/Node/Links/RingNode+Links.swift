@@ -13,10 +13,10 @@ extension RingNode {
 
     func openLink(with record: RingRecord, features: PeerFeatures) {
         relays.cancelOffers(with: record.node)
+        levels.onLinkOpened(with: record.node, features)
         guard !settings.isGateway else { return openLinkAsGateway(to: record, features) }
         guard !features.contains(.isGateway) else { return openLink(toGateway: record, features) }
         links.open(to: record.node, features)
-        levels.onLinkOpened(with: record.node, features)
         replicatedUsers.onLinkOpened(with: record.node)
         hub.announceGateways(to: record.node)
         // Ring records may be sent on a link that is still held, and a node joins on the first that it gets.

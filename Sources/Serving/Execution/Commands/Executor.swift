@@ -15,8 +15,6 @@ package final class Executor: ServingPart {
     package var runner: (any ProcedureRunner)?
     /// True once this turn has taken so long that peers must be heard before another procedure runs.
     package var isTurnLong: () -> Bool = { false }
-    /// A node of the ring that could not store what procedures and databases leave in a slot.
-    package var olderNode: () -> NodeID? = { nil }
     let snapshots: Snapshots = Snapshots()
     /// A command of this slot has just used up its share of the turn, so its request need not be tried on the loop again.
     private(set) var overrun: Slot?
@@ -82,14 +80,12 @@ package final class Executor: ServingPart {
         if let request, reply.count > Limits.rememberedReplyBytesMax, !isUnlogged {
             keep(digested ?? Content(digesting: reply), to: request)
         }
-        guard reply.count <= Limits.replyBytesMax, writeSets.mayLogDraft(answerBytes: reply.count) else {
-            return .refused(.procedureTooLarge)
-        }
+        guard reply.count <= Limits.replyBytesMax else { return .refused(.procedureTooLarge) }
         guard
             mayStage || writeSets.view.draft.changedBytes <= Limits.procedureEntryBytesMax
                 || !writeSets.view.draft.hasSeveralChanges
         else {
-            if service.obstacle(.five) == nil { writeSets.view.noteOverrun() }
+            writeSets.view.noteOverrun()
             return .refused(.procedureTooLarge)
         }
         return .written(.reply(reply))
@@ -104,8 +100,7 @@ package final class Executor: ServingPart {
     }
 
     private func keep(_ reply: Content, to request: RequestID) {
-        // A node of the first release could not store it.
-        guard olderNode() == nil, !has(.forgetLongReplies) else { return }
+        guard !has(.forgetLongReplies) else { return }
         let draft: Draft = writeSets.view.draft
         draft.put(
             reply, expiry: expiryOfReplies, at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
@@ -178,11 +173,6 @@ package final class Executor: ServingPart {
     }
 
     func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool { snapshots.need(id, in: slot) }
-
-    /// Why scripts and databases are refused; nil if they are served.
-    package var obstacleToProcedures: String? {
-        olderNode().map { "scripts and databases need this release on all nodes, and \($0) may have an earlier one" }
-    }
 
     func noteOverrun(in slot: Slot) { overrun = slot }
     func clearOverrun() { overrun = nil }

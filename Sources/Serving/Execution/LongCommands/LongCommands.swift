@@ -139,9 +139,8 @@ package final class LongCommands: ServingPart {
         let fits: Bool =
             changes < service.settings.stagedChangesMax
             && writeSets.view.draft.changedBytes + reply.bytes.count <= Limits.piecePayloadMax
-        let mayStage: Bool = !fits && service.obstacle(.five) == nil
-        let answer: WriteAnswer = executor.settle(reply.bytes, digested: reply, ofWrite: request, mayStage: mayStage)
-        return (answer, mayStage ? service.settings.stagedChangesMax : nil)
+        let answer: WriteAnswer = executor.settle(reply.bytes, digested: reply, ofWrite: request, mayStage: !fits)
+        return (answer, fits ? nil : service.settings.stagedChangesMax)
     }
 
     func advance(_ command: LongCommand) {
@@ -164,8 +163,7 @@ package final class LongCommands: ServingPart {
     /// - Returns: how many were ended.
     package func killScripts() -> Int {
         let scripts: [LongCommand] = commands.filter { $0.runsScript && $0.runTime >= Self.killableAfter }
-        // A member of an earlier release could not read the new reason in the log.
-        for script in scripts { script.phase = .computed(.refused(service.obstacle(.five) == nil ? .killed : .procedureTooSlow)) }
+        for script in scripts { script.phase = .computed(.refused(.killed)) }
         return scripts.count
     }
 

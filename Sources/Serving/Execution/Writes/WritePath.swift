@@ -91,9 +91,6 @@ package final class WritePath: ServingPart {
             defer { view.draft.end() }
             view.batch.runner = executor.runner
             let computation = view.batch.compute(operation, key: key)
-            guard writeSets.mayLogDraft(answerBytes: view.batch.bytes) else {
-                return Computation(change: .nothing, answer: .refused(.batchTooLarge))
-            }
             return writeSets.finish(of: replica)
                 ? Computation(change: view.draft.change, answer: computation.answer) : computation
         }

@@ -183,8 +183,6 @@ package final class SimulatedNode {
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
         process.service.executor.runner = makeRunner()
-        // A real ring knows that by its history, which most worlds have not.
-        process.service.executor.olderNode = { nil }
         return process
     }
 

@@ -122,8 +122,7 @@ final class AsyncTests: XCTestCase {
         XCTAssertNil(host.node?.unsettled)
         ring.nodes.turn(host) { $0.stop() }
         host.store.advance(to: ring.nodes.now + .seconds(1))
-        let again = try ring.nodes.restart(host)
-        again.node?.service.executor.olderNode = { nil }
+        _ = try ring.nodes.restart(host)
         ring.nodes.run(for: .seconds(3))
         XCTAssertEqual(ring.run("get n"), "1")
     }

@@ -150,12 +150,6 @@ final class FlushTests: XCTestCase {
         }
     }
 
-    func test_flush_inARingWithAnEarlierRelease_deletesKeyByKey() {
-        ring.leader.node?.service.obstacle = { $0 >= .five ? "n2 is of an earlier release" : nil }
-        XCTAssertEqual(ring.run("flushdb"), "+OK")
-        XCTAssertEqual([spaces?.keys, spaces.map { UInt32($0.flushMarkers) }], [0, 0])
-    }
-
     func test_emptySlots_listsNeitherFilledSlots_norPendingWrites_norAnythingUnconfirmed() {
         let other = DatabaseRing.two.slot(of: [])
         let host = ring.nodes.hosts.first { $0.node?.replicator.replica(other).leadership != nil }!

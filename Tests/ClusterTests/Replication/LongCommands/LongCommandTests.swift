@@ -40,7 +40,6 @@ final class LongCommandTests: XCTestCase {
                 return time
             }
             host.node?.service.executor.runner = runner
-            host.node?.service.executor.olderNode = { nil }
         }
         hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
     }
@@ -168,13 +167,6 @@ final class LongCommandTests: XCTestCase {
         XCTAssertEqual(keyCount(), ":100")
     }
 
-    func test_effects_withAMemberOfAnEarlierRelease_areOneEntry() {
-        hosts[0].node?.service.obstacle = { $0 > .four ? "upgrade node3" : nil }
-        let long = script(fill(100))
-        XCTAssertFalse(nodes.run(until: { replica(hosts[0])?.tally.spaces.locks == 1 }, within: .seconds(3)))
-        XCTAssertEqual(reply(long), "1")
-    }
-
     private func fillMemberWhileStaging(_ text: String) -> UInt64 {
         let long = script(text)
         XCTAssertTrue(nodes.run(until: { if case .staging? = phase { true } else { false } }))
@@ -198,16 +190,6 @@ final class LongCommandTests: XCTestCase {
         XCTAssertEqual(reply(script(fill(20))), "1")
         let text = "for i = 11, 290 do redis.call('set', 'k' .. i, 1) end redis.call('del', 'k1') return redis.call('dbsize')"
         XCTAssertEqual(reply(script(text)), ":289")
-    }
-
-    func test_longScript_withFewEffects_doesNotAskForLevelFive() {
-        var asked: [FeatureLevel] = []
-        hosts[0].node?.service.obstacle = {
-            asked.append($0)
-            return nil
-        }
-        XCTAssertEqual(reply(script("for i = 1, 100 do redis.call('get', 'k' .. i) end return redis.call('incr', 'n')")), ":1")
-        XCTAssertFalse(asked.contains(.five))
     }
 
     func test_keyEvents_ofOneLargeWrite_takeSeveralTurns_andStayInOrder() {

@@ -28,7 +28,6 @@ final class ProcedureTests: XCTestCase {
         let first = nodes.found(settings(1), slots: [slot])
         for number in 2...3 { _ = nodes.join(settings(number), through: first) }
         nodes.run(for: .seconds(8))
-        for host in nodes.hosts { host.node?.service.executor.olderNode = { nil } }
         hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
     }
 
@@ -168,19 +167,6 @@ final class ProcedureTests: XCTestCase {
         XCTAssertEqual(run("return #redis.call('lrange', 'c', 0, -1)"), ":50")
     }
 
-    func test_transaction_thatMeetsALimit_doesNothing() {
-        hosts[0].node?.service.obstacle = { $0 > .four ? "upgrade node3" : nil }
-        _ = run("redis.call('rpush', 'list', string.rep('x', 9000000))")
-        guard case .procedure(var procedure) = commands("copy list a", "copy list b", "copy list c", "del list") else {
-            return XCTFail()
-        }
-        procedure.manner = .whole
-        submit(.procedure(procedure), at: hosts[0])
-        guard case .unavailable(let reason)? = outcome() else { return XCTFail() }
-        XCTAssertTrue(reason.hasSuffix("upgrade node3"), reason)
-        XCTAssertEqual(run("return redis.call('keys', '*')"), "*1 $4 list")
-    }
-
     // MARK: Scripts
 
     func test_script_thatFailsHalfway_leavesNothing() {
@@ -283,14 +269,6 @@ final class ProcedureTests: XCTestCase {
         submit(script("return redis.call('incr', 'n')"), at: hosts[1])
         nodes.stall(for: .seconds(6), thenTick: hosts[1])
         XCTAssertEqual(hosts[1].answers[token]?.mayHaveWritten, true)
-    }
-
-    func test_script_inARingWithAnOlderNode_isRefused() {
-        hosts[1].node?.service.executor.olderNode = { NodeID("old") }
-        XCTAssertTrue(run("return 1").contains("old may have an earlier one"))
-        // An earlier attempt may have run at a node that knows better.
-        submit(script("return 1"), at: hosts[1], as: ClientRequest(id: RequestID(origin: 77, number: 1), isRetry: true))
-        XCTAssertEqual(outcome()?.mayHaveWritten, true)
     }
 
     func test_events_areToldAfterTheCommit_andNotOfWhatWasTakenBack() {
