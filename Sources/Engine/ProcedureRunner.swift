@@ -34,13 +34,10 @@ package struct CommandResult {
     /// The bytes of the whole `ProcedureReply`, if a script has published something.
     package let withMessages: [UInt8]?
     package let lookups: (all: UInt16, misses: UInt16)
-    /// False if it may have taken long.
-    package let wasQuick: Bool
 
-    package init(reply: UnsafeRawBufferPointer, withMessages: [UInt8]?, lookups: (all: UInt16, misses: UInt16), wasQuick: Bool) {
+    package init(reply: UnsafeRawBufferPointer, withMessages: [UInt8]?, lookups: (all: UInt16, misses: UInt16)) {
         self.reply = reply
         self.withMessages = withMessages
         self.lookups = lookups
-        self.wasQuick = wasQuick
     }
 }

@@ -59,8 +59,6 @@ final class HTTPConversation: Conversation {
     var answerBytes: Int { answers.bytes }
     var hasOutput: Bool { answers.hasOutput }
     var output: Output { answers.output }
-    /// Not what the node says of itself, as that it lives.
-    private(set) var showsData = false
     var isBlocked: Bool { job != nil || !answers.isEmpty || isLoggingIn }
     var isWaiting: Bool { commandToken.flatMap { clients.requests?.isWaiting($0) } == true }
     var pendingBytes: Int { reader.pendingBytes }
@@ -70,10 +68,7 @@ final class HTTPConversation: Conversation {
 
     func append(_ bytes: UnsafeRawBufferPointer) { reader.append(bytes) }
     func lookAhead(_ see: (RequestView) -> Void) {}
-    func clearOutput() {
-        answers.clearOutput()
-        showsData = false
-    }
+    func clearOutput() { answers.clearOutput() }
 
     func hurry() {
         job?.hurry()
@@ -165,7 +160,6 @@ final class HTTPConversation: Conversation {
             current = ("GET", clients.loop.now)
             headSince = nil
             http.requestCount += 1
-            showsData = true
             let count = withUnsafePointer(to: request) {
                 clients.take(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
                     switch reception {
@@ -296,17 +290,14 @@ final class HTTPConversation: Conversation {
     func complete(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
         switch answers.waiting(sequence) {
         case .key(let request, let exchange):
-            showsData = true
             var response = request.response(to: outcome)
             if request.consistency == .one, server == clients.node {
                 response.lag = clients.ring?.lag(of: request.slot)?.wholeMilliseconds
             }
             answer(sequence, response, exchange)
         case .command(let exchange):
-            showsData = true
             answer(sequence, HTTPCommandRequest.response(to: outcome), exchange)
         case .question(let tag):
-            showsData = true
             answers.answer(sequence) { _, _ in }
             job?.take(outcome, of: tag)
         case .desk(_, .events): publish(sequence, HTTPResponse(HTTPFault(outcome)).body)
@@ -325,10 +316,7 @@ final class HTTPConversation: Conversation {
 
     func confirm(_ sequence: UInt64) -> Int {
         let count = answers.confirm(sequence)
-        if count > 0 {
-            showsData = true
-            noteEnd()
-        }
+        if count > 0 { noteEnd() }
         return count
     }
 

@@ -10,14 +10,11 @@ extension ProcedureRun {
         begin(in: command.database, seed: seed, hasRoom: true)
         (context.attempt, context.pieces.bytesMax) = (.first, command.isWrite ? .max : runner.pieceBytes)
         draft.settle()
-        let (start, isFirst): (Draft.Mark, Bool) = (draft.mark(), draft.changedBytes == 0)
+        let start: Draft.Mark = draft.mark()
         let script: Script? = command.script?.takeUnretainedValue()
-        guard let end = command.withArguments({ run($0, command.version, script: { script }, from: start) }) else { return nil }
+        guard command.withArguments({ run($0, command.version, script: { script }, from: start) }) != nil else { return nil }
         if share.isUsedUp, !hasLeftSlot { view?.noteOverrun() }
-        // In a draft of its own, a command that met a limit has all the room that there is.
-        guard context.wait.take() == nil, context.pieces.rest == nil, !share.isUsedUp,
-            isFirst || end.fault == nil && !context.isTooLarge
-        else {
+        guard context.wait.take() == nil, context.pieces.rest == nil, !share.isUsedUp else {
             draft.undo(to: start)
             reply = ProcedureReply()
             return nil
@@ -31,7 +28,6 @@ extension ProcedureRun {
         if context.repliesWithOldString, script == nil { view?.allowUnloggedReply() }
         return CommandResult(
             reply: context.reply.output.bytes.withUnsafeBytes { $0 }, withMessages: withMessages,
-            lookups: (UInt16(clamping: context.lookups.all), UInt16(clamping: context.lookups.misses)),
-            wasQuick: end.isQuick && !share.wasTested)
+            lookups: (UInt16(clamping: context.lookups.all), UInt16(clamping: context.lookups.misses)))
     }
 }

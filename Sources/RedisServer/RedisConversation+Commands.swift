@@ -69,7 +69,6 @@ extension RedisConversation {
 
     private func take(_ kind: NodeCommand, _ command: RESPCommand) -> ConversationStep {
         var ends = false
-        showsData = true
         var writer = RESPWriter(session.version)
         do throws(RedisFault) {
             switch try redis.take(kind, command, of: self, &writer) {

@@ -87,7 +87,6 @@ extension RedisConversation: SlotAsker {
     func end(_ goOn: () -> Void) {
         guard job != nil else { return }
         job = nil
-        showsData = true
         goOn()
         clients.connection(at: place)?.onAnswer()
     }

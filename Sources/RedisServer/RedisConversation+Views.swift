@@ -105,7 +105,7 @@ extension RedisConversation {
         }
         reader.skip(bytes: size)
         session.note(found[index - 1].place)
-        (showsData, hasRead) = (true, true)
+        hasRead = true
         return true
     }
 

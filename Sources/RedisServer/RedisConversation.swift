@@ -110,8 +110,6 @@ final class RedisConversation: Conversation {
     var answerBytes: Int { answers.bytes &+ pieceBytes }
     var hasOutput: Bool { answers.hasOutput }
     var output: Output { answers.output }
-    /// Not what a session answers by itself, as PING.
-    var showsData = false
     var isBlocked: Bool { job.map { !$0.isOver } ?? (nextJob != nil && !answers.isEmpty) }
     var isChangingUsers: Bool { job is UsersJob }
     var nextSequence: UInt64 { answers.tail }
@@ -128,10 +126,7 @@ final class RedisConversation: Conversation {
         ahead.removeAll()
     }
 
-    func clearOutput() {
-        answers.clearOutput()
-        showsData = false
-    }
+    func clearOutput() { answers.clearOutput() }
 
     /// What it holds of a command is of no use.
     func endInput() {}
@@ -261,7 +256,6 @@ final class RedisConversation: Conversation {
     /// Plain commands, which were taken ahead, are taken up.
     private func pass(_ counts: PlainCounts) {
         guard counts.all > 0, let last = ahead.lastTaken else { return }
-        showsData = true
         hasRead = true
         if counts.sets > 0 { writesEnd = answers.tail }
         reader.skip(last.command)
@@ -302,7 +296,6 @@ final class RedisConversation: Conversation {
 
     func finish(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
         guard let open = answers.waiting(sequence) else { return }
-        showsData = true
         if outcome.isTransientFailure, retries.fail(open, sequence, with: outcome) { return }
         switch open {
         case .get(let slot, let version):
@@ -339,7 +332,6 @@ final class RedisConversation: Conversation {
     func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
         defer { releaseHeldOutcomes() }
         if case .reply(let reply) = answer, case .command(let slot, let place, _)? = answers.waiting(sequence) {
-            showsData = true
             note(reply, in: slot, commandPlace: Int(place))
             return answers.answer(sequence) { _, output in output.append(reply.resp) }
         }
@@ -356,7 +348,7 @@ final class RedisConversation: Conversation {
             }
             return true
         }
-        if isAnswered { showsData = true } else { complete(sequence, with: Outcome(answer), servedBy: server) }
+        if !isAnswered { complete(sequence, with: Outcome(answer), servedBy: server) }
     }
 
     func take(_ piece: ArraySlice<UInt8>, ofReplyTo sequence: UInt64) -> PieceReception {
@@ -377,7 +369,6 @@ final class RedisConversation: Conversation {
     }
 
     func confirm(_ sequence: UInt64) -> Int {
-        showsData = true
         defer { releaseHeldOutcomes() }
         return answers.confirm(sequence)
     }

@@ -88,7 +88,6 @@ package final class Replicator {
     private var fetchNumber: UInt64 = 0
 
     var batch = TurnBatch()
-    var passed = PassedWrites()
     /// Messages to this node. They are handled before the turn ends, and never inside another input.
     var ownMessages: [PeerMessage] = []
     var backlog = Backlog()
@@ -182,9 +181,7 @@ package final class Replicator {
 
     /// Over the connection to another node, if there is one.
     func transmit(_ message: PeerMessage, to node: NodeID) {
-        guard let session = session(with: node) else { return }
-        if passed.areNone { return outbox.send(message, to: node) }
-        passed.hold(message, to: node, session: session)
+        if session(with: node) != nil { outbox.send(message, to: node) }
     }
 
     /// Sends `message` once all changes made so far are durable, on the present connection or not at all.

@@ -51,7 +51,6 @@ extension PartAccess {
     var readPath: ReadPath { service.readPath }
     var writePath: WritePath { service.writePath }
     var writeSets: WriteSets { service.writeSets }
-    var lone: LoneShards { service.lone }
     var earlyAnswers: EarlyAnswers { service.earlyAnswers }
     var executor: Executor { service.executor }
     var longCommands: LongCommands { service.longCommands }

@@ -24,7 +24,6 @@ package final class ShardService {
     package let readPath: ReadPath
     package let writePath: WritePath
     let writeSets: WriteSets
-    package let lone: LoneShards
     package let earlyAnswers: EarlyAnswers
     package let executor: Executor
     package let longCommands: LongCommands
@@ -77,11 +76,10 @@ package final class ShardService {
         accesses = AccessTracker(replicator)
         executor = Executor(replicator, writeSets)
         readPath = ReadPath(replicator, admission, keyspace, memory)
-        lone = LoneShards(replicator, admission, keyspace, memory, writeSets)
         writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, earlyAnswers)
         requestRuns = RequestRuns(replicator, readPath, writePath, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
-            admission, parking, busyNotices, requestRuns, responder, readPath, writePath, writeSets, lone, earlyAnswers, executor,
+            admission, parking, busyNotices, requestRuns, responder, readPath, writePath, writeSets, earlyAnswers, executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
             participant, backupCuts, backupReader, expirer, collector, flushCollector, memory, evictor, sampler, accesses,
         ]

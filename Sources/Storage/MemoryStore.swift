@@ -12,7 +12,6 @@ package final class MemoryStore: Store {
 
     package private(set) var durable: Ticket = 0
     package let isPersistent = false
-    package let logBypass = LogBypass.always
     package let failure: StoreError? = nil
 
     /// - Parameter bytesMax: what the table may take before there is no room for more data; 0: no limit.

@@ -31,9 +31,6 @@ struct SyncLedger {
         self.room = room
     }
 
-    /// Whether the latest batch waits for room.
-    var isCrowded: Bool { !crowded.isEmpty }
-
     /// A ticket waits for a sync.
     var needsSync: Bool { failure == nil && barrier > synced && awaited > durable }
     /// There are changes that no sync has covered.

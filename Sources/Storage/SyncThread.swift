@@ -47,17 +47,17 @@ final class SyncThread: Sendable {
         thread.start { self.run() }
     }
 
-    /// Hands out the ticket of a batch that is appended, and says whether that must wait for room.
+    /// Hands out the ticket of a batch that is appended.
     /// - Parameter end: where it ends, in bytes.
-    func close(hasChanges: Bool, mustSync: Bool, isAwaited: Bool = true, end: Int = 0) -> (ticket: Ticket, isCrowded: Bool) {
-        let (ticket, isCrowded, isWork) = state.withLock { state in
+    func close(hasChanges: Bool, mustSync: Bool, isAwaited: Bool = true, end: Int = 0) -> Ticket {
+        let (ticket, isWork) = state.withLock { state in
             let wasDirty = state.ledger.isDirty
             let ticket = state.ledger.close(hasChanges: hasChanges, mustSync: mustSync, isAwaited: isAwaited, end: end)
             let startsInterval = policy == .everysec && !wasDirty && state.ledger.isDirty
-            return (ticket, state.ledger.isCrowded, state.ledger.needsSync || startsInterval)
+            return (ticket, state.ledger.needsSync || startsInterval)
         }
         if isWork { state.signal() }
-        return (ticket, isCrowded)
+        return ticket
     }
 
     /// Starts the sync that unawaited batches have put off.

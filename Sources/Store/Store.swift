@@ -37,15 +37,6 @@ package struct StoreChunk: Sendable {
     }
 }
 
-/// When writes may go into the table of a store past its log (`LoneShards`).
-package enum LogBypass {
-    case never
-    /// They are durable some time after `commit`: only while nobody else could have heard of them before.
-    case whileAlone
-    /// A batch that need not be synced is as durable as it ever has to be once `commit` has returned without a failure.
-    case always
-}
-
 /// Where a node keeps its data: for every slot a table of committed entries and a log of writes, and the
 /// meta values.
 ///
@@ -59,9 +50,6 @@ package enum LogBypass {
 package protocol Store: AnyObject {
     /// Whether what is committed outlives the process. Where not, its members get a new disk id at each start.
     var isPersistent: Bool { get }
-
-    /// When writes may go into its table past its log.
-    var logBypass: LogBypass { get }
 
     /// What there is no room for any more, of what data takes; nil: there is room. Asked in every tick.
     var shortage: Shortage? { get }
@@ -191,7 +179,6 @@ package protocol Store: AnyObject {
 
 /// For stores without a quicker way.
 extension Store {
-    package var logBypass: LogBypass { .never }
 
     package var shortage: Shortage? { nil }
 

@@ -33,7 +33,6 @@ final class TestSink: RequestTaker, NodeDesk {
     /// What was said to be asked for soon.
     private(set) var expected: [[UInt8]] = []
 
-    var isAlone: Bool { false }
     func giveBack(_ procedure: Procedure, in slot: Slot) {}
     func endWaiting(_ token: UInt64) {}
     func hasBlocked(_ token: UInt64) -> Bool { false }

@@ -46,12 +46,10 @@ final class DiskStoreLogTests: XCTestCase {
             }
             for _ in 0..<90 { write() }
             waitUntil("what there is room for is durable") { store.durable == last }
-            XCTAssertEqual(store.logBypass, policy == .always ? .whileAlone : .always)
             for _ in 0..<25 { write() }
             let reached = store.durable
             XCTAssertLessThan(reached, last)
             for _ in 0..<5 { last = store.commit(mustSync: true) }
-            XCTAssertEqual(store.logBypass, .whileAlone)
             XCTAssertEqual(store.durable, reached)
 
             let before = wakes.load(ordering: .relaxed)
@@ -60,7 +58,6 @@ final class DiskStoreLogTests: XCTestCase {
             waitUntil("somebody hears of it") { wakes.load(ordering: .relaxed) > before }
             waitUntil("all is in the database") { store.stored + 1 == store.sequence }
             write()
-            XCTAssertEqual(store.logBypass, policy == .always ? .whileAlone : .always)
             XCTAssertNil(store.failure)
         }
     }

@@ -42,7 +42,6 @@ final class SyncLedgerTests: XCTestCase {
                 XCTAssertEqual(ledger.isDirty, unsynced.contains { $0.hasChanges })
                 XCTAssertGreaterThanOrEqual(ledger.durable, before)
                 let inRoom = ends.prefix { $0 <= room }.count
-                XCTAssertEqual(ledger.isCrowded, inRoom < ends.count)
                 XCTAssertLessThanOrEqual(ledger.durable, Ticket(inRoom))
                 XCTAssertGreaterThanOrEqual(ledger.durable, Ticket(min(synced, inRoom)))
                 if !waits { XCTAssertEqual(ledger.durable, Ticket(inRoom)) }

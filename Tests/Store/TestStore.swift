@@ -36,8 +36,8 @@ package final class TestStore: Store {
     }
 
     package let isPersistent: Bool
-    /// `always`: as if nothing had to be synced, what is committed is safe.
-    package var logBypass = LogBypass.never
+    /// Like `-fsync everysec`: a batch counts as durable as soon as it is committed.
+    package var isDurableAtOnce = false
     package var shortage: Shortage?
     /// As if each look had to ask a disk.
     package var isOnDiskOnly = false
@@ -163,7 +163,7 @@ package final class TestStore: Store {
 
     package func commit(mustSync: Bool) -> Ticket {
         lastTicket += 1
-        guard logBypass != .always else {
+        guard !isDurableAtOnce else {
             open.forEach { safe.apply($0) }
             open = []
             durable = lastTicket

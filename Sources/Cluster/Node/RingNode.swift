@@ -267,9 +267,6 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
 
     // MARK: The end of a turn
 
-    /// After a turn: the batch that must be durable before what clients were answered in it may leave; nil: it may now.
-    package var unsettled: Ticket? { replicator.unsettled }
-
     /// When the node wants a turn though nothing happens before; nil: it wants none.
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }

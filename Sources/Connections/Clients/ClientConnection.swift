@@ -53,15 +53,12 @@ package final class ClientConnection {
     package private(set) var inputBytes = 0
     /// When it was read last, in the loop's time.
     package private(set) var lastRead: UInt64 = 0
-    /// Whether `Clients` will call `endTurn` or `holdTurn`.
+    /// Whether `Clients` will call `endTurn`.
     var isTouched = false
     /// Whether `Clients` will call `serveArrival`.
     private var hasArrived = false
     /// Whether `Clients` will call `goOn` in a later turn.
     var hasPlaceInLine = false
-    /// Answers of turns that have ended and that must not leave yet.
-    private var held: [Output] = []
-    private var heldBytes = 0
     /// What the answers that wait for the client to take them have of memory, as `Clients` knows it.
     package private(set) var unreadBytes = 0
     /// When the client was last seen to take some of them, in the loop's time, and what the stream had written then.
@@ -122,9 +119,6 @@ package final class ClientConnection {
     func hasAnswered(_ sequence: UInt64) -> Bool {
         conversation.nextSequence - UInt64(conversation.openRequests) > sequence
     }
-
-    /// Whether answers that have been made must not leave yet.
-    package var isHolding: Bool { !held.isEmpty }
 
     // MARK: - Requests
 
@@ -291,7 +285,7 @@ package final class ClientConnection {
     package var isListening: Bool { stream.isOpen && phase != .ending }
 
     /// All that the system has not taken for it yet.
-    package var waitingBytes: Int { unreadBytes + heldBytes + conversation.answerBytes }
+    package var waitingBytes: Int { unreadBytes + conversation.answerBytes }
 
     /// - Precondition: no answer waits that is to come before.
     package func write(unasked bytes: [UInt8]) {
@@ -335,33 +329,6 @@ package final class ClientConnection {
         countUnread()
     }
 
-    /// Writes the answers of this turn where they show nothing of what must be durable before.
-    /// - Returns: whether that is so.
-    func endTurnIfFree() -> Bool {
-        guard held.isEmpty, !conversation.showsData else { return false }
-        endTurn()
-        return true
-    }
-
-    /// The answers of this turn must not leave yet.
-    func holdTurn() {
-        isTouched = false
-        guard stream.isOpen else { return }
-        held.append(conversation.output)
-        heldBytes += conversation.output.count
-        conversation.clearOutput()
-        if phase == .serving, isClogged { pause() }
-    }
-
-    /// Those of the earliest turn that were held may leave.
-    func releaseTurn() {
-        guard stream.isOpen, !held.isEmpty else { return }
-        let answers = held.removeFirst()
-        heldBytes -= answers.count
-        write(answers)
-        onWritten()
-    }
-
     private func onWritten() {
         switch phase {
         case .serving: if isClogged { pause() }
@@ -370,7 +337,7 @@ package final class ClientConnection {
         case .ending:
             // What waits to be written, in this turn or later, is to be written before.
             let isDone = conversation.openRequests == 0 && !conversation.isBlocked && !conversation.hasOutput
-            if isDone, held.isEmpty { stream.shutdownAfterWrites() }
+            if isDone { stream.shutdownAfterWrites() }
         }
     }
 
@@ -384,7 +351,7 @@ package final class ClientConnection {
     }
     /// Those that wait for others or for the disk will leave whatever the client does; of the others there may be many.
     private var isClogged: Bool {
-        conversation.answerBytes + heldBytes > clients.limits.outputBytesToPause || unreadBytes > clients.room.unreadBytesToPause
+        conversation.answerBytes > clients.limits.outputBytesToPause || unreadBytes > clients.room.unreadBytesToPause
     }
     private var mayGoOn: Bool {
         !isClogged && !conversation.isBlocked && conversation.openRequests <= requestsMax / 2

@@ -2,7 +2,6 @@ import TorcCoordination
 import TorcModel
 import TorcProtocol
 import TorcRedis
-import TorcStore
 import TorcUV
 
 /// The clients of a node: takes connections in, hands on what they ask, and the answers back.
@@ -66,7 +65,6 @@ package final class Clients {
     private var arrivals = Arrivals()
     /// So many are served at once; 1: the first that comes is awaited, for its time.
     private var arrivalsMax = Arrivals.countMax
-    private var held = HeldTurns()
     private var nextTurn: Timer?
     /// Connections whose clients have answers to take, and when they are looked at.
     private var slowReaders: [ClientConnection] = []
@@ -125,47 +123,23 @@ package final class Clients {
     }
 
     /// Writes the answers of this turn: one write for each connection.
-    /// - Parameter ticket: what must be durable before they leave (`release`); nil: nothing.
-    package func flush(behind ticket: Ticket? = nil) {
+    package func flush() {
         if hasRedisWork { redisServer.willWriteReplies() }
-        if !touched.isEmpty { write(behind: ticket) }
-        if hasRedisWork { endRedisTurn(behind: ticket) }
+        writeTouched()
+        if hasRedisWork {
+            // Published messages leave after the replies, so that no client waits for a thousand writes to subscribers.
+            redisServer.didWriteReplies()
+            writeTouched()
+        }
         line.endTurn()
         if !line.isEmpty { nextTurn?.start(after: .zero) }
         if isSampling { load.sampler.endTurn() }
     }
 
-    /// Messages leave behind the answers: nobody waits for a thousand writes to others, and what publishers send meanwhile is all
-    /// there for the next turn.
-    private func endRedisTurn(behind ticket: Ticket?) {
-        redisServer.didWriteReplies(isSettled: ticket == nil && held.isEmpty)
-        if !touched.isEmpty { write(behind: ticket) }
-    }
-
-    private func write(behind ticket: Ticket?) {
-        // Nothing overtakes what is held, durable or not: `release` has not seen that yet.
-        if let ticket = ticket ?? held.latest {
-            let holding = touched.filter { !$0.endTurnIfFree() }
-            for connection in holding { connection.holdTurn() }
-            if !holding.isEmpty { held.add(holding, behind: ticket) }
-        } else {
-            for connection in touched { connection.endTurn() }
-        }
+    private func writeTouched() {
+        guard !touched.isEmpty else { return }
+        for connection in touched { connection.endTurn() }
         touched.removeAll(keepingCapacity: true)
-    }
-
-    /// Whether answers of earlier turns wait.
-    package var isHolding: Bool { !held.isEmpty }
-
-    /// What the answers that were held last wait for.
-    var latestHeld: Ticket? { held.latest }
-
-    package func isHolding(_ ticket: Ticket) -> Bool { held.isAny(through: ticket) }
-
-    /// Writes the answers that waited for this, or less, to be durable. To be called before the answers of a turn are
-    /// written: no connection's answers overtake one another.
-    package func release(through durable: Ticket) {
-        for turn in held.take(through: durable) { for connection in turn.connections { connection.releaseTurn() } }
     }
 
     /// Closes every connection at once, answered or not, and lets go of the node. The end.
@@ -183,9 +157,8 @@ package final class Clients {
         httpServer.close()
         access.close()
         for connection in connections { connection.close() }
-        redisServer.didWriteReplies(isSettled: false)
+        redisServer.didWriteReplies()
         _ = line.take()
-        held = HeldTurns()
     }
 
     // MARK: - For the connections

@@ -26,6 +26,5 @@ package protocol CommandServer: ProtocolServer {
     /// Called before a turn's replies are written, if `Clients.hasRedisWork` is set.
     func willWriteReplies()
     /// Called after them, on the same condition.
-    /// - Parameter isSettled: true if no reply is waiting for the disk.
-    func didWriteReplies(isSettled: Bool)
+    func didWriteReplies()
 }

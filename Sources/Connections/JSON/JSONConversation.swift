@@ -43,7 +43,6 @@ final class JSONConversation: Conversation {
     var answerBytes: Int { answers.bytes }
     var hasOutput: Bool { answers.hasOutput }
     var output: Output { answers.output }
-    var showsData: Bool { hasOutput }
     var isBlocked: Bool { waiter != nil || isLoggingIn }
     private var commandToken: UInt64? { waiter.map { ClientToken(place: place, sequence: $0).rawValue } }
     var nextSequence: UInt64 { answers.tail }

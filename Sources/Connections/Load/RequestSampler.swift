@@ -3,7 +3,6 @@ import TorcCoordination
 import TorcModel
 import TorcProtocol
 import TorcRedis
-import TorcStore
 
 /// Times some of the requests of clients, so that it costs the others nothing.
 ///
@@ -30,8 +29,6 @@ final class RequestSampler: RequestTaker {
         let since: UInt64
         /// In `CommandTable.pages`, for a Redis command from the read buffer. Its conversation times the other commands.
         let command: Int?
-        /// It is answered, and that may leave when this is durable.
-        var ticket: Ticket?
     }
 
     /// What is counted together.
@@ -90,7 +87,7 @@ final class RequestSampler: RequestTaker {
         case .sampling: if hasSampled { stepAside() } else { awaitRequest() }
         }
         let now = clients.loop.now
-        for index in samples.indices.reversed() where isOver(&samples[index], at: now) { samples.remove(at: index) }
+        for index in samples.indices.reversed() where isOver(samples[index], at: now) { samples.remove(at: index) }
         clients.isSampling = !samples.isEmpty
     }
 
@@ -119,14 +116,10 @@ final class RequestSampler: RequestTaker {
         phase = .idle
     }
 
-    private func isOver(_ sample: inout Sample, at now: UInt64) -> Bool {
+    private func isOver(_ sample: Sample, at now: UInt64) -> Bool {
         let connection = sample.connection
         guard connection.isOpen else { return true }
-        if sample.ticket == nil {
-            guard connection.hasAnswered(sample.sequence) else { return false }
-            sample.ticket = connection.isHolding ? clients.latestHeld : nil
-        }
-        if let ticket = sample.ticket, clients.isHolding(ticket) { return false }
+        guard connection.hasAnswered(sample.sequence) else { return false }
         times[sample.series, default: DurationHistogram()].note(nanoseconds: now - sample.since)
         onTime(now - sample.since)
         if let command = sample.command { clients.redisServer.noteDuration(ofCommand: command, nanoseconds: now - sample.since) }
@@ -184,7 +177,6 @@ final class RequestSampler: RequestTaker {
         return procedure.commands.first.flatMap { CommandTable.find($0.slice(0)) }?.mayWait == true
     }
 
-    var isAlone: Bool { taker?.isAlone ?? false }
     func giveBack(_ procedure: Procedure, in slot: Slot) { taker?.giveBack(procedure, in: slot) }
     func endWaiting(_ token: UInt64) { taker?.endWaiting(token) }
     func hasBlocked(_ token: UInt64) -> Bool { taker?.hasBlocked(token) ?? false }

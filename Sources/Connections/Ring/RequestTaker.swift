@@ -7,7 +7,6 @@ package protocol RequestTaker: AnyObject {
     func take(_ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool) -> Int
     func submit(
         _ operation: Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64, request: ClientRequest?)
-    var isAlone: Bool { get }
     func giveBack(_ procedure: Procedure, in slot: Slot)
     func endWaiting(_ token: UInt64)
     func hasBlocked(_ token: UInt64) -> Bool

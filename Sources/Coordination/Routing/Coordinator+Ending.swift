@@ -27,6 +27,11 @@ extension Coordinator {
         let seconds = Double(replicator.settings.requestTimeout.wholeMicroseconds) / 1e6
         let who = request.consistency == .all && request.isWrite ? "not every member" : "no majority"
         var reason = "\(who) of slot \(request.slot) answered in \(seconds) s"
+        if request.target == replicator.me.node, case let replica = replicator.replica(request.slot), replica.memberCount == 1,
+            replica.log.durable < replica.log.position
+        {
+            reason = "the disk of \(replicator.me.node) did not sync in \(seconds) s"
+        }
         if let silence = replicator.reporter.silentPrimaryWords(in: request.slot.shard) { reason = "\(silence) in \(seconds) s" }
         if let absence = replicator.reporter.absence(in: request.slot.shard) {
             reason = isHopeless(request) ? absence : "\(reason): \(absence)"

@@ -15,8 +15,7 @@ extension Coordinator {
     /// `Replies` hears of none of it before this returns.
     /// - Parameters:
     ///   - token: of the first; those of the others follow.
-    ///   - hear: is told of each, in their order, how far it has come; returns whether more are to be taken up. It is also told of
-    ///     commands that have been run together with the one at which it says no.
+    ///   - hear: is told of each, in their order, how far it has come; returns whether more are to be taken up.
     /// - Returns: how many were taken up.
     package func take(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
@@ -27,41 +26,18 @@ extension Coordinator {
         while count < requests.count {
             let request = requests[count]
             let isBehind = mayWait && request.isInOrder && hasWaiting(in: request.slot, before: token)
-            var takesMore: Bool?
-            if !isBehind {
-                let isSent = !routes.isEmpty && sendOn(request, token: token + UInt64(count))
-                if !isSent, request.isCommand,
-                    let (done, goesOn) = runAtOnce(.init(rebasing: requests[count...]), token: token + UInt64(count), hear)
-                {
-                    (count, takesMore) = (count + done - 1, goesOn)
-                } else {
-                    takesMore = isSent ? hear(request, .underWay) : service.lone.carryOutAtOnce(request, hear)
-                }
-            }
-            if takesMore == nil {
+            let takesMore: Bool
+            if !isBehind, !routes.isEmpty, sendOn(request, token: token + UInt64(count)) {
+                takesMore = hear(request, .underWay)
+            } else {
                 takesMore = begin(request, isBehind: isBehind, token: token + UInt64(count), &reads, hear)
                 mayWait = isAnyWaiting
             }
             count += 1
-            guard takesMore == true else { break }
+            guard takesMore else { break }
         }
         if let reads { service.readPath.awaitConfirmation(of: reads) }
         return count
-    }
-
-    package var isAlone: Bool { replicator.hasNoPeers }
-
-    /// Runs the first command, and those that follow it for its slot, if this node has that slot alone.
-    /// - Returns: nil if none was run.
-    private func runAtOnce(
-        _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
-    ) -> (count: Int, takesMore: Bool)? {
-        var takesMore: Bool = true
-        let count: Int = service.executor.runAtOnce(requests) { index, reply, outcome in
-            if let outcome { outcomes.append((token + UInt64(index), outcome)) }
-            takesMore = hear(requests[index], reply.map { .answered(.reply($0)) } ?? .underWay)
-        }
-        return count > 0 ? (count, takesMore) : nil
     }
 
     /// What is answered at once makes nothing wait.
@@ -71,12 +47,15 @@ extension Coordinator {
     private func begin(
         _ request: RequestView, isBehind: Bool, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool {
+        let replica: Replica = replicator.replica(request.slot)
+        if !isBehind, !request.isWrite, let takesMore = service.readPath.readLocally(request, of: replica, hear) {
+            return takesMore
+        }
         guard hasRoom else {
             outcomes.append((token, .busy(lackOfRoom)))
             return hear(request, .underWay)
         }
-        let isLed = replicator.replica(request.slot).leadership != nil
-        if !isBehind, isLed {
+        if !isBehind, replica.leadership != nil {
             if service.earlyAnswers.asyncDatabases.areAny, let takesMore = service.earlyAnswers.readEarly(request, hear) {
                 return takesMore
             }
@@ -85,10 +64,6 @@ extension Coordinator {
             } else if request.isWrite, let takesMore = enter(request, token: token, hear) {
                 return takesMore
             }
-        }
-        if !isBehind, isLed || !request.isInOrder, let outcome = service.lone.carryOutAtOnce(request) {
-            outcomes.append((token, outcome))
-            return hear(request, .underWay)
         }
         if !isBehind, gather(request, token: token) { return hear(request, .underWay) }
         begin(request.operation, key: request.keyOfOperation, request.slot, request.consistency, token: token)

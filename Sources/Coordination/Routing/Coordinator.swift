@@ -109,19 +109,6 @@ package final class Coordinator: LocalCoordinator {
             return beginCrossSlot(operation, in: slot, consistency, token: token, as: name)
         }
         if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
-        if case .get = operation, let outcome = readAtOnce(key, slot, consistency, token: token) {
-            return replies.complete(token, with: outcome, servedBy: replicator.me.node)
-        }
-        if request == nil, operation.isWrite, !hasWaiting(in: slot, before: token),
-            let outcome = service.lone.writeAtOnce(operation, key: key, in: slot)
-        {
-            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
-        }
-        if case .procedure(let procedure) = operation, !procedure.isWrite, !hasWaiting(in: slot, before: token),
-            let outcome = service.executor.readAtOnce(procedure, in: slot)
-        {
-            return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
-        }
         guard hasRoom else {
             // Of what an earlier sending did nothing is known here.
             let outcome: Outcome = isRetry ? .unknown(lackOfRoom) : .busy(lackOfRoom)
@@ -159,12 +146,6 @@ package final class Coordinator: LocalCoordinator {
         new.onEnd = take
         inFlight.append(new)
         dispatch(number, new)
-    }
-
-    /// What nobody has to be asked for, where no request of the slot waits to be sent before it.
-    private func readAtOnce(_ key: [UInt8], _ slot: Slot, _ consistency: Consistency, token: UInt64) -> Outcome? {
-        guard consistency == .one || !hasWaiting(in: slot, before: token) else { return nil }
-        return service.readPath.readAtOnce(key, in: slot, consistency)
     }
 
     func hasWaiting(in slot: Slot, before token: UInt64) -> Bool {
@@ -380,7 +361,7 @@ package final class Coordinator: LocalCoordinator {
 
     package func onTick() {
         let now = replicator.now
-        if !isAlone { calls.onTick() }
+        if !replicator.hasNoPeers { calls.onTick() }
         watchWaiters()
         watchRelocations()
         watchCrossSlot()

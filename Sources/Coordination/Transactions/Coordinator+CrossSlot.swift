@@ -98,12 +98,12 @@ extension Coordinator {
         return true
     }
 
-    /// Whether writes to these slots, submitted in one go, take effect before anything else can happen.
+    /// Whether writes to these slots, submitted in one go, are appended in one batch and commit together.
     package func writesAtOnce(in slots: some Sequence<Slot>) -> Bool {
-        isAlone && !replicator.isBeyondMemory && replicator.takesAtOnce && !service.memory.isAnyDatabaseFull
-            && !service.executor.isTurnLong()
+        replicator.hasNoPeers && !replicator.isBeyondMemory && replicator.takesAtOnce && !service.memory.isAnyDatabaseFull
+            && !service.executor.isTurnLong() && requestsInFlight + Limits.batchWritesMax <= Limits.requestsInFlightMax
             && slots.allSatisfy {
-                service.lone.mayPassLog(in: $0) && service.admission.isSole($0) && !hasWaiting(in: $0, before: 0)
+                service.admission.appendsAlone(in: $0) && !hasWaiting(in: $0, before: 0)
             }
     }
 

@@ -65,11 +65,10 @@ final class Deliveries {
         subscriber.mail = Output()
     }
 
-    /// - Parameter isSettled: whether all that this node has written is durable: a message may tell of a write.
-    func endTurn(isSettled: Bool) {
+    func endTurn() {
         guard let clients else { return }
         for subscriber in due {
-            if let audience = subscriber.audience, isSettled { write(audience) }
+            if let audience = subscriber.audience { write(audience) }
             catchUp(subscriber)
             subscriber.isDue = false
             let connection = subscriber.connection
@@ -85,7 +84,7 @@ final class Deliveries {
     /// Without a copy to those for whom nothing else waits.
     private func write(_ audience: Audience) {
         for member in audience.members {
-            if member.mail.isEmpty, !member.hasMissed, member.conversation.isQuiet, !member.connection.isHolding {
+            if member.mail.isEmpty, !member.hasMissed, member.conversation.isQuiet {
                 member.audience = nil
                 member.connection.write(unasked: audience.gathered(in: member.version))
             } else {

@@ -54,7 +54,6 @@ extension RedisConversation {
 
     /// Behind the replies to all that was asked so far, whatever CLIENT REPLY says.
     func push(_ output: Output) {
-        showsData = true
         answers.appendAnswer { $0 += output }
     }
 
@@ -117,7 +116,6 @@ extension RedisConversation {
         router.whenHeard { [self] in
             confirm()
             unconfirmedSubscriptions -= 1
-            showsData = true
             answers.answer(sequence) { _, _ in }
             clients.connection(at: place)?.onAnswer()
         }

@@ -23,9 +23,9 @@ extension RedisNode: CommandServer {
 
     package func willWriteReplies() { tracking.endTurn() }
 
-    package func didWriteReplies(isSettled: Bool) {
+    package func didWriteReplies() {
         clients.hasRedisWork = settleTimes() || tracking.hasWork
-        channels.deliveries.endTurn(isSettled: isSettled)
+        channels.deliveries.endTurn()
     }
 
     package func close() {

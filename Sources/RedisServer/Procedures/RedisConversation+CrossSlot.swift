@@ -30,7 +30,7 @@ extension RedisConversation {
         }
     }
 
-    /// A node that is alone applies all parts of a small command before anything else can happen.
+    /// A lone node appends all parts of a small command in one batch, so they commit together.
     private func isAtomicInParts(_ split: SplitCommand) -> Bool {
         split.keyCount <= Limits.batchWritesMax && split.command.size < Limits.largeValueBytes
             && redis.writesAtOnce(split)

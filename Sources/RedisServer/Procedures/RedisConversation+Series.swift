@@ -43,17 +43,14 @@ extension RedisConversation {
     /// pipeline for one slot, on a connection that has nothing else under way.
     private var mayBeBurst: Bool {
         session.database != .zero && answers.isEmpty && session.consistency != .one && reader.pendingBytes < Self.seriesBytesMax
-            && clients.requests?.isAlone == false
     }
 
-    /// Whether commands from the read buffer are better left to a series, in which they share one log entry. At a node that is alone they
-    /// share a draft without one.
+    /// Whether commands from the read buffer are better left to a series, in which they share one log entry.
     func areBetterAsSeries(_ requests: UnsafeBufferPointer<RequestView>, size: Int, isOnStrings: Bool) -> Bool {
         guard requests.count > 1, requests[1].slot == requests[0].slot else { return false }
         let count: Int = requests.prefix { $0.slot == requests[0].slot }.count
         if isOnStrings { return count >= Self.seriesCountMin && mayBeBurst }
-        return (count >= Self.seriesCountMin || count == requests.count && size == reader.pendingBytes)
-            && clients.requests?.isAlone == false
+        return count >= Self.seriesCountMin || count == requests.count && size == reader.pendingBytes
     }
 
     /// Whether the plain commands that come next are better sent as a burst.

@@ -179,7 +179,6 @@ final class SnapshotJob: RedisJob {
     private func send(_ bytes: [UInt8]) {
         guard let conversation else { return }
         conversation.say { $0.output.append(slice: bytes[...]) }
-        conversation.showsData = true
         conversation.clients.connection(at: conversation.place)?.onAnswer()
     }
 

@@ -70,7 +70,6 @@ extension RedisConversation {
     /// Before the replies that are not there yet, but behind the confirmation of a subscription or of tracking.
     private func pushAhead(_ output: Output) {
         guard let connection, connection.isListening else { return }
-        showsData = true
         if unconfirmedSubscriptions > 0 { push(output) } else { answers.insertAhead(output) }
         if connection.waitingBytes > clients.limits.subscriberBytesMax + output.count {
             clients.dropSubscriber(connection)

@@ -3,31 +3,23 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// The leader's append path, for clients and upkeep alike.
+/// The leader's append path, for clients and upkeep alike. A shard with one member takes it too.
 ///
 /// Invariant: an entry gets `Replica.nextVersion`, in a log that this node leads, has opened and has not sealed.
 extension Replicator {
-    /// When an entry is synced and sent to the members.
-    package enum Sending {
-        case now
-        /// Also in this turn, behind whatever else the members lack.
-        case atEndOfTurn
-        /// Within `asyncDelay`, together with others. The caller answers without waiting for the commit.
-        case delayed
-    }
-
-    package func propose(_ entry: LogEntry, in replica: Replica, _ leadership: Leadership, sending: Sending = .now) {
+    /// Appends an entry, which is synced and sent to the members in this turn.
+    /// - Parameter isDelayed: do that within `asyncDelay` instead. The caller answers without waiting for the commit.
+    package func propose(_ entry: LogEntry, in replica: Replica, _ leadership: Leadership, isDelayed: Bool = false) {
         check(entry.version == replica.nextVersion, "an entry has the next version")
         check(!leadership.isOpening && !replica.isSealed, "only an open, unsealed leader appends")
         let previous: Version = replica.log.position
-        replica.share()
         addToLog(entry, of: replica)
-        guard sending != .delayed else {
+        guard !isDelayed else {
             leadership.earlyWindow.note(entry.version, commit: replica.log.commit, now: now)
             return unsent.add(bytes: entry.size, of: replica.shard, now: now, delay: settings.asyncDelay)
         }
         awaitDurability(of: replica)
-        if sending == .now { stream(entry, after: previous, of: replica, leadership) } else { untold.insert(replica.shard) }
+        stream(entry, after: previous, of: replica, leadership)
     }
 
     /// Proposes a change that no client has asked for.
@@ -37,7 +29,7 @@ extension Replicator {
         guard failure == nil, let leadership = replica.leadership, let version = replica.nextVersion else { return nil }
         let entry: LogEntry = LogEntry(
             version: version, request: RequestID(own: version), timestamp: wallTime, key: key, change: change)
-        propose(entry, in: replica, leadership, sending: .atEndOfTurn)
+        propose(entry, in: replica, leadership)
         return version
     }
 
@@ -57,34 +49,6 @@ extension Replicator {
         for replica in unsent.take().map(replica) {
             if replica.log.durable < replica.log.position { awaitDurability(of: replica) }
             untold.insert(replica.shard)
-        }
-    }
-
-    // MARK: Past the log
-
-    /// - Parameter leavesEntry: whether an entry of the table has `version`.
-    @inline(__always)
-    package func pass(_ replica: Replica, to version: Version, leavesEntry: Bool = false) {
-        replica.log.pass(to: version)
-        if store.logBypass == .whileAlone { passed.add(now: now) }
-        if leavesEntry { markProgressLate(of: replica) } else { markProgress(of: replica) }
-        batch.noteChange()
-    }
-
-    /// The batch that must be durable before anything leaves this node that might show what went past the log; nil: what
-    /// did is durable.
-    package var unsettled: Ticket? { passed.areNone ? nil : passed.awaited(durable: store.durable) }
-
-    /// Everybody waits where the disk does: worth a line.
-    func warnOfStall() {
-        if passed.mustWarn(now: now) { notice(.warning("all answers wait for the disk, which has been behind for a second")) }
-    }
-
-    /// What went past the log may have become durable.
-    func settle() {
-        guard !passed.areNone else { return }
-        for item in passed.settle(durable: store.durable) where peers[item.node]?.session == item.session {
-            outbox.send(item.message, to: item.node)
         }
     }
 }

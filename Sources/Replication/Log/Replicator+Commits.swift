@@ -45,26 +45,15 @@ extension Replicator {
     package func updateCommit(of replica: Replica) {
         guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, replica.isComplete
         else { return }
-        if isAlone(replica) { return commitAlone(replica, leadership) }
         let reached = reached(replica, leadership)
         if let committed = reached.majority, committed > replica.log.commit {
-            advanceCommit(of: replica, to: applicable(of: replica, committed: committed))
+            advanceCommit(of: replica, to: applicable(of: replica, committed: committed), isSettled: leadership.flows.isEmpty)
             untold.insertCommit(of: replica.shard)
         }
         if reached.least >= replica.log.commit, untold.hasCommit(of: replica.shard) || leadership.isAnyLeftUnsettled {
             tellWhatIsSettled(of: replica, leadership)
         }
         delegate?.onCommit(in: replica, leadership, everywhere: reached.all ?? .zero)
-        if case .closing = leadership.phase { attend(replica) }
-    }
-
-    /// As `updateCommit`, where this node has nobody to wait for, and nobody to tell.
-    private func commitAlone(_ replica: Replica, _ leadership: Leadership) {
-        let durable = replica.log.durable
-        advanceCommit(of: replica, to: durable)
-        delegate?.onCommit(in: replica, leadership, everywhere: durable)
-        leadership.stable = max(leadership.stable, min(replica.log.commit, durable))
-        trim(replica, through: leadership.stable)
         if case .closing = leadership.phase { attend(replica) }
     }
 

@@ -9,7 +9,6 @@ extension Replicator {
     /// the process it is at once what it can be.
     func append(_ entries: some Collection<LogEntry>, to replica: Replica) {
         guard !entries.isEmpty else { return }
-        replica.share()
         for entry in entries { addToLog(entry, of: replica) }
         awaitDurability(of: replica)
     }
@@ -75,8 +74,7 @@ extension Replicator {
         guard version > previous else { return }
         let committed = replica.log.advanceCommit(to: version)
         guard !committed.isEmpty else { return }
-        // Where nobody else has a part in the shard it is trimmed at once, too.
-        let isKept = !(isSettled || isAlone(replica)) || replica.keepsLog(at: now)
+        let isKept = !isSettled || replica.keepsLog(at: now)
         for index in committed {
             if committed.count > 1, (index - committed.lowerBound).isMultiple(of: Self.aheadMax) {
                 prefetchFirstKeys(ofEntries: committed[index...].prefix(Self.aheadMax), in: replica)
@@ -97,7 +95,7 @@ extension Replicator {
         replica.memberCount == 1 && replica.leadership?.flows.isEmpty == true
     }
 
-    package func apply(_ entry: LogEntry, to replica: Replica) {
+    private func apply(_ entry: LogEntry, to replica: Replica) {
         if !applyInPlace(entry, to: replica) { applyChanges(of: entry, to: replica) }
         // In a long catch-up it may have been forgotten before it is applied.
         guard isPersistent, replica.mustRemember(entry),
@@ -145,7 +143,7 @@ extension Replicator {
         }
     }
 
-    package func put(_ entry: Entry, key: [UInt8], in replica: Replica) {
+    func put(_ entry: Entry, key: [UInt8], in replica: Replica) {
         if !putInPlace(entry, key: key, in: replica) { replace(key, by: entry, in: replica) }
     }
 
@@ -167,20 +165,10 @@ extension Replicator {
         }
     }
 
-    package func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
+    /// Stores a record and updates the tally.
+    /// - Returns: false, having done nothing, if the old record must be read first.
+    private func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
         var expiry: Timestamp?
-        guard exchange(entry, key: key, in: replica, expiry: &expiry) else { return false }
-        noteExpiry(from: expiry, to: entry.expiry, in: replica)
-        batch.noteChange()
-        return true
-    }
-
-    /// Puts an entry and keeps the sums, where no disk has to be asked for what is there.
-    /// - Parameter expiry: of what was there.
-    /// - Returns: whether it was put.
-    package func exchange(
-        _ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica, expiry: inout Timestamp?
-    ) -> Bool {
         guard replica.examination?.scrub?.followsWritesInPlace != false else { return false }
         // A scrub takes minutes in a large shard: what it has counted already must follow the write.
         var (tally, counted): (Tally, Tally?) = (replica.tally, replica.examination?.scrub?.tally(ifCounted: key))
@@ -199,13 +187,15 @@ extension Replicator {
         replica.tally = tally
         if let counted { replica.examination?.scrub?.tally = counted }
         if reportsChanges { delegate?.onPut(key, by: entry.version, in: replica) }
+        noteExpiry(from: expiry, to: entry.expiry, in: replica)
+        batch.noteChange()
         return true
     }
 
     func remove(key: [UInt8], in replica: Replica) { remove(key: key, in: replica, by: .zero) }
 
     /// - Parameter version: of the write that removes it.
-    package func remove(key: [UInt8], in replica: Replica, by version: Version) {
+    private func remove(key: [UInt8], in replica: Replica, by version: Version) {
         guard let old = tableEntry(key, of: replica) else { return }
         if !has(.digestWithoutDeletions) { replica.tally.remove(old, key: key) }
         replica.scrub?.replace(old, by: nil, key: key)
@@ -283,7 +273,7 @@ extension Replicator {
 
     /// The expiry of a record changes.
     @inline(__always)
-    package func noteExpiry(from old: Timestamp?, to new: Timestamp?, in replica: Replica) {
+    func noteExpiry(from old: Timestamp?, to new: Timestamp?, in replica: Replica) {
         guard old != new else { return }
         census.expiries.change(replica.slot, by: (new == nil ? 0 : 1) - (old == nil ? 0 : 1))
         guard let new, new < replica.soonestExpiry else { return }

@@ -1,24 +1,11 @@
-/// How far a shard's table is and what it counts, on disk: with every batch that changes it, but for one case.
-///
-/// A node that is alone and puts a value past the log writes it some time later, within a second or two: the record would
-/// be half of what such a write costs. Until then the entries say it themselves: nobody else changes the shard meanwhile, so
-/// the highest version among them is the last write, and a start counts anew what the shard holds (`recount`). What takes
-/// an entry away, or leaves none with its version, has its progress written at once.
-///
-/// So rot on a disk is not seen by the count of such a shard after a crash, as far as it came in before.
+/// A shard's progress is its commit position and its tally. It is stored with every batch that changes the shard's table.
 extension Replicator {
     func markProgress(of replica: Replica) {
         if store.isPersistent { unsaved.addProgress(of: replica) }
     }
 
-    /// - Precondition: an entry of the table has the version that the shard has come to.
-    @inline(__always)
-    func markProgressLate(of replica: Replica) {
-        guard peers.isEmpty else { return markProgress(of: replica) }
-        if store.isPersistent { unsaved.addLateProgress(of: replica) }
-    }
-
-    /// At a start, before the log is taken up: what the process before had not written.
+    /// Up to release 0.2.0, a lone node stored its progress a second or two after the write. If it crashed in between, the table is ahead
+    /// of the progress, and the highest version in the table is the last write. Call this at startup, before the log is loaded.
     func recount(_ replica: Replica) {
         guard let configuration = replica.configuration, configuration.members == [me], replica.isHeld,
             let latest = store.latestVersion(in: replica.slot), latest > replica.log.commit,

@@ -114,17 +114,6 @@ package struct ShardLog: ~Copyable {
         pendingSize &+= Self.pendingSize(of: entry)
     }
 
-    /// Goes on behind writes that are not kept here, since nobody will ask for them: the table has them. They count as
-    /// durable; who calls this sees to it that nobody hears of them before they are (`LoneShards`).
-    /// - Precondition: the log is empty.
-    package mutating func pass(to version: Version) {
-        precondition(isEmpty && version > position, "what is in the log is not passed over")
-        start = version
-        position = version
-        commit = version
-        durable = version
-    }
-
     /// Marks everything up to `version` durable.
     package mutating func markDurable(through version: Version) {
         durable = Swift.max(durable, Swift.min(version, position))

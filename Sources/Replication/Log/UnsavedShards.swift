@@ -1,14 +1,9 @@
 /// Shards whose record (`Replica.encodeRecord`) or progress (`encodeProgress`) has changed and goes into the batch of this turn.
 ///
-/// Invariant: a shard is in each list once at most, and all that is marked in a turn is written with its batch. Only late progress
-/// (`Replicator+Progress`) may wait for some ticks.
+/// Invariant: a shard is in each list once at most, and all that is marked in a turn is written with its batch.
 struct UnsavedShards {
-    private static let ticksToWrite = 20
-
     private var records: [Replica] = []
     private var progress: [Replica] = []
-    /// Those whose progress is written some time later, in the order in which they changed.
-    private var late: [Replica] = []
 
     /// Whether there is nothing for the batch of this turn.
     var areNone: Bool { records.isEmpty && progress.isEmpty }
@@ -23,28 +18,6 @@ struct UnsavedShards {
         guard !replica.isProgressDirty else { return }
         replica.isProgressDirty = true
         progress.append(replica)
-    }
-
-    @inline(__always)
-    mutating func addLateProgress(of replica: Replica) {
-        guard !replica.isProgressDirty, !replica.isProgressLate else { return }
-        replica.isProgressLate = true
-        late.append(replica)
-    }
-
-    /// In every tick: a part of what is late goes into the batch of this turn, so that no turn has to write much.
-    mutating func hurrySome() {
-        if !late.isEmpty { hurry(late.count / Self.ticksToWrite + 1) }
-    }
-
-    mutating func hurryAll() { hurry(late.count) }
-
-    private mutating func hurry(_ count: Int) {
-        for replica in late.prefix(count) {
-            replica.isProgressLate = false
-            addProgress(of: replica)
-        }
-        late.removeFirst(count)
     }
 
     mutating func writeRecords(_ write: (Replica) -> Void) {

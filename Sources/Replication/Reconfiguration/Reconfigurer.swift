@@ -89,7 +89,6 @@ package final class Reconfigurer: ReplicationPart {
         }
         for member in wanted where member != me && leadership.flow(to: member) == nil && capacity.hasRoom(member) {
             leadership.flows.append(replicator.flow(to: member, isMember: false))
-            replica.share()
         }
         guard let configuration = replica.configuration else { return }
         for flow in leadership.flows where !flow.isMember && !flow.isInvited && isReachable(flow.member) {

@@ -74,7 +74,6 @@ package final class Replica {
     /// Whether it waits in `ExpiryRound`.
     package var isExpiring = false
     var isProgressDirty = false
-    var isProgressLate = false
     var isRecordDirty = false
     /// Changes whenever the log is cut, so that what was said of the log before does not count after.
     package internal(set) var generation: UInt32 = 0
@@ -119,12 +118,8 @@ package final class Replica {
     /// Whether the shard is at rest, and whose it is, is to be looked at again.
     package func unsettle() {
         node.unsettled.insert(shard)
-        node.sole.remove(shard)
         node.steady.remove(shard)
     }
-
-    /// Whose it is, is to be looked at again.
-    package func share() { node.sole.remove(shard) }
 
     /// The leadership of this shard went on.
     func phaseChanged(from old: Leadership.Phase, to new: Leadership.Phase) {

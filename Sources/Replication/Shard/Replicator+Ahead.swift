@@ -36,22 +36,9 @@ extension Replicator {
 
     /// What clients' requests will look at in a moment: of their shards, and of their keys in the store.
     package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {
-        guard !peers.isEmpty else {
-            prefetchWrites(of: requests)
-            return store.prefetch(requests)
-        }
         prefetchSlots(of: requests)
         // What goes through the log changes the table when it is committed.
-        requests.filtered({ !$0.isSet || census.sole.contains($0.shard) }, { store.prefetch($0) })
-    }
-
-    /// A node without peers carries GETs out without a look at the shard.
-    private func prefetchWrites(of requests: UnsafeBufferPointer<RequestView>) {
-        replicasByShard.withObjectPlaces { places in
-            for request in requests where request.isWrite {
-                _ = Self.prefetchReplica(of: request.slot.shard, in: places, lines: Replica.linesOfWrites)
-            }
-        }
+        requests.filtered({ !$0.isSet || peers.isEmpty }, { store.prefetch($0) })
     }
 
     private func prefetchSlots(of requests: UnsafeBufferPointer<RequestView>) {

@@ -7,7 +7,7 @@ import TorcStore
 /// Invariants, which the simulator checks by counting anew:
 /// - `counts` are the sums over all replicas of the node;
 /// - a shard that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its leader has fallen silent;
-/// - a shard in `sole` is this node's alone (`Admission.isSole`), one in `steady` is led steadily (`Admission.isLedSteadily`).
+/// - a shard in `steady` is led steadily (`Admission.isLedSteadily`).
 package final class SlotCensus {
     package struct Counts: Equatable, Sendable {
         /// Shards of which there is data here, whole or in part.
@@ -41,8 +41,6 @@ package final class SlotCensus {
     package internal(set) var counts = Counts()
     /// Shards that have changed since they were last seen at rest: there may be something to do, or to wait for.
     package internal(set) var unsettled = ShardSet()
-    /// Shards that were seen to be this node's alone and have not changed since: what a request looks at first.
-    package var sole = ShardSet()
     /// Shards that were seen to be led steadily and have not changed since (`Admission.isLedSteadily`).
     package var steady = ShardSet()
     /// Shards whose tally `needsUpkeep`.

@@ -96,8 +96,6 @@ extension Replicator {
 
     package func knownPeer(_ node: NodeID) -> PeerConnection {
         if let peer = peers[node] { return peer }
-        // Somebody else may have a part in the shards from now on.
-        unsaved.hurryAll()
         let peer = PeerConnection(lastHeard: startedAt)
         peers.add(peer, as: node)
         return peer
@@ -176,8 +174,6 @@ extension Replicator {
     }
 
     package func onSessionOpened(withGateway member: Member) {
-        // A lone node may have put off writing its progress (`markProgressLate`).
-        if peers.isEmpty { unsaved.hurryAll() }
         let peer: PeerConnection = PeerConnection(lastHeard: now)
         peers.connect(peer, toGateway: member, now: now)
     }

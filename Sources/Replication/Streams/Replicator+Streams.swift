@@ -39,7 +39,7 @@ extension Replicator {
             (flow.commitSent, flow.stableSent) = (commit, commit)
             outgoing.settle(ShardPosition(shard: replica.shard, epoch: replica.epoch, position: commit), for: flow.peer)
         }
-        outgoing.settleSoon(now: now)
+        if !leadership.flows.isEmpty { outgoing.settleSoon(now: now) }
         trim(replica, through: commit)
     }
 

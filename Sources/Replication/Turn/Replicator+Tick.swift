@@ -16,13 +16,14 @@ extension Replicator {
     }
 
     package func endTick() {
-        unsaved.hurrySome()
         integrity.scrubSome(after: now.since(lastTick))
         reporter.reportSync()
         epochs.reportHandOvers(quietFor: .seconds(1))
         readReplicas.onTick()
         supplier.tellWaiting()
-        warnOfStall()
+        if peers.isEmpty, batch.hasJustStalled() {
+            notice(.warning("writes wait for the disk, which has been behind for a second"))
+        }
         failover.watchLeaders()
         spreader.onTick()
         lastTick = now

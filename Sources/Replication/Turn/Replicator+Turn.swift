@@ -24,7 +24,7 @@ extension Replicator {
             && failover.isIdle && !outgoing.isSettledDue(now: now)
     }
 
-    package var isAwaitingStore: Bool { !batch.isSettled || !passed.areNone }
+    package var isAwaitingStore: Bool { !batch.isSettled }
 
     package var hasWork: Bool {
         !acknowledged.isEmpty || !ownMessages.isEmpty || agenda.isAnyDue || untold.isAnyDue || !outgoing.streaming.isEmpty
@@ -81,7 +81,6 @@ extension Replicator {
     package func releaseDurable() {
         if failure == nil, let failed = store.failure { fail(failed) }
         guard failure == nil else { return }
-        settle()
         guard !batch.isSettled else { return }
         let durable: Ticket = store.durable
         while let effects = batch.takeOldest(through: durable) {
@@ -133,7 +132,6 @@ extension Replicator {
     package func endTurnEarly() {
         guard failure == nil else { return }
         sendUnsentWrites()
-        unsaved.hurryAll()
         flushUnsaved()
         commitBatch()
     }
@@ -141,8 +139,7 @@ extension Replicator {
     private func commitBatch() {
         guard failure == nil else { return batch.discard() }
         guard !batch.isEmpty else { return }
-        let ticket: Ticket = batch.isAwaited || !passed.areNone ? store.commit(mustSync: batch.mustSync) : store.commitUnawaited()
-        passed.commit(ticket)
+        let ticket: Ticket = batch.isAwaited ? store.commit(mustSync: batch.mustSync) : store.commitUnawaited()
         batch.commit(as: ticket)
     }
 

@@ -13,6 +13,8 @@ struct TurnBatch: ~Copyable {
     private var underWay: Deque<(ticket: Ticket, effects: [Deferred])> = Deque()
     /// An empty list, kept for its memory.
     private var spare: [Deferred] = []
+    /// How many ticks something has waited since a batch last became durable.
+    private var stalledTicks: Int = 0
 
     /// Whether there is nothing to commit.
     var isEmpty: Bool { !hasChanges && effects.isEmpty }
@@ -50,7 +52,14 @@ struct TurnBatch: ~Copyable {
     /// Takes what waited for the oldest batch, if that is no later than `durable`.
     mutating func takeOldest(through durable: Ticket) -> [Deferred]? {
         guard let ticket = underWay.first?.ticket, ticket <= durable else { return nil }
+        stalledTicks = 0
         return underWay.popFirst()?.effects
+    }
+
+    /// Call this at every tick. It returns true once when the store has made no progress for a second.
+    mutating func hasJustStalled() -> Bool {
+        if stalledTicks > 0 || (0..<underWay.count).contains(where: { !underWay[$0].effects.isEmpty }) { stalledTicks += 1 }
+        return stalledTicks == 20
     }
 
     /// Keeps the memory of a list that `takeOldest` returned.

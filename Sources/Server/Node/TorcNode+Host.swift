@@ -74,10 +74,7 @@ extension TorcNode: NodeHost {
     func nodeEnded(code: Int32) {
         links.flush()
         // Answers of a turn whose writes could not be kept must not leave.
-        if store.failure == nil, ringNode.replicator.failure == nil {
-            clients.release(through: store.durable)
-            clients.flush(behind: ringNode.unsettled)
-        }
+        if store.failure == nil, ringNode.replicator.failure == nil { clients.flush() }
         links.close()
         loop.stop()
     }

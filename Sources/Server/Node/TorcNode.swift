@@ -221,8 +221,7 @@ final class TorcNode {
         node.endTurn()
         guard node.phase != .over else { return }
         links.flush()
-        if clients.isHolding { clients.release(through: store.durable) }
-        clients.flush(behind: node.unsettled)
+        clients.flush()
         if let next = node.nextTurnAt, next != turnerDueAt || !turner.isStarted {
             turnerDueAt = next
             turner.start(after: next.since(clock.time))

@@ -4,8 +4,8 @@ import TorcReplication
 
 /// The gate's answers for work that does not wait: upkeep, and requests that are still in their buffer.
 ///
-/// A shard's state is seldom in the processor's cache, so the census caches the two commonest answers. Whatever can raise an obstacle
-/// calls `Replica.unsettle`, which drops them.
+/// A shard's state is seldom in the processor's cache, so the census caches the commonest answer. Whatever can raise an obstacle
+/// calls `Replica.unsettle`, which drops it.
 extension Admission {
     /// Upkeep leaves most of a shard's capacity for pending writes to clients.
     func admitsUpkeep(in replica: Replica) -> Bool {
@@ -24,8 +24,6 @@ extension Admission {
 
     package func mayShow(_ slot: Slot) -> Bool { mayShow(replica(slot)) }
 
-    // MARK: With other members
-
     /// Whether nothing stops a read and all members follow, so that it needs only their confirmation.
     @inline(__always)
     func isLedSteadily(_ replica: Replica) -> Bool { census.steady.contains(replica.shard) || cacheSteady(replica) }
@@ -37,7 +35,7 @@ extension Admission {
     }
 
     func isFollowed(_ replica: Replica, by count: Int) -> Bool {
-        replica.memberCount > 1 && isClear(replica, .forReadInPlace)
+        isClear(replica, .forReadInPlace)
             && replica.leadership?.flows.count { $0.isDeclared && $0.isMember } ?? 0 >= count
     }
 
@@ -47,36 +45,12 @@ extension Admission {
         return true
     }
 
-    // MARK: Without them
-
-    /// Whether a read needs no other node.
-    @inline(__always)
-    func mayReadAtOnce(_ slot: Slot, _ consistency: Consistency) -> Bool {
-        isSole(slot) || failure == nil && (consistency == .one ? mayShow(slot) : hasOneMember(slot) && isIdleAlone(replica(slot)))
-    }
-
-    /// Whether no other node has a part in the shard or needs its log, and nothing is under way in it.
-    func isSole(_ replica: Replica) -> Bool {
-        isIdleAlone(replica) && replica.leadership?.flows.isEmpty == true && replica.log.isEmpty && !replica.keepsLog(at: now)
-            && !backupCuts.hasSnapshot(of: replica.slot)
-    }
-
-    @inline(__always)
-    package func isSole(_ slot: Slot) -> Bool {
-        failure == nil && (census.sole.contains(slot.shard) || hasOneMember(slot) && cacheSole(slot))
-    }
-
-    @inline(__always)
-    private func hasOneMember(_ slot: Slot) -> Bool { replicator.replicasByShard[slot.shard.index]?.memberCount == 1 }
-
-    private func cacheSole(_ slot: Slot) -> Bool {
-        guard isSole(replica(slot)) else { return false }
-        census.sole.insert(slot.shard)
-        return true
-    }
-
-    private func isIdleAlone(_ replica: Replica) -> Bool {
-        replica.memberCount == 1 && replica.log.commit == replica.log.position && isClear(replica, .forWriteInPlace)
+    /// Whether this node leads the shard as its only member, and would append a write now. A running backup rules that out, since it
+    /// keeps only transactions whole.
+    package func appendsAlone(in slot: Slot) -> Bool {
+        let replica: Replica = replica(slot)
+        return replica.memberCount == 1 && isClear(replica, .forWriteInPlace) && replicator.hasRoom(replica) && !isStuck(replica)
+            && !replica.keepsLog(at: now) && !backupCuts.hasSnapshot(of: slot)
     }
 
     /// Whether every member has room for more data, and this node may write.

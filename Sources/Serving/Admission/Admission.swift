@@ -208,7 +208,6 @@ package final class Admission: ServingPart {
         [
             Bound(what: "held requests", count: queue.longestCount, max: Limits.pendingWritesPerSlotMax),
             Bound(what: "parked requests", count: parking.parkedCount, max: Limits.requestsInFlightMax),
-            Bound(what: "slots wrongly taken for this node's alone", count: census.sole.count { !isSole(replica($0)) }, max: 0),
             Bound(
                 what: "slots wrongly taken for steadily led",
                 count: census.steady.map(replica).count { !isFollowed($0, by: $0.memberCount - 1) }, max: 0),

@@ -17,7 +17,6 @@ extension BackupCuts {
                 let old = committedMark(of: replica), old < known.cut.number
             {
                 known.snapshots[slot] = SlotSnapshot(at: previous, flush: keyspace.committedFlush(in: slot))
-                replica.share()
             }
             guard let snapshot = known.snapshots[slot] else { continue }
             let bytesBefore: Int = snapshot.bytes

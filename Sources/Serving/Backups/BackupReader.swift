@@ -113,8 +113,6 @@ package final class BackupReader: ServingPart {
 
     private func keepLog(of replica: Replica) {
         replica.keptUntil = max(replica.keptUntil, now + Supplier.pin)
-        // Writes may go past the log no more.
-        replica.share()
     }
 
     /// What is now under the keys that were written since `version`, as many as go into a piece.

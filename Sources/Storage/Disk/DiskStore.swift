@@ -71,13 +71,6 @@ package final class DiskStore: Store {
     private(set) var logBytes = 0
     /// Keys that were asked of the database on the loop thread.
     var loopLookUps: UInt64 = 0
-    /// RocksDB was too far behind them when the latest batch came: that is durable, and answered, when it has caught up a
-    /// little. So clients wait, and the loop does not.
-    private var isCrowded = false
-
-    /// A batch is in the system's hands once it is appended: the end of the process does not take it away any more. Not with
-    /// `always`, nor is it durable with that where RocksDB is too far behind.
-    package var logBypass: LogBypass { policy == .always || isCrowded ? .whileAlone : .always }
 
     /// The store of a node's data folder.
     /// - Parameters:
@@ -225,7 +218,7 @@ package final class DiskStore: Store {
     private func commit(mustSync: Bool, isAwaited: Bool) -> Ticket {
         guard isOpen, thread.failure == nil else {
             batch.removeAll()
-            return thread.close(hasChanges: true, mustSync: true).ticket
+            return thread.close(hasChanges: true, mustSync: true)
         }
         let hasChanges = !batch.isEmpty
         let bytes: Int = batch.count
@@ -245,10 +238,8 @@ package final class DiskStore: Store {
             takeFindings()
         }
         makeRoom(bucketsMax: min(Self.bucketsPerBatch + bytes / Self.batchBytesPerBucket, Self.bucketsMax))
-        let (ticket, isCrowded) = thread.close(hasChanges: hasChanges, mustSync: mustSync, isAwaited: isAwaited, end: logBytes)
-        self.isCrowded = isCrowded
-        lastTicket = ticket
-        return ticket
+        lastTicket = thread.close(hasChanges: hasChanges, mustSync: mustSync, isAwaited: isAwaited, end: logBytes)
+        return lastTicket
     }
 
     /// Others take so much of the memory at the moment; they get up to half of it.

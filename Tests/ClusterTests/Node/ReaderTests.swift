@@ -36,7 +36,7 @@ final class ReaderTests: XCTestCase {
         }
         XCTAssertTrue(
             nodes.run {
-                guard case .found(let entry) = service.readPath.readAtOnce(self.key, in: Slot(key: self.key), .one) else {
+                guard case .found(let entry) = self.readCopy(at: service) else {
                     return false
                 }
                 return entry.value == [2]
@@ -47,6 +47,11 @@ final class ReaderTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { self.nodes.areAtRest(others + [reader]) }))
     }
 
+    /// Nil if the node would ask another one.
+    private func readCopy(at service: ShardService) -> Outcome? {
+        service.admission.mayShow(Slot(key: key)) ? service.readPath.readEntry(key, in: Slot(key: key)) : nil
+    }
+
     func test_reader_thatMayBeTooFarBehind_asksOthers() throws {
         let ring = nodes.makeRing(3)
         let reader = nodes.join(readerSettings(), through: ring[0])
@@ -54,17 +59,17 @@ final class ReaderTests: XCTestCase {
         let service = try XCTUnwrap(reader.node?.service)
         let replicator = service.replicator
         let slot = Slot(key: key)
-        XCTAssertEqual(service.readPath.readAtOnce(key, in: slot, .one), .notFound)
+        XCTAssertEqual(self.readCopy(at: service), .notFound)
         XCTAssertEqual(replicator.readReplicas.lagWarnings, [])
         nodes.isSilenced = { $0 !== reader }
         nodes.run(for: .milliseconds(1_000))
-        XCTAssertEqual(service.readPath.readAtOnce(key, in: slot, .one), .notFound)
+        XCTAssertEqual(self.readCopy(at: service), .notFound)
         nodes.run(for: .milliseconds(1_500))
-        XCTAssertNil(service.readPath.readAtOnce(key, in: slot, .one))
+        XCTAssertNil(self.readCopy(at: service))
         XCTAssertEqual(replicator.readReplicas.lagWarnings.count, 1)
         XCTAssertTrue(replicator.readReplicas.lagReason(in: slot.shard)?.contains("more than its -max-lag of 2 s") == true)
         nodes.isSilenced = { _ in false }
-        XCTAssertTrue(nodes.run(until: { service.readPath.readAtOnce(self.key, in: slot, .one) == .notFound }))
+        XCTAssertTrue(nodes.run(until: { self.readCopy(at: service) == .notFound }))
     }
 
     func test_folder_isOfAReaderForEver_orOfAMember() {

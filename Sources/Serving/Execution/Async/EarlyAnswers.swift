@@ -73,7 +73,7 @@ package final class EarlyAnswers: ServingPart {
 
     /// Appends a write that the caller answers at once.
     func propose(_ entry: LogEntry, in replica: Replica, _ leadership: Leadership) {
-        replicator.propose(entry, in: replica, leadership, sending: .delayed)
+        replicator.propose(entry, in: replica, leadership, isDelayed: true)
         if replicator.reportsChanges { keyEvents.noteEarlyChanges(of: entry, in: replica) }
     }
 

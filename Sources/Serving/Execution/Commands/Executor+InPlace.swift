@@ -6,9 +6,6 @@ import TorcReplication
 /// Runs commands from the buffer that they came in. Each comes to what its procedure would; if anything is unusual nothing is done,
 /// and the caller makes that procedure.
 extension Executor {
-    /// Commands share a draft until their changes and replies take this many bytes.
-    private static let sharedDraftBytesMax: Int = 64 << 10
-
     private func runner(for command: CommandView, in replica: Replica) -> (any ProcedureRunner)? {
         guard replicator.takesAtOnce, command.database.slot ?? replica.slot == replica.slot, overrun != replica.slot,
             !isTurnLong()
@@ -63,57 +60,5 @@ extension Executor {
         memory.noteLookups(Int(result.lookups.all), misses: Int(result.lookups.misses), in: command.database)
         see(ReplyView(result.reply, version: replica.log.position, lookups: result.lookups))
         return true
-    }
-
-    /// Runs the first of `requests` in a slot that this node has alone, and those that follow it for the same slot. They share a draft,
-    /// so a page that they all change is copied and hashed once. Only the last of them can have taken long.
-    /// - Parameter hear: gets each reply once all have taken effect. A reply with messages comes as an outcome instead.
-    /// - Returns: how many were run.
-    package func runAtOnce(_ requests: UnsafeBufferPointer<RequestView>, _ hear: (_ index: Int, ReplyView?, Outcome?) -> Void)
-        -> Int
-    {
-        let slot: Slot = requests[0].slot
-        guard lone.mayPassLog(in: slot), admission.isSole(slot), case .command(let first) = requests[0].kind,
-            let replica = replicator.replicasByShard[slot.shard.index],
-            let runner = runner(for: first, in: replica), let version = replica.nextVersion
-        else { return 0 }
-        let view: ProcedureView = writeSets.begin(version, of: replica)
-        let draft: Draft = view.draft
-        defer { draft.end() }
-        return withUnsafeTemporaryAllocation(of: ReplyView.self, capacity: Replicator.aheadMax) { replies in
-            var (count, replyBytes, withMessages): (Int, Int, [UInt8]?) = (0, 0, nil)
-            cold.beginAttempt()
-            while count < min(requests.count, replies.count), requests[count].slot == slot,
-                case .command(let command) = requests[count].kind, count == 0 || !memory.isAnyDatabaseFull,
-                let result = runner.run(command, on: view)
-            {
-                let copy: UnsafeMutableRawBufferPointer = draft.scratch(result.reply.count)
-                copy.copyMemory(from: result.reply)
-                replies.initializeElement(
-                    at: count, to: ReplyView(.init(copy), version: version, lookups: command.isWrite ? nil : result.lookups))
-                (count, replyBytes, withMessages) = (count + 1, replyBytes + copy.count, result.withMessages)
-                guard result.wasQuick, replyBytes + draft.changedBytes < Self.sharedDraftBytesMax else { break }
-            }
-            if count > 0, failure == nil, draft.changedBytes > 0 { writeSets.finish(of: replica) }
-            guard cold.endAttempt(), count > 0, failure == nil else { return 0 }
-            if draft.changedBytes > 0 {
-                writeSets.applyDraft(to: replica)
-                replicator.pass(replica, to: version)
-            }
-            let reached: Version = replica.log.position
-            for (index, reply) in replies[..<count].enumerated() {
-                if let found = reply.lookups, case .command(let command) = requests[index].kind {
-                    memory.noteLookups(Int(found.all), misses: Int(found.misses), in: command.database)
-                }
-                if failure != nil {
-                    hear(index, nil, .unknown(responder.failureReason))
-                } else if let withMessages, index == count - 1 {
-                    hear(index, nil, .written(version: reached, timestamp: wallTime, result: .reply(withMessages)))
-                } else {
-                    hear(index, ReplyView(reply.resp, version: reached, lookups: reply.lookups), nil)
-                }
-            }
-            return count
-        }
     }
 }

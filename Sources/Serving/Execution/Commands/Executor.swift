@@ -164,14 +164,6 @@ package final class Executor: ServingPart {
         return .answer(.reply(reply))
     }
 
-    /// The same where nobody has to be asked; nil: somebody has.
-    package func readAtOnce(_ procedure: Procedure, in slot: Slot) -> Outcome? {
-        guard admission.mayReadAtOnce(slot, .quorum), procedure.isOf(slot), !isTurnLong() else { return nil }
-        guard let outcome = cold.attempt({ read(procedure, of: replica(slot)) }) else { return nil }
-        if case .refused = outcome, overrun == slot { return nil }
-        return outcome
-    }
-
     func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool { snapshots.need(id, in: slot) }
 
     func noteOverrun(in slot: Slot) { overrun = slot }

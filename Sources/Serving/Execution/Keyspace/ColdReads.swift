@@ -55,14 +55,13 @@ package final class ColdReads: ServingPart {
     func isCold(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool { !store.look(in: slot, at: key) { _ in } }
 
     /// The last step of an attempt that writes. It also needs the entries that the draft replaces unread, where they may own
-    /// pages or have been flushed, or where the write goes into the table at once.
+    /// pages or have been flushed.
     /// - Returns: true if no key was missed. The attempt is over then, and later reads wait for the disk.
     @inline(never)
     func completeAttempt(of draft: Draft, in replica: Replica) -> Bool {
-        let isApplied: Bool = lone.mayPassLog(in: replica.slot) && admission.isSole(replica.slot)
-        if isApplied || writeSets.mustSeeHeads(replica) || keyspace.mayBeFlushing(replica.slot) || draft.makesPages {
+        if writeSets.mustSeeHeads(replica) || keyspace.mayBeFlushing(replica.slot) || draft.makesPages {
             draft.forEachChanged { entry in
-                guard isApplied || Database(of: entry.name, in: replica.slot) != nil,
+                guard Database(of: entry.name, in: replica.slot) != nil,
                     replica.lastPending(of: entry.name) == nil
                 else { return }
                 _ = misses(entry.name, in: replica.slot)

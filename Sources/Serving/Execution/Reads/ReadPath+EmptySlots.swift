@@ -17,7 +17,7 @@ extension ReadPath {
         for slot in replicator.ledSlots {
             guard let replica = replicator.replicasByShard[slot.shard.index], replica.keys == 0,
                 replica.log.pendingCount == 0,
-                admission.isSole(slot) || holds(read.round, in: replica, unheard: unheard.count)
+                holds(read.round, in: replica, unheard: unheard.count)
             else { continue }
             empty.insert(slot)
         }

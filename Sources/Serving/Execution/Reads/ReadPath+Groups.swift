@@ -35,6 +35,22 @@ extension ReadPath {
         return takesMore
     }
 
+    /// Answers a read of this node's own client that needs no other member's confirmation. That is a GET at `one`, or any read in a group
+    /// of one.
+    /// - Returns: what `hear` returned; nil if it was not called.
+    @inline(__always)
+    package func readLocally(_ request: RequestView, of replica: Replica, _ hear: (RequestView, Reception) -> Bool) -> Bool? {
+        guard replica.memberCount == 1 || request.consistency == .one, failure == nil else { return nil }
+        var takesMore: Bool?
+        if case .get = request.kind {
+            guard request.consistency == .one ? admission.mayShow(replica) : admission.mayReadInPlace(replica) else { return nil }
+            _ = showCommitted(request, bytesMax: .max) { takesMore = hear(request, .answered(.value($0))) }
+        } else if case .command(let command) = request.kind, replica.memberCount == 1 {
+            _ = executor.show(command, of: replica) { takesMore = hear(request, .answered(.reply($0))) }
+        }
+        return takesMore
+    }
+
     /// Shows what a GET finds where nothing has to be awaited but that a majority confirms that this node still leads.
     /// - Returns: whether it was shown.
     @inline(__always)
@@ -47,7 +63,7 @@ extension ReadPath {
 
     /// Shows what the table has for a GET, unless that is large or on disk only.
     @inline(__always)
-    func showCommitted(_ request: RequestView, _ see: (EntryView?) -> Void) -> Bool {
+    func showCommitted(_ request: RequestView, bytesMax: Int = valueBytesMax, _ see: (EntryView?) -> Void) -> Bool {
         if keyspace.mayBeFlushing(request.slot), keyspace.isFlushed(request.key, in: request.slot) {
             memory.noteRead(request.key, in: request.slot, found: nil)
             see(nil)
@@ -56,7 +72,7 @@ extension ReadPath {
         var isShown = false
         _ = store.look(in: request.slot, at: request.key) { view in
             let view = view.flatMap { $0.expiry.map { $0 <= wallTime } == true ? nil : $0 }
-            guard view?.value.count ?? 0 <= Self.valueBytesMax else { return }
+            guard view?.value.count ?? 0 <= bytesMax else { return }
             memory.noteRead(request.key, in: request.slot, found: view)
             see(view)
             isShown = true

@@ -33,13 +33,6 @@ package final class ReadPath: ServingPart {
         if let outcome { responder.respond(.outcome(outcome), to: request.number, at: origin) }
     }
 
-    /// What a read comes to where nobody has to be asked and nothing to be waited for: at `one` where the copy here is
-    /// complete, else where this node decides alone for the slot and has committed all that it has of it.
-    /// - Returns: nil: it is to be sent to the leader.
-    package func readAtOnce(_ key: [UInt8], in slot: Slot, _ consistency: Consistency) -> Outcome? {
-        admission.mayReadAtOnce(slot, consistency) ? cold.attempt { readEntry(key, in: slot) } : nil
-    }
-
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
         if case .procedure(let procedure) = request.operation { return executor.read(procedure, of: replica) }
         if case .relocation(let step) = request.operation { return slotLocks.read(step, of: replica) }

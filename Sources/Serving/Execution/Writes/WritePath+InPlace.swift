@@ -31,10 +31,14 @@ extension WritePath {
             isOfCommandView: request.isCommand, origin: origin, since: now)
         if isEarly {
             earlyAnswers.propose(entry, in: replica, leadership)
-            if origin != .coordinator || !write.showAnswer(see) { self.responder.answer(write) }
         } else {
             replicator.propose(entry, in: replica, leadership)
+        }
+        // A group of one without a disk has committed it already.
+        if !isEarly, replica.log.commit < version {
             wait(write, replica, leadership)
+        } else if origin != .coordinator || !write.showAnswer(see) {
+            responder.answer(write)
         }
         return entry
     }

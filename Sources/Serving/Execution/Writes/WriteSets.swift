@@ -74,18 +74,6 @@ package final class WriteSets: ServingPart {
         return true
     }
 
-    /// As `apply` of its entry of the log, for who needs none.
-    func applyDraft(to replica: Replica) {
-        let draft = view.draft
-        draft.forEachChanged { entry in
-            guard entry.isThere else { return replicator.remove(key: Array(entry.name), in: replica, by: draft.version) }
-            var plain = PlainEntry(value: entry.bytes, version: draft.version, timestamp: draft.now)
-            (plain.expiry, plain.isCollection) = (entry.expiry, entry.kind == .collection)
-            if entry.bytes.count < Limits.largeValueBytes, replicator.putInPlace(plain, key: entry.name, in: replica) { return }
-            if let copy = draft.copy(of: entry) { replicator.put(copy, key: Array(entry.name), in: replica) }
-        }
-    }
-
     func showing<Result>(_ other: ProcedureView, _ body: () -> Result) -> Result {
         let own: ProcedureView = view
         view = other

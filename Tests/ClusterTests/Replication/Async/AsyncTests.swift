@@ -117,9 +117,7 @@ final class AsyncTests: XCTestCase {
     func test_nodeThatIsAlone_answersAtOnce_andKeepsAllThroughAStop() throws {
         ring = DatabaseRing(count: 1) { $0.serving.alwaysAsync = DatabaseRing.one }
         let host = ring.leader
-        host.store.logBypass = .whileAlone
         XCTAssertNotNil(write())
-        XCTAssertNil(host.node?.unsettled)
         ring.nodes.turn(host) { $0.stop() }
         host.store.advance(to: ring.nodes.now + .seconds(1))
         _ = try ring.nodes.restart(host)

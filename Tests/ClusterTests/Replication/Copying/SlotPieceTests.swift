@@ -96,7 +96,6 @@ final class SlotPieceTests: XCTestCase {
 
     func test_pagesAndChanges_ofThree_areTheSlotOfOneMoment() throws { try checkCopy(of: 3) }
 
-    /// Its writes go past the log, but not while somebody copies.
     func test_pagesAndChanges_ofALoneNode_areTheSlotOfOneMoment() throws { try checkCopy(of: 1) }
 
     func test_changes_sinceWhatIsForgotten_areNone() throws {
