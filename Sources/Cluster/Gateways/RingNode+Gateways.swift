@@ -107,7 +107,7 @@ extension RingNode {
     /// There is nothing to hand over.
     func stopGateway() {
         host.note(.info("stops"))
-        gateway?.tunnels.flush()
+        router.flush(at: self)
         end(code: 0)
     }
 }

@@ -270,7 +270,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     /// When the node wants a turn though nothing happens before; nil: it wants none.
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
-        if wantsEndOfTurn && replicatedUsers.areJustSaved || gateway?.tunnels.isAnyDue == true { return now }
+        if wantsEndOfTurn && replicatedUsers.areJustSaved || router.isAnyDue { return now }
         return statusRounds.areOver ? coordinator.nextTurnAt : now
     }
 
@@ -289,7 +289,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         } while replicator.isAnyReconfigured
         service.keyEvents.changes?.send()
         keepRing()
-        gateway?.tunnels.flush()
+        if router.isAnyDue { router.flush(at: self) }
         if let failure = replicator.failure ?? store.failure { end(failing: failure.message) }
     }
 

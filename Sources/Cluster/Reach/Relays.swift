@@ -1,6 +1,5 @@
 import TorcBase
 import TorcModel
-import TorcReplication
 import TorcWire
 
 /// Links that run through a third node, where the direct link between two nodes is broken.
@@ -18,7 +17,7 @@ import TorcWire
 /// - A link is given up only for one that has just carried messages both ways. The host keeps dialling the peer, and its new direct
 ///   link waits as a standby until a message arrives on it.
 /// - A relay forwards over direct links only, so nothing travels in circles.
-final class Relays: Outbox {
+final class Relays {
     private static let keepAliveTicks: Int = 4
     private static let offerInterval: Duration = .milliseconds(200)
     /// Well below the time for which slots remember requests: a request that a relay has held for longer must not arrive.
@@ -26,7 +25,8 @@ final class Relays: Outbox {
     /// A relay ends relayed links before their data costs it its own link to the receiver.
     private static let forwardingBacklogMax: Int = Limits.peerOutputBytesMax / 4 * 3
 
-    private var relayed: NodeTable<RelayedLink> = NodeTable()
+    /// Direct links to relayed peers that have completed their handshake, but on which nothing has been heard yet.
+    private var standbys: NodeTable<(record: RingRecord, features: PeerFeatures)> = NodeTable()
     private var offers: RelayOffers
     private unowned let local: any LinkEndpoint
     private unowned let host: any NodeHost
@@ -37,50 +37,44 @@ final class Relays: Outbox {
         (self.local, self.host, self.router, self.reach, offers) = (local, host, router, reach, RelayOffers(life: life))
     }
 
-    var knownPeers: [NodeID] { offers.accepted.sortedNodes + relayed.sortedNodes }
+    var knownPeers: [NodeID] { offers.accepted.sortedNodes + standbys.sortedNodes }
+
+    private func stream(to node: NodeID) -> RelayedStream? { router.stream(to: node, in: .pieces) }
 
     /// Nil if the link is direct, or there is none.
-    func link(to node: NodeID) -> (id: UInt64, relay: NodeID)? { relayed[node].map { ($0.id, $0.relay) } }
+    func link(to node: NodeID) -> (id: UInt64, relay: NodeID)? { stream(to: node).map { ($0.generation, $0.routes[0]) } }
 
     func isQuiet(_ node: NodeID) -> Bool {
-        let linkSilence: Duration? = relayed[node].map { local.now.since($0.lastHeard) } ?? host.silence(of: node)
+        let linkSilence: Duration? = stream(to: node).map { local.now.since($0.lastHeard) } ?? host.silence(of: node)
         return reach.silence(of: node, linkSilence: linkSilence, now: local.now) >= ReachWatch.quietMax
     }
-
-    func send(_ message: PeerMessage, to node: NodeID) {
-        guard let link = relayed[node] else { return assertionFailure("routed to a closed link") }
-        for piece in link.wrap(message) { host.send(.relay(piece), to: link.relay) }
-    }
-
-    func unsentBytes(to node: NodeID) -> Int { host.unsentBytes(to: relayed[node]?.relay ?? node) }
 
     // MARK: Direct links
 
     func onDirectLinkOpened(with record: RingRecord, _ features: PeerFeatures) {
-        guard let link = relayed[record.node] else { return local.openLink(with: record, features: features) }
-        link.standby = (record, features)
+        guard stream(to: record.node) != nil else { return local.openLink(with: record, features: features) }
+        standbys[record.node] = (record, features)
     }
 
     func onDirectLinkClosed(with node: NodeID) {
-        guard let link = relayed[node] else { return local.closeLink(with: node) }
-        link.standby = nil
+        guard stream(to: node) != nil else { return local.closeLink(with: node) }
+        standbys[node] = nil
     }
 
     func onDirectMessage(from node: NodeID) {
-        if let link = relayed[node] { end(link) }
+        if let link = stream(to: node) { end(link) }
     }
 
     // MARK: Every tick
 
     func onTick() {
         offers.removeExpired(now: local.now)
-        for node in relayed.sortedNodes {
-            guard let link = relayed[node] else { continue }
+        router.forEachStream(in: .pieces) { link in
             link.idleTicks += 1
             if local.now.since(link.lastHeard) > Self.relayedSilenceMax {
                 end(link)
             } else if link.idleTicks >= Self.keepAliveTicks {
-                local.send(.keepAlive, to: node)
+                local.send(.keepAlive, to: link.peer)
             }
         }
     }
@@ -108,7 +102,7 @@ final class Relays: Outbox {
         host.send(.relay(message), to: relays[attempt % relays.count])
     }
 
-    private func canForward(to node: NodeID) -> Bool { relayed[node] == nil && local.isLinked(node) }
+    private func canForward(to node: NodeID) -> Bool { stream(to: node) == nil && local.isLinked(node) }
 
     func hurryOffer(to node: NodeID) { offers.made[node]?.repeatAt = local.now }
 
@@ -172,16 +166,16 @@ final class Relays: Outbox {
         openRelayedLink(offer.link, to: offer.hello.record, offer.hello.features, through: relay)
     }
 
-    private func link(of message: RelayMessage, through relay: NodeID) -> RelayedLink? {
-        relayed[message.source].flatMap { $0.id == message.link && $0.relay == relay ? $0 : nil }
+    private func link(of message: RelayMessage, through relay: NodeID) -> RelayedStream? {
+        stream(to: message.source).flatMap { $0.generation == message.link && $0.routes[0] == relay ? $0 : nil }
     }
 
-    private func onPiece(_ bytes: [UInt8], sequence: UInt64, isLast: Bool, on link: RelayedLink) {
+    private func onPiece(_ bytes: [UInt8], sequence: UInt64, isLast: Bool, on link: RelayedStream) {
         guard local.now.since(link.lastHeard) <= Self.relayedSilenceMax else { return end(link) }
         switch link.onPiece(bytes, sequence: local.has(.relayPastGaps) ? nil : sequence, isLast: isLast, now: local.now) {
-        case .message(let message): local.receive(message, from: link.peer)
-        case .partial: local.onPartOfMessage(of: link.partialBytes, from: link.peer)
-        case .broken: end(link)
+        case .messages where !isLast: local.onPartOfMessage(of: link.partialBytes, from: link.peer)
+        case .messages(let messages): for message in messages { local.receive(message, from: link.peer) }
+        case .broken, .restarted: end(link)
         }
     }
 
@@ -192,28 +186,25 @@ final class Relays: Outbox {
         assert(relay != node)
         host.dropLink(to: node)
         if local.isLinked(node) { local.closeLink(with: node) }
-        relayed[node] = RelayedLink(id: id, from: local.me, to: node, through: relay, now: local.now)
-        router.route(node, through: self)
+        standbys[node] = nil
+        router.open(RelayedStream(from: local.me, to: node, in: .pieces, generation: id, routes: [relay], now: local.now))
         local.note(.warning("the link to \(node) is broken; its traffic goes through \(relay)"))
         router.send(.keepAlive, to: node)
         local.openLink(with: record, features: features)
     }
 
     /// Ends a relayed link. Its standby takes over, if it has one.
-    private func end(_ link: RelayedLink) {
-        // Whatever is sent while the link closes must not reach the standby.
-        local.closeLink(with: link.peer)
-        relayed[link.peer] = nil
-        router.route(link.peer, through: nil)
-        guard let standby = link.standby else { return local.note(.info("the link to \(link.peer) through \(link.relay) ended")) }
+    private func end(_ link: RelayedStream) {
+        router.close(link, at: local)
+        guard let standby = standbys[link.peer].take() else {
+            return local.note(.info("the link to \(link.peer) through \(link.routes[0]) ended"))
+        }
         local.note(.info("the link to \(link.peer) is direct again"))
         local.openLink(with: standby.record, features: standby.features)
     }
 
     func onLinkClosed(with relay: NodeID) {
         guard !local.has(.relayPastGaps) else { return }
-        for node in relayed.sortedNodes {
-            if let link = relayed[node], link.relay == relay { end(link) }
-        }
+        router.forEachStream(in: .pieces) { if $0.routes[0] == relay { end($0) } }
     }
 }

@@ -10,14 +10,16 @@ final class TunnelTests: XCTestCase {
     private static let (left, right) = (NodeID("left")!, NodeID("right")!)
     private static let routes = ["n1", "n2", "n3"].map { NodeID($0)! }
 
-    private func pair(generations: (UInt64, UInt64) = (1, 1)) -> [Tunnel] {
+    private func pair(generations: (UInt64, UInt64) = (1, 1)) -> [RelayedStream] {
         [
-            Tunnel(from: Self.left, to: Self.right, generation: generations.0, routes: Self.routes),
-            Tunnel(from: Self.right, to: Self.left, generation: generations.1, routes: Self.routes),
+            RelayedStream(
+                from: Self.left, to: Self.right, in: .segments, generation: generations.0, routes: Self.routes, now: .zero),
+            RelayedStream(
+                from: Self.right, to: Self.left, in: .segments, generation: generations.1, routes: Self.routes, now: .zero),
         ]
     }
 
-    private func flush(_ tunnel: Tunnel, now: Instant = .zero) -> [(segment: TunnelSegment, route: NodeID)] {
+    private func flush(_ tunnel: RelayedStream, now: Instant = .zero) -> [(segment: TunnelSegment, route: NodeID)] {
         var sent: [(TunnelSegment, NodeID)] = []
         tunnel.flush(now: now) { sent.append(($0, $1)) }
         return sent
@@ -39,7 +41,7 @@ final class TunnelTests: XCTestCase {
                 let side = step % 2
                 if step < 100 {
                     sent[side].append(message(step, size: [0, 10, 10, 900, 900, 70_000].randomElement(using: &random)!))
-                    ends[side].send(sent[side].last!)
+                    ends[side].enqueue(sent[side].last!)
                 }
                 _ = ends[side].replaceSilentRoute(now: now) { _ in false }
                 underWay += flush(ends[side], now: now).map { (1 - side, $0, $1) }
@@ -60,7 +62,7 @@ final class TunnelTests: XCTestCase {
 
     func test_removedRoute_hasWhatIsUnacknowledgedSentThroughTheNext() {
         let tunnel = pair()[0]
-        tunnel.send(message(1))
+        tunnel.enqueue(message(1))
         let first = flush(tunnel)
         tunnel.removeRoute(Self.routes[0], now: .zero)
         let second = flush(tunnel)
@@ -70,17 +72,17 @@ final class TunnelTests: XCTestCase {
 
     func test_silentPeer_isSentOneSegmentAtATime_throughNodesThatAreNotQuiet() {
         let tunnel = pair()[0]
-        tunnel.send(message(1, size: 3 << 20))
+        tunnel.enqueue(message(1, size: 3 << 20))
         XCTAssertEqual(flush(tunnel).count, 16)
-        XCTAssertTrue(tunnel.replaceSilentRoute(now: .zero + Tunnel.patience) { $0 == Self.routes[1] })
+        XCTAssertTrue(tunnel.replaceSilentRoute(now: .zero + RelayedStream.patience) { $0 == Self.routes[1] })
         XCTAssertEqual(flush(tunnel).map(\.route), [Self.routes[2]])
         XCTAssertEqual(tunnel.silence(now: .zero + .seconds(1)), .seconds(1))
     }
 
     func test_higherGeneration_restartsAnEndThatHasHeardSomething() {
         let (old, new) = (pair(), pair(generations: (2, 2))[0])
-        for (sender, expected) in [(old[0], Tunnel.Arrival.messages([.keepAlive])), (new, .restarted)] {
-            sender.send(.keepAlive)
+        for (sender, expected) in [(old[0], RelayedStream.Arrival.messages([.keepAlive])), (new, .restarted)] {
+            sender.enqueue(.keepAlive)
             XCTAssertEqual(old[1].onSegment(flush(sender)[0].segment, through: Self.routes[0], now: .zero), expected)
         }
     }

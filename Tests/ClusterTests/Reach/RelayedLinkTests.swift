@@ -10,11 +10,11 @@ final class RelayedLinkTests: XCTestCase {
     private let nodes = (1...3).map { TestNodes.settings($0).member.node }
     private let large = PeerMessage.channels(.publication(Topic(.channel, [1]), Array(repeating: 7, count: 200_000)))
 
-    private func link(from: Int, to: Int) -> RelayedLink {
-        RelayedLink(id: 9, from: nodes[from], to: nodes[to], through: nodes[2], now: .zero)
+    private func link(from: Int, to: Int) -> RelayedStream {
+        RelayedStream(from: nodes[from], to: nodes[to], in: .pieces, generation: 9, routes: [nodes[2]], now: .zero)
     }
 
-    private func deliver(_ pieces: [RelayMessage], to link: RelayedLink) -> [RelayedLink.Arrival] {
+    private func deliver(_ pieces: [RelayMessage], to link: RelayedStream) -> [RelayedStream.Arrival] {
         pieces.map { piece in
             guard case .data(let sequence, let isLast, let bytes) = piece.body else { return .broken }
             return link.onPiece(bytes, sequence: sequence, isLast: isLast, now: .zero)
@@ -23,14 +23,14 @@ final class RelayedLinkTests: XCTestCase {
 
     func test_largeMessage_travelsInPieces_andArrivesWhole() {
         let sender = link(from: 0, to: 1)
-        let arrivals = deliver(sender.wrap(large) + sender.wrap(.keepAlive), to: link(from: 1, to: 0))
-        XCTAssertTrue(arrivals == [.partial, .partial, .partial, .message(large), .message(.keepAlive)])
+        let arrivals = deliver(sender.pieces(of: large) + sender.pieces(of: .keepAlive), to: link(from: 1, to: 0))
+        XCTAssertTrue(arrivals == [.messages([]), .messages([]), .messages([]), .messages([large]), .messages([.keepAlive])])
     }
 
     func test_lostMessage_breaksTheLink() {
         let sender = link(from: 0, to: 1)
-        let pieces = [PeerMessage.keepAlive, .stopping, .farewell].flatMap(sender.wrap)
-        XCTAssertEqual(deliver([pieces[0], pieces[2]], to: link(from: 1, to: 0)), [.message(.keepAlive), .broken])
+        let pieces = [PeerMessage.keepAlive, .stopping, .farewell].flatMap(sender.pieces)
+        XCTAssertEqual(deliver([pieces[0], pieces[2]], to: link(from: 1, to: 0)), [.messages([.keepAlive]), .broken])
     }
 
     func test_bytesThatAreNoMessage_breakTheLink() {

@@ -3,28 +3,70 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// The outbox of a node. A message takes the direct link, unless `Relays` or `Tunnels` carries the peer's traffic through a third node.
+/// The outbox of a node. A message takes the direct link, unless `Relays` or `Tunnels` has opened a `RelayedStream` to the peer.
 ///
-/// Invariant: a peer has at most one detour.
+/// Invariant: a peer has at most one such detour.
 final class LinkRouter: Outbox {
-    private var detours: NodeTable<any Outbox> = NodeTable()
+    private var detours: NodeTable<RelayedStream> = NodeTable()
+    /// Streams that may have segments to send at the end of the turn.
+    private var due: [RelayedStream] = []
     /// The host keeps the node alive, not the other way round.
     private unowned let host: any NodeHost
 
     init(_ host: any NodeHost) { self.host = host }
 
     var hasDetours: Bool { !detours.isEmpty }
+    var isAnyDue: Bool { !due.isEmpty }
     var knownPeers: [NodeID] { detours.sortedNodes }
 
-    /// - Parameter detour: nil for the direct link.
-    func route(_ node: NodeID, through detour: (any Outbox)?) { detours[node] = detour }
-
-    func send(_ message: PeerMessage, to node: NodeID) {
-        guard hasDetours, let detour = detours[node] else { return host.send(message, to: node) }
-        detour.send(message, to: node)
+    func stream(to node: NodeID, in envelope: RelayedStream.Envelope) -> RelayedStream? {
+        detours[node].flatMap { $0.envelope == envelope ? $0 : nil }
     }
 
-    func unsentBytes(to node: NodeID) -> Int { detours[node]?.unsentBytes(to: node) ?? host.unsentBytes(to: node) }
+    /// Visits them in the order of their peers' ids. `body` may close any of them.
+    func forEachStream(in envelope: RelayedStream.Envelope, _ body: (RelayedStream) -> Void) {
+        for node in knownPeers { stream(to: node, in: envelope).map(body) }
+    }
+
+    func open(_ stream: RelayedStream) { detours[stream.peer] = stream }
+
+    func close(_ stream: RelayedStream, at local: any LinkEndpoint) {
+        // Whatever is sent while the link closes must not reach a direct link that stands by.
+        local.closeLink(with: stream.peer)
+        detours[stream.peer] = nil
+    }
+
+    func send(_ message: PeerMessage, to node: NodeID) {
+        guard hasDetours, let stream = detours[node] else { return host.send(message, to: node) }
+        send(message, on: stream)
+    }
+
+    @inline(never)
+    private func send(_ message: PeerMessage, on stream: RelayedStream) {
+        switch stream.envelope {
+        case .pieces: for piece in stream.pieces(of: message) { host.send(.relay(piece), to: stream.routes[0]) }
+        case .segments:
+            stream.enqueue(message)
+            markDue(stream)
+        }
+    }
+
+    func unsentBytes(to node: NodeID) -> Int {
+        guard let stream = detours[node] else { return host.unsentBytes(to: node) }
+        return stream.envelope == .pieces ? host.unsentBytes(to: stream.routes[0]) : stream.unacknowledgedBytes
+    }
+
+    func markDue(_ stream: RelayedStream) {
+        if !exchange(&stream.isDue, with: true) { due.append(stream) }
+    }
+
+    /// Sends the segments that are due. Their route may itself be a relayed link.
+    func flush(at local: any LinkEndpoint) {
+        for stream in exchange(&due, with: []) where detours[stream.peer] === stream {
+            stream.isDue = false
+            stream.flush(now: local.now) { local.send(.gateway(.segment($0)), to: $1) }
+        }
+    }
 }
 
 /// The node at the end of a detour. It treats such a link like a direct one.

@@ -2,18 +2,25 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// One end of the link between two gateways. They cannot dial each other, so their messages travel through a node of the ring. Each
-/// end keeps what the other has not acknowledged, and sends it again through another node if the first one fails.
+/// This node's end of a stream of messages that a third node forwards.
 ///
 /// Invariant: within a generation, an end delivers the other end's messages in order, once and without gaps, whichever nodes
-/// lose, delay or repeat segments.
-final class Tunnel {
+/// lose, delay or repeat parts of them.
+final class RelayedStream {
+    /// The wire format, which also decides what a loss does to the stream.
+    enum Envelope {
+        /// `RelayMessage`, for `Relays`. Pieces are numbered and never acknowledged, so the first gap breaks the stream.
+        case pieces
+        /// `TunnelSegment`, for `Tunnels`. The sender keeps unacknowledged bytes, and resends them on the next route.
+        case segments
+    }
+
     enum Arrival: Equatable {
         /// In order; often none.
         case messages([PeerMessage])
         /// The other end has started a new generation, and this end must do the same.
         case restarted
-        /// The stream does not decode.
+        /// A piece was lost, or the stream does not decode.
         case broken
     }
 
@@ -24,16 +31,23 @@ final class Tunnel {
     private static let lengthBytes: Int = 4
 
     let peer: NodeID
+    let envelope: Envelope
+    /// Tells this stream from earlier ones between the same nodes.
     private(set) var generation: UInt64
     /// The nodes that have a link to both ends. The first one is in use.
     private(set) var routes: [NodeID]
     /// Whether it is on the router's list for the end of the turn.
     var isDue: Bool = false
+    /// Ticks since a piece was sent.
+    var idleTicks: Int = 0
+    /// When the last piece arrived.
+    private(set) var lastHeard: Instant
 
     private let me: NodeID
     /// The outgoing stream from `outputStart` on: for each message a length of 32 bits, then the message.
     private var output: [UInt8] = []
     private var outputStart: UInt64 = 0
+    /// `sent` and `received` count pieces or bytes, depending on the envelope.
     private var sent: UInt64 = 0
     private var acknowledged: UInt64 = 0
     /// Since when an acknowledgement is awaited, and since when on the present route; nil if none is.
@@ -46,16 +60,21 @@ final class Tunnel {
     /// The node through which data has come that is not acknowledged yet.
     private var acknowledgementRoute: NodeID?
 
-    init(from me: NodeID, to peer: NodeID, generation: UInt64, routes: [NodeID]) {
+    init(from me: NodeID, to peer: NodeID, in envelope: Envelope, generation: UInt64, routes: [NodeID], now: Instant) {
+        self.envelope = envelope
         self.me = me
         self.peer = peer
         self.generation = generation
         self.routes = routes
+        lastHeard = now
     }
 
     private var end: UInt64 { outputStart + UInt64(output.count) }
 
     var unacknowledgedBytes: Int { Int(end - acknowledged) }
+
+    /// How much of an unfinished message has arrived.
+    var partialBytes: Int { input.count }
 
     /// For how long the peer has owed an acknowledgement. An idle tunnel carries no keep-alives.
     func silence(now: Instant) -> Duration { waiting.map { now.since($0.since) } ?? .zero }
@@ -88,9 +107,36 @@ final class Tunnel {
         waiting?.onRouteSince = now
     }
 
-    // MARK: Sending
+    // MARK: Pieces
 
-    func send(_ message: PeerMessage) {
+    /// What to send to the relay so that the peer receives `message`.
+    func pieces(of message: PeerMessage) -> [RelayMessage] {
+        var writer: ByteWriter = ByteWriter()
+        writer.write(message)
+        let bytes: [UInt8] = writer.bytes
+        idleTicks = 0
+        return stride(from: 0, to: bytes.count, by: RelayMessage.pieceBytesMax).map { start in
+            let end: Int = min(start + RelayMessage.pieceBytesMax, bytes.count)
+            let body: RelayMessage.Body = .data(sequence: sent, isLast: end == bytes.count, Array(bytes[start..<end]))
+            sent += 1
+            return RelayMessage(from: me, to: peer, link: generation, body)
+        }
+    }
+
+    /// - Parameter sequence: nil skips the check for gaps, which only a mutant does.
+    func onPiece(_ bytes: [UInt8], sequence: UInt64?, isLast: Bool, now: Instant) -> Arrival {
+        guard sequence ?? received == received, input.count + bytes.count <= Limits.frameBytesMax else { return .broken }
+        received += 1
+        lastHeard = now
+        input += bytes
+        guard isLast else { return .messages([]) }
+        defer { input = [] }
+        return decode(input.indices).map { .messages([$0]) } ?? .broken
+    }
+
+    // MARK: Segments
+
+    func enqueue(_ message: PeerMessage) {
         var writer: ByteWriter = ByteWriter()
         writer.writeFramed(message)
         output += writer.bytes
@@ -114,8 +160,6 @@ final class Tunnel {
     private func segment(_ bytes: [UInt8]) -> TunnelSegment {
         TunnelSegment(from: me, to: peer, generation: generation, acknowledged: received, offset: sent, bytes: bytes)
     }
-
-    // MARK: Receiving
 
     func onSegment(_ segment: TunnelSegment, through node: NodeID, now: Instant) -> Arrival {
         if segment.generation > generation {
@@ -156,12 +200,17 @@ final class Tunnel {
             guard length <= Limits.frameBytesMax else { return .broken }
             let body: Range<Int> = (start + Self.lengthBytes)..<(start + Self.lengthBytes + length)
             guard body.upperBound <= input.count else { break }
-            var reader: ByteReader = ByteReader(input, in: body)
-            guard let message: PeerMessage = try? reader.read(), reader.isAtEnd else { return .broken }
+            guard let message: PeerMessage = decode(body) else { return .broken }
             messages.append(message)
             start = body.upperBound
         }
         if start > 0 { input = Array(input[start...]) }
         return .messages(messages)
+    }
+
+    private func decode(_ range: Range<Int>) -> PeerMessage? {
+        var reader: ByteReader = ByteReader(input, in: range)
+        guard let message: PeerMessage = try? reader.read(), reader.isAtEnd else { return nil }
+        return message
     }
 }
