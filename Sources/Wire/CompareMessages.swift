@@ -45,14 +45,12 @@ package struct Difference: Equatable, Sendable {
 
 extension KeyRange: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        for key in [after, through] {
-            writer.write(key != nil)
-            if let key { writer.write(key) }
-        }
+        writer.write(after)
+        writer.write(through)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let after = try reader.readBool() ? try reader.readBytes(max: Limits.nameBytesMax) : nil
-        let through = try reader.readBool() ? try reader.readBytes(max: Limits.nameBytesMax) : nil
+        let after = try reader.readOptionalKey()
+        let through = try reader.readOptionalKey()
         self.init(after: after, through: through)
     }
 }
@@ -72,25 +70,15 @@ extension Difference: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(entries)
         writer.write(lacking != nil)
-        if let lacking {
-            writer.write(UInt32(lacking.count))
-            for place in lacking { writer.write(place) }
-        }
-        writer.write(through != nil)
-        if let through { writer.write(through) }
+        if let lacking { writer.write(lacking) }
+        writer.write(through)
         writer.write(applied)
         writer.write(tail)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let entries: [KeyedEntry] = try reader.readArray(elementBytesMin: 25)
-        var lacking: [UInt32]?
-        if try reader.readBool() {
-            let count = try reader.readCount(elementBytesMin: 4)
-            var places: [UInt32] = []
-            for _ in 0..<count { places.append(try reader.readUInt32()) }
-            lacking = places
-        }
-        let through = try reader.readBool() ? try reader.readBytes(max: Limits.nameBytesMax) : nil
+        let lacking: [UInt32]? = try reader.readBool() ? try reader.readArray(elementBytesMin: 4) : nil
+        let through = try reader.readOptionalKey()
         let applied: Version = try reader.read()
         self.init(
             entries: entries, lacking: lacking, through: through, applied: applied,

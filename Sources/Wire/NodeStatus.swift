@@ -27,7 +27,6 @@ package struct NodeStatus: Equatable, Sendable {
     /// Bytes of keys and values.
     package let bytes: UInt64
     package let waiting: [Waiting]
-    /// Not in its form on the wire, which is the same for all nodes: `PeerMessage.statusReport` has them behind it.
     package let notes: StatusNotes
 
     package init(
@@ -42,12 +41,6 @@ package struct NodeStatus: Equatable, Sendable {
         self.bytes = bytes
         self.waiting = waiting
         self.notes = notes
-    }
-
-    package func with(_ notes: StatusNotes) -> NodeStatus {
-        NodeStatus(
-            targets: targets, holds: holds, leads: leads, keys: keys, keysLed: keysLed, bytes: bytes, waiting: waiting,
-            notes: notes)
     }
 }
 
@@ -73,6 +66,7 @@ extension NodeStatus: WireFormat {
         writer.write(keysLed)
         writer.write(bytes)
         writer.write(waiting)
+        writer.write(notes)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let targets = try reader.readUInt32()
@@ -83,6 +77,6 @@ extension NodeStatus: WireFormat {
         let bytes = try reader.readUInt64()
         self.init(
             targets: targets, holds: holds, leads: leads, keys: keys, keysLed: keysLed, bytes: bytes,
-            waiting: try reader.readArray(elementBytesMin: 8))
+            waiting: try reader.readArray(elementBytesMin: 8), notes: try reader.read())
     }
 }

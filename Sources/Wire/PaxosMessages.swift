@@ -1,8 +1,13 @@
 import TorcBase
 import TorcModel
 
-/// Paxos 1a on the successor of configuration `epoch` of `shard`.
-package struct Prepare: Equatable, Sendable {
+/// Paxos 1a.
+package typealias Prepare = PaxosRound
+/// Paxos 2b.
+package typealias Accepted = PaxosRound
+
+/// One ballot on the successor of configuration `epoch` of `shard`.
+package struct PaxosRound: Equatable, Sendable {
     package let shard: ShardID
     package let epoch: Epoch
     package let ballot: Ballot
@@ -14,7 +19,7 @@ package struct Prepare: Equatable, Sendable {
     }
 }
 
-extension Prepare: WireFormat {
+extension PaxosRound: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(shard)
         writer.write(epoch)
@@ -117,32 +122,6 @@ extension Accept: WireFormat {
         let ballot: Ballot = try reader.read()
         let value: Configuration = try reader.read()
         self.init(shard: shard, epoch: epoch, ballot: ballot, value: value, holder: try reader.read())
-    }
-}
-
-/// Paxos 2b.
-package struct Accepted: Equatable, Sendable {
-    package let shard: ShardID
-    package let epoch: Epoch
-    package let ballot: Ballot
-
-    package init(shard: ShardID, epoch: Epoch, ballot: Ballot) {
-        self.shard = shard
-        self.epoch = epoch
-        self.ballot = ballot
-    }
-}
-
-extension Accepted: WireFormat {
-    package func write(to writer: inout ByteWriter) {
-        writer.write(shard)
-        writer.write(epoch)
-        writer.write(ballot)
-    }
-    package init(from reader: inout ByteReader) throws(DecodeError) {
-        let shard: ShardID = try reader.read()
-        let epoch = try reader.readUInt32()
-        self.init(shard: shard, epoch: epoch, ballot: try reader.read())
     }
 }
 

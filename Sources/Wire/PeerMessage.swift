@@ -146,7 +146,8 @@ extension PeerMessage: WireFormat {
         case relay = 110
         case cache = 160, cuts = 161
         case farewell = 45, farewellHeard = 46, disk = 47
-        case statusRequest = 50, statusReport = 51, notedStatusReport = 52, versionedStatusReport = 53
+        // Only links to 0.1.0 carried 51 and 52: do not reuse them.
+        case statusRequest = 50, statusReport = 53
         case addressReport = 55, secret = 56
         case repairQuery = 60, repairReport = 61, repair = 62
         case clockQuestion = 70, clock = 71
@@ -212,12 +213,8 @@ extension PeerMessage: WireFormat {
         case .disk(let body): Self.write(.disk, body, to: &writer)
         case .statusRequest(let number): Self.write(.statusRequest, number, to: &writer)
         case .statusReport(let number, let status):
-            let notes = status.notes
-            let kind: Kind = notes.isEmpty ? .statusReport : notes.version == nil ? .notedStatusReport : .versionedStatusReport
-            Self.write(kind, number, to: &writer)
+            Self.write(.statusReport, number, to: &writer)
             writer.write(status)
-            if !notes.isEmpty { writer.write(notes) }
-            if let version = notes.version { writer.write(version) }
         case .question(let number, let question):
             Self.write(.question, number, to: &writer)
             writer.write(question)
@@ -308,12 +305,6 @@ extension PeerMessage: WireFormat {
         case .statusReport:
             let number = try reader.readUInt64()
             self = .statusReport(number: number, try reader.read())
-        case .notedStatusReport, .versionedStatusReport:
-            let number = try reader.readUInt64()
-            let status: NodeStatus = try reader.read()
-            var notes: StatusNotes = try reader.read()
-            if kind == .versionedStatusReport { notes.version = try reader.readString(max: StatusNotes.versionBytesMax) }
-            self = .statusReport(number: number, status.with(notes))
         case .question:
             let number = try reader.readUInt64()
             self = .question(number: number, try reader.read())

@@ -112,13 +112,11 @@ extension SlotCopy: WireFormat {
 
 extension RepairReport: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(UInt32(digests.count))
-        for digest in digests { writer.write(digest) }
+        writer.write(digests)
         writer.write(copies)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        var digests: [UInt64] = []
-        for _ in 0..<(try reader.readCount(elementBytesMin: 8)) { digests.append(try reader.readUInt64()) }
+        let digests: [UInt64] = try reader.readArray(elementBytesMin: 8)
         self.init(digests: digests, copies: try reader.readArray(elementBytesMin: SlotCopy.wireBytesMin))
     }
 }

@@ -48,13 +48,11 @@ extension RecordExchange: WireFormat {
             writer.write(digest)
         case .digests(let digests):
             writer.write(Kind.digests.rawValue)
-            writer.write(UInt32(digests.count))
-            for digest in digests { writer.write(digest) }
+            writer.write(digests)
         case .request(let bucketCount, let buckets, let rumors):
             writer.write(Kind.request.rawValue)
             writer.write(bucketCount)
-            writer.write(UInt32(buckets.count))
-            for bucket in buckets { writer.write(bucket) }
+            writer.write(buckets)
             writer.write(rumors)
         case .rumors(let rumors):
             writer.write(Kind.rumors.rawValue)
@@ -73,12 +71,8 @@ extension RecordExchange: WireFormat {
             self = .digests(digests)
         case .request:
             let bucketCount = try Self.bucketCount(try reader.readUInt32())
-            var buckets: [UInt32] = []
-            for _ in 0..<(try reader.readCount(elementBytesMin: 4)) {
-                let bucket = try reader.readUInt32()
-                guard bucket < bucketCount else { throw .invalid("bucket") }
-                buckets.append(bucket)
-            }
+            let buckets: [UInt32] = try reader.readArray(elementBytesMin: 4)
+            guard buckets.allSatisfy({ $0 < bucketCount }) else { throw .invalid("bucket") }
             self = .request(
                 bucketCount: UInt32(bucketCount), buckets: buckets,
                 rumors: try reader.readArray(elementBytesMin: Self.rumorBytesMin))

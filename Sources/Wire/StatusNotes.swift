@@ -16,8 +16,7 @@ package struct StatusNotes: Equatable, Sendable {
     package var figures: [Figure]
     /// One sentence each: what is wrong and what to do.
     package var warnings: [String]
-    /// The program's version, then `+` and its commit if that is known: `0.2.0+1a2b3c4`. It is not part of the notes' wire
-    /// format: `PeerMessage.statusReport` has it behind them.
+    /// The program's version, then `+` and its commit if that is known: `0.2.0+1a2b3c4`.
     package var version: String?
 
     package init(figures: [Figure] = [], warnings: [String] = [], version: String? = nil) {
@@ -25,8 +24,6 @@ package struct StatusNotes: Equatable, Sendable {
         self.warnings = warnings
         self.version = version
     }
-
-    package var isEmpty: Bool { figures.isEmpty && warnings.isEmpty && version == nil }
 
     package static func + (one: StatusNotes, other: StatusNotes) -> StatusNotes {
         StatusNotes(
@@ -37,7 +34,7 @@ package struct StatusNotes: Equatable, Sendable {
 extension StatusNotes: WireFormat {
     private static let nameBytesMax = 64
     private static let warningBytesMax = 1_024
-    package static let versionBytesMax = 64
+    private static let versionBytesMax = 64
 
     package func write(to writer: inout ByteWriter) {
         writer.write(UInt32(figures.count))
@@ -47,6 +44,7 @@ extension StatusNotes: WireFormat {
         }
         writer.write(UInt32(warnings.count))
         for warning in warnings { writer.write(warning) }
+        writer.write(version ?? "")
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -58,5 +56,7 @@ extension StatusNotes: WireFormat {
         for _ in 0..<(try reader.readCount(elementBytesMin: 2)) {
             warnings.append(try reader.readString(max: Self.warningBytesMax))
         }
+        let text: String = try reader.readString(max: Self.versionBytesMax)
+        version = text.isEmpty ? nil : text
     }
 }

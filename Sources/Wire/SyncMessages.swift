@@ -204,16 +204,14 @@ extension Supply: WireFormat {
             writer.write(UInt8(1))
             writer.write(previous)
             writer.write(commit)
-            writer.write(digest != nil)
-            if let digest { writer.write(digest) }
+            writer.write(digest)
             writer.write(entries)
         case .copyNeeded:
             writer.write(UInt8(2))
         case .chunk(let entries, let through, let applied, let tail):
             writer.write(UInt8(3))
             writer.write(entries)
-            writer.write(through != nil)
-            if let through { writer.write(through) }
+            writer.write(through)
             writer.write(applied)
             writer.write(tail)
         case .later: writer.write(UInt8(7))
@@ -221,8 +219,7 @@ extension Supply: WireFormat {
             writer.write(UInt8(4))
         case .differs(let through):
             writer.write(UInt8(5))
-            writer.write(through != nil)
-            if let through { writer.write(through) }
+            writer.write(through)
         case .difference(let difference):
             writer.write(UInt8(6))
             writer.write(difference)
@@ -247,13 +244,13 @@ extension Supply: WireFormat {
         case 2: return .copyNeeded
         case 3:
             let entries: EntryRun = try reader.read()
-            let through = try reader.readBool() ? try reader.readBytes(max: Limits.nameBytesMax) : nil
+            let through = try reader.readOptionalKey()
             let applied: Version = try reader.read()
             return .chunk(
                 entries: entries, through: through, applied: applied, tail: try reader.readOptional())
         case 4: return .refused
         case 7: return .later
-        case 5: return .differs(through: try reader.readBool() ? try reader.readBytes(max: Limits.nameBytesMax) : nil)
+        case 5: return .differs(through: try reader.readOptionalKey())
         case 6: return .difference(try reader.read())
         default: throw .invalid("supply")
         }

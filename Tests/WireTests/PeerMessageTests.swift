@@ -116,8 +116,10 @@ final class PeerMessageTests: XCTestCase {
             .disk(.rival(NodeStart(life: 8, takesPart: true), address: NodeAddress(host: "h", port: 9))),
             .statusRequest(number: 1), .statusReport(number: 1, status),
             .statusReport(
-                number: 1, status.with(StatusNotes(figures: [.init(name: "n", value: -1)], warnings: ["w"]))),
-            .statusReport(number: 1, status.with(StatusNotes(warnings: ["w"], version: "1.2"))),
+                number: 1,
+                NodeStatus(
+                    targets: 1, holds: 2, leads: 3, keys: 4, keysLed: 5, bytes: 6, waiting: [],
+                    notes: StatusNotes(figures: [.init(name: "n", value: -1)], warnings: ["w"], version: "1.2"))),
             .question(number: 1, .sizes([slot])), .question(number: 1, .copy(key: [1, 2])), .question(number: 1, .leave),
             .question(number: 1, .mayLeave(member.node)),
             .question(number: 1, .command(CommandQuestion(RESPCommand([[1], [2, 3]]), .three, isDryRun: true))),

@@ -40,6 +40,11 @@ extension ByteReader {
     }
 }
 
+extension UInt32: WireFormat {
+    package func write(to writer: inout ByteWriter) { writer.write(self) }
+    package init(from reader: inout ByteReader) throws(DecodeError) { self = try reader.readUInt32() }
+}
+
 extension UInt64: WireFormat {
     package func write(to writer: inout ByteWriter) { writer.write(self) }
     package init(from reader: inout ByteReader) throws(DecodeError) { self = try reader.readUInt64() }

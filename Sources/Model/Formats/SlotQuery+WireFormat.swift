@@ -132,7 +132,7 @@ extension ByteWriter {
         for entry in entries { write(Present(entry)) }
     }
 
-    mutating func write(_ key: [UInt8]?) {
+    package mutating func write(_ key: [UInt8]?) {
         write(key != nil)
         if let key { write(key) }
     }
@@ -157,7 +157,7 @@ extension ByteReader {
         return keys
     }
 
-    mutating func readOptionalKey() throws(DecodeError) -> [UInt8]? {
+    package mutating func readOptionalKey() throws(DecodeError) -> [UInt8]? {
         try readBool() ? try readBytes(max: Limits.nameBytesMax) : nil
     }
 }
