@@ -25,7 +25,6 @@ package protocol ReplicationDelegate: AnyObject {
 
     // MARK: At any member
 
-    func onStep(of replica: Replica)
     /// This node is about to begin or cease to lead some shard.
     func onLeaderChange()
     func onNewEpoch(of replica: Replica)

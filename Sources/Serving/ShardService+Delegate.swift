@@ -36,7 +36,6 @@ extension ShardService: ReplicationDelegate {
 
     package func isIdle(_ replica: Replica) -> Bool { admission.isIdle(replica) }
     package var ticketCount: UInt64 { reservations.ticketCount }
-    package func onStep(of replica: Replica) { admission.expireWaiting(in: replica) }
     package func onLeaderChange() { keyEvents.noteChangeOfLeader() }
     package func onNewEpoch(of replica: Replica) { admission.resume(replica) }
     package func onFollow(_ replica: Replica) { if memory.notesAccesses { accesses.noteFollowing(replica) } }

@@ -5,7 +5,6 @@ extension ShardService {
     /// To be called about every 50 ms.
     package func onTick() {
         replicator.beginTick()
-        parking.onTick()
         expirer.runUpkeep()
         accesses.onTick()
         if memory.hasMemoryLimits { evictor.onTick() }
@@ -13,7 +12,8 @@ extension ShardService {
         reservations.onTick()
         backupCuts.onTick()
         busyNotices.onTick()
-        admission.resumeBlocked()
+        admission.onTick()
+        parking.onTick()
         blockedClients.onTick()
         executor.onTick()
         if keyEvents.areAnyPending { keyEvents.publish() }

@@ -22,6 +22,7 @@ package final class ShardService {
     let requestRuns: RequestRuns
     package let responder: Responder
     package let readPath: ReadPath
+    package let inPlaceReads: InPlaceReads
     package let writePath: WritePath
     let writeSets: WriteSets
     package let earlyAnswers: EarlyAnswers
@@ -49,8 +50,9 @@ package final class ShardService {
     package init(_ replicator: Replicator, settings: ServingSettings) {
         self.settings = settings
         self.replicator = replicator
-        admission = Admission(replicator)
-        parking = Parking(replicator)
+        let queue: WaitQueue = WaitQueue()
+        admission = Admission(replicator, queue)
+        parking = Parking(replicator, queue)
         busyNotices = BusyNotices(replicator)
         responder = Responder(replicator)
         writeSets = WriteSets(replicator)
@@ -75,11 +77,13 @@ package final class ShardService {
         sampler = VictimSampler(replicator)
         accesses = AccessTracker(replicator)
         executor = Executor(replicator, writeSets)
-        readPath = ReadPath(replicator, admission, keyspace, memory)
+        inPlaceReads = InPlaceReads(replicator, admission, keyspace, memory)
+        readPath = ReadPath(replicator, inPlaceReads)
         writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, earlyAnswers)
-        requestRuns = RequestRuns(replicator, readPath, writePath, responder, parking, earlyAnswers)
+        requestRuns = RequestRuns(replicator, inPlaceReads, writePath, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
-            admission, parking, busyNotices, requestRuns, responder, readPath, writePath, writeSets, earlyAnswers, executor,
+            admission, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads, writePath, writeSets, earlyAnswers,
+            executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
             participant, backupCuts, backupReader, expirer, collector, flushCollector, memory, evictor, sampler, accesses,
         ]

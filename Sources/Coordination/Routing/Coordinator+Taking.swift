@@ -36,7 +36,7 @@ extension Coordinator {
             count += 1
             guard takesMore else { break }
         }
-        if let reads { service.readPath.awaitConfirmation(of: reads) }
+        if let reads { service.inPlaceReads.awaitConfirmation(of: reads) }
         return count
     }
 
@@ -48,7 +48,7 @@ extension Coordinator {
         _ request: RequestView, isBehind: Bool, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool {
         let replica: Replica = replicator.replica(request.slot)
-        if !isBehind, !request.isWrite, let takesMore = service.readPath.readLocally(request, of: replica, hear) {
+        if !isBehind, !request.isWrite, let takesMore = service.inPlaceReads.readLocally(request, of: replica, hear) {
             return takesMore
         }
         guard hasRoom else {
@@ -76,8 +76,8 @@ extension Coordinator {
     private func read(
         _ request: RequestView, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool? {
-        let group = reads ?? service.readPath.makeReadGroup(for: .coordinator)
-        guard let takesMore = service.readPath.read(request, in: group, token: token, number: inFlight.next, hear) else {
+        let group = reads ?? service.inPlaceReads.makeReadGroup(for: .coordinator)
+        guard let takesMore = service.inPlaceReads.read(request, in: group, token: token, number: inFlight.next, hear) else {
             return nil
         }
         reads = group

@@ -97,7 +97,6 @@ extension Replicator {
 
     /// Takes the next step of whatever is under way in the shard. A part that has to wait has it stepped again.
     package func step(_ replica: Replica) {
-        delegate?.onStep(of: replica)
         guard replica.configuration != nil else { return }
         copier.step(replica)
         integrity.stepMend(replica)

@@ -58,7 +58,7 @@ extension TorcNode {
         return RecentActivity.Counters(
             syncs: syncs.count, syncNanoseconds: syncs.sum, packetsSent: ringNode.membership?.counters.packetsSent ?? 0,
             packetsReceived: ringNode.membership?.counters.packetsReceived ?? 0,
-            requestsShed: UInt64(ringNode.service.parking.parkedRefusals),
+            requestsShed: UInt64(ringNode.service.admission.parkedRefusals),
             lockWaits: ringNode.service.reservations.contention.waits)
     }
 }

@@ -50,7 +50,7 @@ extension TorcNode {
         text.add("torc_requests_parked", .gauge, "Requests that wait for the disk.", ringNode.service.parking.parkedCount)
         text.add(
             "torc_requests_shed_total", .counter, "Requests that were refused after waiting too long for the disk.",
-            ringNode.service.parking.parkedRefusals)
+            ringNode.service.admission.parkedRefusals)
     }
 
     private func measureCrossSlot(_ text: inout MetricsText) {

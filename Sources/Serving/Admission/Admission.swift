@@ -12,9 +12,7 @@ package final class Admission: ServingPart {
         case run(Leadership)
         /// A read at `one`, which any complete copy can answer.
         case readCopy
-        /// The sender knows a later configuration, of which this node will hear in a moment.
-        case waitForEpoch
-        /// Replication says when the shard serves again.
+        /// Replication says when the shard serves again, or has a new epoch.
         case waitForShard
         /// For a lock, a majority or a new turn. Such a request is tried again at every tick.
         case waitForTurn
@@ -25,11 +23,18 @@ package final class Admission: ServingPart {
     /// A write may wait this long for its majority before procedures are kept out.
     private static let stuckAfter: Duration = .milliseconds(100)
 
-    private let queue: WaitQueue = WaitQueue()
+    private let queue: WaitQueue
+    /// Parked requests that were refused because the disk was too slow.
+    package private(set) var parkedRefusals: UInt64 = 0
     /// The shards in which a request waits for its turn.
     private(set) var blockedShards: ShardSet = ShardSet()
     /// The last commit that was seen in shards whose writes have waited long.
     private var commits: [ShardID: (version: Version, seenAt: Instant)] = [:]
+
+    init(_ replicator: Replicator, _ queue: WaitQueue) {
+        self.queue = queue
+        super.init(replicator)
+    }
 
     // MARK: Deciding
 
@@ -53,7 +58,8 @@ package final class Admission: ServingPart {
         guard failure == nil else { return .refuse(responder.failureReason) }
         let isWrite: Bool = request.operation.isWrite
         if request.consistency == .one, !isWrite, mayShow(replica) { return .readCopy }
-        if request.epoch > replica.epoch { return .waitForEpoch }
+        // This node will hear of the later configuration in a moment.
+        if request.epoch > replica.epoch { return .waitForShard }
         guard let leadership = replica.leadership else { return .redirect }
         // Every request of an older epoch goes back. A resend must be able to trust its first epoch, and none may overtake one that
         // went back before.
@@ -63,7 +69,8 @@ package final class Admission: ServingPart {
             return .refuse(reason)
         }
         if found.includeAny(isWrite ? .forWrite : .forRead) { return .waitForShard }
-        if found.contains(.waiters), !has(.readBeforeHeldWrites), queue[replica].contains(where: { $0.origin == origin }),
+        if found.contains(.waiters), !has(.readBeforeHeldWrites),
+            queue[replica]?.contains(where: { $0.origin == origin }) == true,
             !passesLock(request, replica)
         {
             return .waitForShard
@@ -99,9 +106,6 @@ package final class Admission: ServingPart {
             writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
         case .run: readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
         case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
-        case .waitForEpoch:
-            hold(request, from: origin, replica, since: since)
-            replicator.attend(replica)
         case .waitForShard: hold(request, from: origin, replica, since: since)
         case .waitForTurn:
             slotLocks.noticeLock(in: replica)
@@ -115,13 +119,16 @@ package final class Admission: ServingPart {
 
     // MARK: Waiting
 
-    func waiting(in replica: Replica) -> [HeldRequest] { queue[replica] }
+    func waiting(in replica: Replica) -> [HeldRequest] {
+        queue[replica].map { line in (0..<line.requests.count).map { line.requests[$0] } } ?? []
+    }
+
     func isIdle(_ replica: Replica) -> Bool {
         isClear(replica, .waiters + .longCommand + .reservation)
     }
 
     func hold(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil) {
-        guard queue[replica].count < Limits.pendingWritesPerSlotMax else {
+        guard queue[replica]?.requests.count ?? 0 < Limits.pendingWritesPerSlotMax else {
             let reason: String = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
             return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
         }
@@ -130,25 +137,26 @@ package final class Admission: ServingPart {
 
     /// Takes back a request that was admitted and has had no effect. It goes ahead of those that came after it.
     func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
-        queue.prepend(HeldRequest(request: request, origin: origin, since: now), to: replica)
+        let first: HeldRequest = HeldRequest(request: request, origin: origin, since: now)
+        for held in [first] + queue.takeAll(of: replica) { queue.append(held, to: replica) }
         blockedShards.insert(replica.shard)
     }
 
     /// The shard's state has changed: decides again on all that wait for it.
     func resume(_ replica: Replica) {
-        for item in queue.takeAll(of: replica)
-        where now.since(item.since + replicator.sizeAllowance.span) < settings.requestTimeout {
+        for item in queue.takeAll(of: replica) where !isAbandoned(item) {
             dispatch(item.request, from: item.origin, since: item.since)
         }
     }
 
-    /// At every tick, and when a lock is released.
+    /// Call this when a lock is released.
     func resumeBlocked() {
         guard !blockedShards.isEmpty else { return }
         // The oldest comes first, since one slot may use up every turn.
-        let shards: [ShardID] = blockedShards.take().map { (queue[replica($0)].first?.since ?? now, $0) }.sorted(by: <).map(\.1)
+        let shards: [ShardID] = blockedShards.take().map { (queue[replica($0)]?.requests.first?.since ?? now, $0) }.sorted(by: <)
+            .map(\.1)
         for replica in shards.map(replica) where replica.leadership != nil {
-            refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 8 * 7 ? .busy(busyReason(replica)) : nil }
+            if let line = queue[replica] { expire(line, isBlocked: true) }
             var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
             while let item = held.first, !isBlocked(item.request, in: replica, by: obstacles(in: replica)) {
                 held.removeFirst()
@@ -169,45 +177,83 @@ package final class Admission: ServingPart {
     // MARK: Deadlines
 
     /// How long a request has waited, without local stalls and the time allowed for large values.
-    func age(of held: HeldRequest) -> Duration {
+    private func age(of held: HeldRequest) -> Duration {
         held.origin == .coordinator
             ? replicator.timeoutClock.since(held.since) : now.since(held.since + replicator.sizeAllowance.span)
     }
 
-    /// Drops the requests that their coordinators have given up. If the copy awaits a repair, they are told so before that.
-    func expireWaiting(in replica: Replica) {
-        guard queue.hasAny(in: replica) else { return }
-        if replica.leadership == nil {
-            replicator.watch(replica)
-        } else if let reason = integrity.stopReason(replica) {
-            refuseWaiting(in: replica) { age(of: $0) >= settings.requestTimeout / 4 * 3 ? .unavailable(reason) : nil }
+    /// Whether its coordinator has given it up.
+    private func isAbandoned(_ held: HeldRequest) -> Bool { age(of: held) >= settings.requestTimeout }
+
+    /// Whether too little time is left to run it and answer. The margin is doubled for a disk that is known to be slow.
+    func isOverdue(_ held: HeldRequest, isParked: Bool) -> Bool {
+        age(of: held) >= settings.requestTimeout / 8 * (isParked ? 6 : 7)
+    }
+
+    func onTick() {
+        for line in queue.lines(with: { isOverdue($0, isParked: true) }) {
+            expire(line, isBlocked: blockedShards.contains(line.key.shard))
         }
-        queue.removeAll(of: replica) { age(of: $0) >= settings.requestTimeout }
+        resumeBlocked()
+    }
+
+    /// The one rule for deadlines: an overdue request is refused with its cause, so its client knows that nothing was done. During a change
+    /// of leader it waits on instead, until its coordinator gives it up.
+    private func expire(_ line: WaitQueue.Line, isBlocked: Bool) {
+        let (replica, isParked): (Replica, Bool) = (replica(line.key.shard), line.key.isParked)
+        guard line.contains(where: { isOverdue($0, isParked: isParked) }) else { return }
+        let refusal: Outcome? = isParked ? nil : refusal(in: replica, isBlocked: isBlocked)
+        queue.filter(line) { held in
+            guard isOverdue(held, isParked: isParked) else { return true }
+            guard let outcome = isParked ? shed(held) : refusal else { return !isAbandoned(held) }
+            responder.respond(.outcome(outcome), to: held.request.number, at: held.origin)
+            return false
+        }
+        if !isParked { replicator.attend(replica) }
     }
 
     /// Restarts the timeout of each request whose coordinator `isTold` to wait on.
     func renewWaiting(in replica: Replica, isTold: (HeldRequest) -> Bool) {
-        queue.renew(in: replica, at: now) { age(of: $0) < settings.requestTimeout && isTold($0) }
-    }
-
-    /// - Parameter refusal: returns nil for a request that waits on.
-    func refuseWaiting(in replica: Replica, with refusal: (HeldRequest) -> Outcome?) {
-        queue.removeAll(of: replica) { item in
-            guard let outcome = refusal(item) else { return false }
-            responder.respond(.outcome(outcome), to: item.request.number, at: item.origin)
+        queue.filter(queue[replica]) { held in
+            if !isAbandoned(held), isTold(held) { held.since = now }
             return true
         }
     }
 
-    private func busyReason(_ replica: Replica) -> String {
-        if isStuck(replica) { return "writes of slot \(replica.slot) wait for their majority" }
-        return lockReason(replica) ?? "slow scripts, or keys that change their database, keep \(me.node) busy"
+    /// - Parameter refusal: returns nil for a request that waits on.
+    func refuseWaiting(in replica: Replica, with refusal: (HeldRequest) -> Outcome?) {
+        queue.filter(queue[replica]) { held in
+            guard let outcome = refusal(held) else { return true }
+            responder.respond(.outcome(outcome), to: held.request.number, at: held.origin)
+            return false
+        }
+    }
+
+    /// Counts a request that the disk is too slow for, and returns its refusal.
+    func shed(_ held: HeldRequest) -> Outcome {
+        parkedRefusals += 1
+        return .busy(
+            stuckReason(replica(held.request.slot))
+                ?? "the disk of \(me.node) cannot keep up; send less at a time, or give the nodes more -memory")
+    }
+
+    private func refusal(in replica: Replica, isBlocked: Bool) -> Outcome? {
+        guard replica.leadership != nil else { return nil }
+        if let reason = integrity.stopReason(replica) { return .unavailable(reason) }
+        guard isBlocked else { return nil }
+        return .busy(
+            stuckReason(replica) ?? lockReason(replica)
+                ?? "slow scripts, or keys that change their database, keep \(me.node) busy")
+    }
+
+    private func stuckReason(_ replica: Replica) -> String? {
+        isStuck(replica) ? "writes of slot \(replica.slot) wait for their majority" : nil
     }
 
     var bounds: [Bound] {
         [
             Bound(what: "held requests", count: queue.longestCount, max: Limits.pendingWritesPerSlotMax),
-            Bound(what: "parked requests", count: parking.parkedCount, max: Limits.requestsInFlightMax),
+            Bound(what: "parked requests", count: queue.parkedCount, max: Limits.requestsInFlightMax),
             Bound(
                 what: "slots wrongly taken for steadily led",
                 count: census.steady.map(replica).count { !isFollowed($0, by: $0.memberCount - 1) }, max: 0),

@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// The first stage of admission at a node that is beyond its memory. A request is *parked* here while threads fetch its cold keys, and
+/// The first stage of admission at a node that is beyond its memory. It parks a request in the `WaitQueue` while threads fetch its cold keys, and
 /// a write also while the node is overloaded.
 ///
 /// Invariant: requests of one connection and slot pass the gate in the order in which they came. Nothing has been done with a parked
@@ -13,9 +13,11 @@ import TorcWire
 /// Writes wait before the log, not in it. There they could not be refused any more, and once the queue outgrew the request timeout
 /// every write would be carried out too late to be acknowledged.
 package final class Parking: ServingPart {
-    private let parked: ParkedRequests = ParkedRequests()
-    /// Requests that were refused because they had been parked for too long.
-    private var refusedCount: UInt64 = 0
+    private let queue: WaitQueue
+    /// The lines that wait for a fetch, in the order of the fetches.
+    private var fetching: Deque<(fetch: UInt64, line: WaitQueue.Line)> = Deque()
+    /// The lines whose first request is a write for which the node has no capacity yet. They take turns.
+    private var awaitingAdmission: Deque<WaitQueue.Line> = Deque()
 
     /// Pending writes of one slot at which no more are admitted: its other members may be the slow ones.
     private static let admittedWritesPerSlotMax: Int = 512
@@ -29,24 +31,28 @@ package final class Parking: ServingPart {
         case overload
     }
 
-    package var parkedCount: Int { parked.count }
-    package var parkedRefusals: UInt64 { refusedCount }
+    init(_ replicator: Replicator, _ queue: WaitQueue) {
+        self.queue = queue
+        super.init(replicator)
+    }
+
+    package var parkedCount: Int { queue.parkedCount }
 
     /// Whether the connection has a parked request in the slot, which its later ones must not pass.
     @inline(__always)
     package func isBehindParked(_ lane: Lane, of origin: Origin, in slot: Slot) -> Bool {
-        replicator.isBeyondMemory && queue(lane, origin, slot) != nil
+        replicator.isBeyondMemory && line(lane, origin, slot) != nil
     }
 
     /// Whether a write that has just arrived must wait for admission.
     @inline(__always)
     func mustAwaitAdmission(_ replica: Replica) -> Bool {
-        replicator.isBeyondMemory && (!parked.awaitingAdmission.isEmpty || isOverloaded(replica))
+        replicator.isBeyondMemory && (!awaitingAdmission.isEmpty || isOverloaded(replica))
     }
 
     @inline(never)
-    private func queue(_ lane: Lane, _ origin: Origin, _ slot: Slot) -> ParkedRequests.Queue? {
-        parked.count == 0 || has(.passParkedRequests) ? nil : parked[ParkedRequests.Key(origin, lane, slot)]
+    private func line(_ lane: Lane, _ origin: Origin, _ slot: Slot) -> WaitQueue.Line? {
+        queue.parkedCount == 0 || has(.passParkedRequests) ? nil : queue[WaitQueue.Key(slot.shard, lane, of: origin)]
     }
 
     @inline(never)
@@ -56,17 +62,16 @@ package final class Parking: ServingPart {
 
     func dispatchOrPark(_ item: HeldRequest) {
         let request: ForwardedRequest = item.request
-        let key: ParkedRequests.Key = ParkedRequests.Key(item.origin, request.lane, request.slot)
         let isBehind: Bool = isBehindParked(request.lane, of: item.origin, in: request.slot)
         let isLate: Bool = !isBehind && needsAdmission(request) && mustAwaitAdmission(replica(request.slot))
         if !isBehind, !isLate, tryToDispatch(item, mayDrop: true) { return }
-        guard parked.count < Limits.requestsInFlightMax else { return refuseParked(item) }
-        let queue: ParkedRequests.Queue = parked.append(item, to: key)
-        guard queue.requests.count == 1 else { return }
-        if let obstacle = isLate ? .overload : fetchMisses(of: queue) {
-            enlist(queue, obstacle)
+        guard queue.parkedCount < Limits.requestsInFlightMax else { return refuse(item) }
+        let line: WaitQueue.Line = queue.append(item, to: replica(request.slot), isParked: true)
+        guard line.requests.count == 1 else { return }
+        if let obstacle = isLate ? .overload : fetchMisses(of: line) {
+            enlist(line, obstacle)
         } else {
-            workOff(queue)
+            workOff(line)
         }
     }
 
@@ -97,26 +102,28 @@ package final class Parking: ServingPart {
 
     /// Fetches what the first request has missed. The first time it adds the declared keys, also of the requests behind it.
     /// - Returns: nil if the store cannot fetch. The request will read on the loop then.
-    private func fetchMisses(of queue: ParkedRequests.Queue) -> Obstacle? {
+    private func fetchMisses(of line: WaitQueue.Line) -> Obstacle? {
+        guard let slot = line.requests.first?.request.slot else { return nil }
         var names: [[UInt8]] = cold.takeMissedKeys()
-        if queue.rounds == 0 {
-            queue.fetchingSince = now
-            for index in 0..<min(queue.requests.count, Self.lookAheadMax) {
-                names += declaredNames(of: queue.requests[index].request).filter { name in
-                    name.withUnsafeBytes { cold.isCold($0, in: queue.key.slot) }
+        if line.fetches.count == 0 {
+            line.fetches.since = now
+            for index in 0..<min(line.requests.count, Self.lookAheadMax) {
+                names += declaredNames(of: line.requests[index].request).filter { name in
+                    name.withUnsafeBytes { cold.isCold($0, in: slot) }
                 }
             }
         }
         var seen: Set<[UInt8]> = []
-        let fetch: UInt64? = replicator.coldStore?.fetch(names.filter { seen.insert($0).inserted }, in: queue.key.slot)
-        queue.rounds = fetch == nil ? Self.roundsMax : queue.rounds + 1
+        let fetch: UInt64? = replicator.coldStore?.fetch(names.filter { seen.insert($0).inserted }, in: slot)
+        line.fetches.count = fetch == nil ? Self.roundsMax : line.fetches.count + 1
         return fetch.map(Obstacle.fetch)
     }
 
     /// Keys that do not fit into memory together push each other out, round after round. Such a request reads on the loop before it is
     /// overdue, or it would be refused at every retry.
-    private func mayFetchAgain(_ queue: ParkedRequests.Queue) -> Bool {
-        queue.rounds < 2 || queue.rounds < Self.roundsMax && now.since(queue.fetchingSince) < settings.requestTimeout / 4
+    private func mayFetchAgain(_ line: WaitQueue.Line) -> Bool {
+        line.fetches.count < 2
+            || line.fetches.count < Self.roundsMax && now.since(line.fetches.since) < settings.requestTimeout / 4
     }
 
     private func declaredNames(of request: ForwardedRequest) -> [[UInt8]] {
@@ -129,37 +136,35 @@ package final class Parking: ServingPart {
 
     // MARK: Going on
 
-    private func enlist(_ queue: ParkedRequests.Queue, _ obstacle: Obstacle) {
+    private func enlist(_ line: WaitQueue.Line, _ obstacle: Obstacle) {
         switch obstacle {
-        case .fetch(let number):
-            queue.fetch = number
-            parked.fetching.append(queue)
-        case .overload: parked.awaitingAdmission.append(queue)
+        case .fetch(let number): fetching.append((number, line))
+        case .overload: awaitingAdmission.append(line)
         }
     }
 
-    /// Takes up the queue's requests until one has to wait.
-    private func workOff(_ queue: ParkedRequests.Queue) {
-        while let item = queue.requests.first {
+    /// Dispatches the line's requests until one has to wait.
+    private func workOff(_ line: WaitQueue.Line) {
+        while let item = line.requests.first {
             // The coordinator of a closed session has sent it again.
             if item.origin == .coordinator || replicator.peers[item.origin] != nil,
-                let obstacle = obstacle(to: item, firstOf: queue)
+                let obstacle = obstacle(to: item, firstOf: line)
             {
-                return enlist(queue, obstacle)
+                return enlist(line, obstacle)
             }
-            parked.removeFirst(of: queue)
+            queue.removeFirst(of: line)
         }
     }
 
     /// - Returns: nil if the request has been dealt with.
-    private func obstacle(to item: HeldRequest, firstOf queue: ParkedRequests.Queue) -> Obstacle? {
-        guard !isOverdue(item) else {
-            refuseParked(item)
+    private func obstacle(to item: HeldRequest, firstOf line: WaitQueue.Line) -> Obstacle? {
+        guard !admission.isOverdue(item, isParked: true) else {
+            refuse(item)
             return nil
         }
-        if needsAdmission(item.request), isOverloaded(replica(queue.key.slot)) { return .overload }
-        while !tryToDispatch(item, mayDrop: mayFetchAgain(queue)) {
-            if let obstacle = fetchMisses(of: queue) { return obstacle }
+        if needsAdmission(item.request), isOverloaded(replica(line.key.shard)) { return .overload }
+        while !tryToDispatch(item, mayDrop: mayFetchAgain(line)) {
+            if let obstacle = fetchMisses(of: line) { return obstacle }
         }
         return nil
     }
@@ -167,43 +172,25 @@ package final class Parking: ServingPart {
     /// At the end of each turn, and again when that has committed writes.
     func resume() {
         guard let store = replicator.coldStore else { return }
-        let (parked, fetched): (ParkedRequests, UInt64) = (parked, store.takeFetched())
-        while parked.fetching.first?.fetch ?? .max <= fetched, let queue = parked.fetching.popFirst() { workOff(queue) }
-        for _ in 0..<parked.awaitingAdmission.count {
-            guard !store.isOverloaded, let queue = parked.awaitingAdmission.popFirst() else { break }
-            workOff(queue)
+        let fetched: UInt64 = store.takeFetched()
+        while fetching.first?.fetch ?? .max <= fetched, let line = fetching.popFirst()?.line { workOff(line) }
+        for _ in 0..<awaitingAdmission.count {
+            guard !store.isOverloaded, let line = awaitingAdmission.popFirst() else { break }
+            workOff(line)
         }
     }
 
-    // MARK: Giving up
-
-    /// A request that is taken up later than this may not be answered before its coordinator gives up.
-    private func isOverdue(_ item: HeldRequest) -> Bool { admission.age(of: item) >= settings.requestTimeout / 4 * 3 }
-
-    private func refuseParked(_ item: HeldRequest) {
-        refusedCount += 1
-        let reason: String =
-            admission.isStuck(replica(item.request.slot))
-            ? "writes of slot \(item.request.slot) wait for their majority"
-            : "the disk of \(me.node) cannot keep up; send less at a time, or give the nodes more -memory"
-        responder.respond(.outcome(.busy(reason)), to: item.request.number, at: item.origin)
+    private func refuse(_ held: HeldRequest) {
+        responder.respond(.outcome(admission.shed(held)), to: held.request.number, at: held.origin)
     }
 
-    /// Every tick.
+    /// Forgets the lines whose requests have all expired.
     func onTick() {
-        let parked: ParkedRequests = parked
-        refuseOverdue(in: &parked.fetching)
-        refuseOverdue(in: &parked.awaitingAdmission)
-    }
-
-    private func refuseOverdue(in list: inout Deque<ParkedRequests.Queue>) {
-        for _ in 0..<list.count {
-            guard let queue = list.popFirst() else { break }
-            while let item = queue.requests.first, isOverdue(item) {
-                refuseParked(item)
-                parked.removeFirst(of: queue)
-            }
-            if !queue.requests.isEmpty { list.append(queue) }
+        for _ in 0..<fetching.count {
+            if let next = fetching.popFirst(), !next.line.requests.isEmpty { fetching.append(next) }
+        }
+        for _ in 0..<awaitingAdmission.count {
+            if let line = awaitingAdmission.popFirst(), !line.requests.isEmpty { awaitingAdmission.append(line) }
         }
     }
 }

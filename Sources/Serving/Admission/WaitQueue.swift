@@ -10,44 +10,102 @@ struct HeldRequest {
     var since: Instant
 }
 
-/// The requests that wait for each shard, in the order of their arrival.
+/// Every request that waits at this node's gate, in the order of arrival. Each shard has a line of requests that wait for the shard itself.
+/// A request that waits for the disk is *parked* in a line of its client connection instead, so that it delays no other client.
 ///
-/// Invariant: a shard with waiters is never cached as steady, so no request runs in place ahead of them.
+/// Invariants: an empty line is removed and never reused. A shard with waiters is never cached as steady, so no request runs in place ahead
+/// of them.
 final class WaitQueue {
-    private var lists: [ShardID: [HeldRequest]] = [:]
-    /// The keys of `lists`, for a test without hashing.
+    struct Key: Hashable {
+        let shard: ShardID
+        private let session: UInt64
+        private let lane: Lane?
+
+        init(_ shard: ShardID) { (self.shard, session, lane) = (shard, 0, nil) }
+        init(_ shard: ShardID, _ lane: Lane, of origin: Origin) {
+            (self.shard, session, self.lane) = (shard, origin.session, lane)
+        }
+
+        var isParked: Bool { lane != nil }
+    }
+
+    final class Line {
+        let key: Key
+        /// Orders the lines by their creation.
+        fileprivate let number: UInt64
+        fileprivate(set) var requests: Deque<HeldRequest> = Deque()
+        /// How many fetches the first request has waited for, and since when.
+        var fetches: (count: Int, since: Instant) = (0, .zero)
+
+        fileprivate init(_ key: Key, number: UInt64) { (self.key, self.number) = (key, number) }
+
+        func contains(where matches: (HeldRequest) -> Bool) -> Bool { (0..<requests.count).contains { matches(requests[$0]) } }
+    }
+
+    private var lines: [Key: Line] = [:]
+    private var createdCount: UInt64 = 0
+    /// The shards that have a line of their own, for a test without hashing.
     private var shards: ShardSet = ShardSet()
+    private(set) var parkedCount: Int = 0
 
-    var longestCount: Int { lists.values.map(\.count).max() ?? 0 }
+    var longestCount: Int { lines.values.map { $0.key.isParked ? 0 : $0.requests.count }.max() ?? 0 }
     func hasAny(in replica: Replica) -> Bool { shards.contains(replica.shard) }
-    subscript(replica: Replica) -> [HeldRequest] { hasAny(in: replica) ? lists[replica.shard] ?? [] : [] }
+    subscript(replica: Replica) -> Line? { hasAny(in: replica) ? lines[Key(replica.shard)] : nil }
+    subscript(key: Key) -> Line? { lines[key] }
 
-    func append(_ item: HeldRequest, to replica: Replica) { update(replica) { $0.append(item) } }
-    func prepend(_ item: HeldRequest, to replica: Replica) { update(replica) { $0.insert(item, at: 0) } }
+    /// The lines with a matching request, oldest first.
+    func lines(with matches: (HeldRequest) -> Bool) -> [Line] {
+        lines.values.filter { $0.contains(where: matches) }.sorted { $0.number < $1.number }
+    }
+
+    @discardableResult
+    func append(_ held: HeldRequest, to replica: Replica, isParked: Bool = false) -> Line {
+        let key: Key = isParked ? Key(replica.shard, held.request.lane, of: held.origin) : Key(replica.shard)
+        let line: Line = lines[key] ?? Line(key, number: createdCount)
+        if line.requests.isEmpty { (lines[key], createdCount) = (line, createdCount + 1) }
+        line.requests.append(held)
+        if isParked {
+            parkedCount += 1
+        } else {
+            shards.insert(replica.shard)
+            replica.unsettle()
+        }
+        return line
+    }
+
+    func removeFirst(of line: Line) {
+        guard line.requests.popFirst() != nil else { return }
+        line.fetches.count = 0
+        noteRemoval(from: line)
+    }
 
     func takeAll(of replica: Replica) -> [HeldRequest] {
-        defer { removeAll(of: replica) { _ in true } }
-        return self[replica]
+        var all: [HeldRequest] = []
+        filter(self[replica]) {
+            all.append($0)
+            return false
+        }
+        return all
     }
 
-    /// - Parameter isDone: may look at this queue.
-    func removeAll(of replica: Replica, where isDone: (HeldRequest) -> Bool) {
-        guard hasAny(in: replica) else { return }
-        let kept: [HeldRequest] = self[replica].filter { !isDone($0) }
-        update(replica) { $0 = kept }
+    /// Keeps the requests for which `stays` returns true, in their order. It may change them, but must not use this queue.
+    func filter(_ line: Line?, _ stays: (inout HeldRequest) -> Bool) {
+        guard let line else { return }
+        for index in 0..<line.requests.count {
+            guard var held = line.requests.popFirst() else { return }
+            if stays(&held) {
+                line.requests.append(held)
+            } else {
+                if index == 0 { line.fetches.count = 0 }
+                noteRemoval(from: line)
+            }
+        }
     }
 
-    /// Restarts the timeout of those that match.
-    func renew(in replica: Replica, at now: Instant, where matches: (HeldRequest) -> Bool) {
-        for (index, item) in self[replica].enumerated() where matches(item) { lists[replica.shard]?[index].since = now }
-    }
-
-    private func update(_ replica: Replica, _ change: (inout [HeldRequest]) -> Void) {
-        var list: [HeldRequest] = lists.removeValue(forKey: replica.shard) ?? []
-        change(&list)
-        replica.unsettle()
-        guard !list.isEmpty else { return shards.remove(replica.shard) }
-        shards.insert(replica.shard)
-        lists[replica.shard] = list
+    private func noteRemoval(from line: Line) {
+        if line.key.isParked { parkedCount -= 1 }
+        guard line.requests.isEmpty else { return }
+        lines[line.key] = nil
+        if !line.key.isParked { shards.remove(line.key.shard) }
     }
 }

@@ -6,17 +6,17 @@ import TorcWire
 /// Serves the requests that another node has sent in one message. Each runs straight from that buffer if it can, and is copied and
 /// admitted otherwise.
 package final class RequestRuns: ServingPart {
-    private let readPath: ReadPath
+    private let reader: InPlaceReads
     private let writePath: WritePath
     private let responder: Responder
     private let parking: Parking
     private let earlyAnswers: EarlyAnswers
 
     init(
-        _ replicator: Replicator, _ readPath: ReadPath, _ writePath: WritePath, _ responder: Responder, _ parking: Parking,
+        _ replicator: Replicator, _ reader: InPlaceReads, _ writePath: WritePath, _ responder: Responder, _ parking: Parking,
         _ earlyAnswers: EarlyAnswers
     ) {
-        self.readPath = readPath
+        self.reader = reader
         self.writePath = writePath
         self.responder = responder
         self.parking = parking
@@ -37,7 +37,7 @@ package final class RequestRuns: ServingPart {
                 }
             }
         }
-        if let reads { readPath.awaitConfirmation(of: reads) }
+        if let reads { reader.awaitConfirmation(of: reads) }
     }
 
     /// Reads it, or enters it in the log, where nothing else has to be awaited first.
@@ -61,15 +61,15 @@ package final class RequestRuns: ServingPart {
         }
         if isConfirmed(by: peer, replica) { return answer(request, number: address.number, of: replica, to: peer) }
         guard !request.isCommand else { return false }
-        let group = reads ?? readPath.makeReadGroup(for: origin)
-        let isRead = readPath.read(request, in: group, token: 0, number: address.number) { _, reception in
+        let group = reads ?? reader.makeReadGroup(for: origin)
+        let isRead = reader.read(request, in: group, token: 0, number: address.number) { _, reception in
             if case .unconfirmed(let answer) = reception { group.answers.append(answer, to: address.number) }
             return true
         }
         guard isRead != nil else { return false }
         reads = group
         if group.size > Responder.answerBytesMax {
-            readPath.awaitConfirmation(of: group)
+            reader.awaitConfirmation(of: group)
             reads = nil
         }
         return true
@@ -93,7 +93,7 @@ package final class RequestRuns: ServingPart {
             if case .command(let command) = request.kind {
                 executor.show(command, of: replica) { responder.answer(.reply($0), number: number, to: peer) }
             } else {
-                readPath.show(request, of: replica) { responder.answer(.value($0), number: number, to: peer) }
+                reader.show(request, of: replica) { responder.answer(.value($0), number: number, to: peer) }
             }
         responder.sendIfMany(responsesTo: peer)
         return isShown

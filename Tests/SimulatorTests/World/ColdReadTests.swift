@@ -49,7 +49,7 @@ final class ColdReadTests: XCTestCase {
                 XCTAssertEqual([leader.process?.service.parking.parkedCount, coordinator.requestsInFlight], [0, 0], "\(node)")
             }
         }
-        XCTAssertEqual(leader.process?.service.parking.parkedRefusals, 0)
+        XCTAssertEqual(leader.process?.service.admission.parkedRefusals, 0)
     }
 
     func test_write_atAnOverloadedLeader_isRefusedBeforeItsTimeout_andNeverLogged() throws {
@@ -62,7 +62,7 @@ final class ColdReadTests: XCTestCase {
                 .set(value: [1], ttlMilliseconds: nil), key: cold, slot: slot, consistency: .quorum, token: 1 << 39)
         }
         ring.world.run(for: .milliseconds(1_500))
-        XCTAssertEqual(service.parking.parkedRefusals, 1)
+        XCTAssertEqual(service.admission.parkedRefusals, 1)
         XCTAssertEqual(leader.process?.coordinator.requestsInFlight, 0)
         ring.world.run(for: .seconds(3))
         XCTAssertEqual(replicator.replica(slot).log.position, position)

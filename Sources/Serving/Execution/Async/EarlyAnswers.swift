@@ -104,7 +104,7 @@ package final class EarlyAnswers: ServingPart {
         case .command(let command): return executor.showLatest(command, of: replica) { see(.reply($0)) }
         case .get:
             guard !keyspace.mayBeFlushing(request.slot), replica.lastPending(of: request.key) == nil else { return false }
-            return readPath.showCommitted(request) { see(.value($0)) }
+            return service.inPlaceReads.showCommitted(request) { see(.value($0)) }
         case .set, .add, .other: return false
         }
     }

@@ -6,23 +6,19 @@ import TorcWire
 
 /// Computes reads, and keeps their results until a majority has confirmed the leader and the writes that they show are committed.
 package final class ReadPath: ServingPart {
-    var reads = WaitingReads()
+    private var reads: RoundQueue<WaitingRead> = RoundQueue()
+    private let inPlace: InPlaceReads
+    private var hasLateGroups: Bool = false
+    /// Whether something that a read waits for may have happened.
+    private(set) var isDue: Bool = false
 
-    let admission: Admission
-    let keyspace: Keyspace
-    let memory: MemoryLimits
-
-    init(_ replicator: Replicator, _ admission: Admission, _ keyspace: Keyspace, _ memory: MemoryLimits) {
-        self.admission = admission
-        self.keyspace = keyspace
-        self.memory = memory
+    init(_ replicator: Replicator, _ inPlace: InPlaceReads) {
+        self.inPlace = inPlace
         super.init(replicator)
     }
 
-    /// Whether something that a read waits for may have happened.
-    var isDue: Bool { reads.areDue }
-    func hurry() { reads.hurry() }
-    func onCommit() { reads.noteCommit() }
+    func hurry() { isDue = true }
+    func onCommit() { isDue = isDue || reads.hasOthers || hasLateGroups }
 
     /// Answers a read at `one` from the committed writes of this node's copy.
     func readCopy(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
@@ -162,7 +158,7 @@ package final class ReadPath: ServingPart {
         // Not only when it is answered: a transaction may reserve the slot before then.
         if case .query(let query) = request.operation, let cut = query.cut { backupCuts.note(cut) }
         let isEarly: Bool = earlyAnswers.allows(request, in: replica)
-        guard reads.single.bytes < Limits.heldReadBytesMax else {
+        guard reads.bytes < Limits.heldReadBytesMax else {
             return responder.respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
         }
         guard let outcome = cold.attempt(if: isAttempt, { snapshot(for: request, of: replica) }) else { return }
@@ -177,7 +173,7 @@ package final class ReadPath: ServingPart {
     ) {
         replicator.hurryDelayed(in: replica)
         let after = has(.readUncommitted) ? .zero : pendingWrite(beneath: request, of: replica)
-        reads.single.append(
+        reads.append(
             WaitingRead(
                 request, from: origin, of: replica, after: after, round: confirmations.nextRound, since: now,
                 snapshot: outcome))
@@ -186,10 +182,10 @@ package final class ReadPath: ServingPart {
     }
 
     func answerReads() {
-        reads.beginLook()
-        settleReadGroups()
-        guard !reads.single.isEmpty else { return }
-        reads.single.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { read in
+        isDue = false
+        hasLateGroups = inPlace.settle()
+        guard !reads.isEmpty else { return }
+        reads.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { read in
             let replica = read.replica
             guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, !replica.isDisputed
             else { return false }
@@ -225,34 +221,30 @@ package final class ReadPath: ServingPart {
     /// longer than a confirmation takes is asked for again, since members come and go: any later round confirms it as
     /// well as its own.
     func onTick() {
-        expireReadGroups()
-        guard !reads.single.isEmpty else { return }
-        if reads.single.hasOthers { reads.hurry() }
-        reads.single.removeAll { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }
-        for read in reads.single.filter({ now.since($0.since) > .milliseconds(100) }) {
+        inPlace.onTick()
+        guard !reads.isEmpty else { return }
+        if reads.hasOthers { hurry() }
+        reads.removeAll { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }
+        for read in reads.filter({ now.since($0.since) > .milliseconds(100) }) {
             if read.replica.leadership != nil { confirmations.want(for: read.replica) }
         }
     }
 
-    /// The group is complete, and waits for its round of confirmations.
-    @inline(__always)
-    package func awaitConfirmation(of group: ReadGroup) { reads.groups.append(group) }
-
     /// The copy may no longer be shown, so the reads that await a confirmation go back to the gate.
     func readmitReads(of replica: Replica) {
         let waiting: [WaitingRead] = takeReads(of: replica)
-        for group in takeReadGroups(of: replica) { responder.end(group, .void) }
+        for group in inPlace.takeReadGroups(of: replica) { responder.end(group, .void) }
         for read in waiting { admission.dispatch(read.request, from: read.origin) }
     }
 
     /// This node no longer leads the shard.
     func handBackReads(of replica: Replica) {
-        for group in takeReadGroups(of: replica) { responder.endSoon(group, .void) }
+        for group in inPlace.takeReadGroups(of: replica) { responder.endSoon(group, .void) }
         for read in takeReads(of: replica) { responder.respond(.again, to: read.request.number, at: read.origin) }
     }
 
     private func takeReads(of replica: Replica) -> [WaitingRead] {
-        defer { reads.single.removeAll { $0.replica === replica } }
-        return reads.single.filter { $0.replica === replica }
+        defer { reads.removeAll { $0.replica === replica } }
+        return reads.filter { $0.replica === replica }
     }
 }

@@ -2,27 +2,38 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// GETs that are read together (`ReadGroup`).
-extension ReadPath {
-    /// What takes longer to copy than to name goes the other way, where it is bounded.
-    private static let valueBytesMax = 4_096
-    /// Of one that waits for longer the members are asked again, and none of its reads waits for the others any more.
-    private static let patience = Duration.milliseconds(100)
+/// Serves reads straight from their buffers. The GETs of one client or message form a `ReadGroup`, which waits for one confirmation.
+///
+/// Invariant: a group is confirmed only if each of its shards is still in the epoch in which it was read.
+package final class InPlaceReads: ServingPart {
+    /// A larger value goes through `ReadPath`, which shares it instead of copying it.
+    private static let valueBytesMax: Int = 4_096
+    /// After this long the members are asked again, and a group's reads no longer wait for each other.
+    private static let patience: Duration = .milliseconds(100)
 
-    /// A group that is empty.
+    private var groups: RoundQueue<ReadGroup> = RoundQueue()
+    private let admission: Admission
+    private let keyspace: Keyspace
+    private let memory: MemoryLimits
+
+    init(_ replicator: Replicator, _ admission: Admission, _ keyspace: Keyspace, _ memory: MemoryLimits) {
+        (self.admission, self.keyspace, self.memory) = (admission, keyspace, memory)
+        super.init(replicator)
+    }
+
     package func makeReadGroup(for origin: Origin) -> ReadGroup {
         ReadGroup(for: origin, round: confirmations.nextRound, since: now)
     }
 
-    /// Reads for a GET as one of a group, where nothing has to be awaited but that a majority confirms.
+    /// Adds a GET to the group, if it needs nothing but a confirmation.
     /// - Parameters:
-    ///   - token: by which its client knows it; `number`: by which its coordinator does.
-    ///   - hear: is told what it found.
-    /// - Returns: what `hear` returned; nil: it was not called, and nothing has been done.
+    ///   - token: names the request for its client, as `number` does for its coordinator.
+    ///   - hear: gets the unconfirmed result.
+    /// - Returns: what `hear` returned; nil if nothing was done.
     package func read(
         _ request: RequestView, in group: ReadGroup, token: UInt64, number: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool? {
-        guard reads.bytes < Limits.heldReadBytesMax, let replica = replicator.replicasByShard[request.slot.shard.index] else {
+        guard groups.bytes < Limits.heldReadBytesMax, let replica = replicator.replicasByShard[request.slot.shard.index] else {
             return nil
         }
         var takesMore = false
@@ -51,7 +62,7 @@ extension ReadPath {
         return takesMore
     }
 
-    /// Shows what a GET finds where nothing has to be awaited but that a majority confirms that this node still leads.
+    /// Shows what a GET finds if it needs nothing but a confirmation.
     /// - Returns: whether it was shown.
     @inline(__always)
     func show(_ request: RequestView, of replica: Replica, _ see: (EntryView?) -> Void) -> Bool {
@@ -80,19 +91,24 @@ extension ReadPath {
         return isShown
     }
 
-    /// Ends those that hold by now.
-    func settleReadGroups() {
-        guard !reads.groups.isEmpty else { return }
-        reads.groups.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { group in
+    /// The group is complete, and waits for its round of confirmations.
+    @inline(__always)
+    package func awaitConfirmation(of group: ReadGroup) { groups.append(group) }
+
+    /// Ends the confirmed groups.
+    /// - Returns: whether a group is left whose round has passed.
+    func settle() -> Bool {
+        guard !groups.isEmpty else { return false }
+        groups.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { group in
             guard group.round <= confirmations.askedRound else { return false }
             let unheard = replicator.peers.all.count { $0.confirmedRound < group.round && !$0.isReader }
             guard group.items.allSatisfy({ holds($0, group.round, unheard) }) else { return false }
             responder.endSoon(group, .confirmed)
             return true
         }
+        return groups.hasOthers
     }
 
-    /// A group with a slot that has changed hands since does not wait any more (`handBackReads`).
     /// - Parameter unheard: how many nodes have not confirmed that round.
     private func holds(_ item: ReadGroup.Item, _ round: UInt64, _ unheard: Int) -> Bool {
         if unheard <= item.spare, census.steady.contains(item.slot.shard) { return true }
@@ -102,17 +118,16 @@ extension ReadPath {
         return admission.isClear(item.replica, .forAnswer) && confirmations.isConfirmed(round, item.replica, leadership)
     }
 
-    /// Nothing that was read of this slot holds; what another node had read with it does.
-    /// - Returns: the groups of which nothing holds.
+    /// Voids all reads of the shard. Other reads in a peer's group stay.
+    /// - Returns: the groups that are void as a whole.
     func takeReadGroups(of replica: Replica) -> [ReadGroup] {
         takeReadGroups { group in
             group.items.contains { $0.replica === replica } && !reduce(group) { $0.replica !== replica }
         }
     }
 
-    /// As `onTick`.
-    func expireReadGroups() {
-        guard !reads.groups.isEmpty else { return }
+    func onTick() {
+        guard !groups.isEmpty else { return }
         for group in takeReadGroups(where: { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }) {
             responder.endSoon(group, .expired)
         }
@@ -120,14 +135,13 @@ extension ReadPath {
             now.since(group.since) > Self.patience && isHeldUp(group) && !reduce(group, to: confirmed(group))
         }
         for group in heldUp { responder.endSoon(group, .void) }
-        for group in reads.groups.filter({ now.since($0.since) > Self.patience }) {
+        for group in groups.filter({ now.since($0.since) > Self.patience }) {
             for item in group.items { confirmations.want(for: item.replica) }
         }
-        reads.hurry()
+        readPath.hurry()
     }
 
-    /// Whether it waits for some of its slots only, or for so long that there may be no majority: then each read goes on by
-    /// itself.
+    /// True if only some of its shards are unconfirmed, or if it has waited so long that there may be no majority.
     private func isHeldUp(_ group: ReadGroup) -> Bool {
         group.items.contains(where: confirmed(group)) || now.since(group.since) >= settings.requestTimeout / 4
     }
@@ -137,9 +151,8 @@ extension ReadPath {
         return { [self] in holds($0, group.round, unheard) }
     }
 
-    /// Hands the other reads of a group back.
-    /// - Returns: whether any is left. None can stay without the others in a group of this node's coordinator: a client's
-    ///   connection shows all of it or nothing.
+    /// Hands back the reads that do not stay. A group of this node's own client cannot be divided.
+    /// - Returns: whether any read is left.
     private func reduce(_ group: ReadGroup, to stays: (ReadGroup.Item) -> Bool) -> Bool {
         guard group.origin != .coordinator else { return false }
         for item in group.removeAll(but: stays) { responder.respond(.again, to: item.number, at: group.origin) }
@@ -148,7 +161,7 @@ extension ReadPath {
 
     private func takeReadGroups(where matches: (ReadGroup) -> Bool) -> [ReadGroup] {
         var found: [ReadGroup] = []
-        reads.groups.removeAll { group in
+        groups.removeAll { group in
             guard matches(group) else { return false }
             found.append(group)
             return true
