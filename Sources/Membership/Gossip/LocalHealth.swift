@@ -1,6 +1,5 @@
-/// How well this node itself is doing: 0 is well. A node that misses answers it should have had, or that
-/// others suspect, gives others more time before it accuses them. (Dadgar, Phillips, Currey: Lifeguard,
-/// DSN 2018, section IV.A: local health multiplier.)
+/// The local health multiplier (Lifeguard, section IV.A); 0 is healthy. A node that misses acks or is suspected waits longer
+/// before it accuses others.
 struct LocalHealth {
     private(set) var score = 0
     private let scoreMax: Int
@@ -10,6 +9,6 @@ struct LocalHealth {
     mutating func worsen(by count: Int = 1) { score = min(score + max(count, 0), scoreMax) }
     mutating func improve() { score = max(score - 1, 0) }
 
-    /// `span` as this node should wait in its present state.
+    /// Scales a timeout by the multiplier.
     func stretched(_ span: Duration) -> Duration { span * (score + 1) }
 }

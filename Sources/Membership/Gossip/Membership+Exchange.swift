@@ -2,25 +2,24 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Exchanges over the stream: what makes sure that all come to know the same in the end, whatever packets
-/// were lost. (memberlist calls it push-pull.) Only what differs is sent: see `RecordExchange`.
+/// Anti-entropy over the links, which memberlist calls push-pull. It makes all nodes converge even if packets are lost. Only
+/// differences are sent (`RecordExchange`).
 extension Membership {
-    /// Up to so many nodes exchanges are as frequent as the settings say.
+    /// In larger rings, exchanges are less frequent than `exchangeInterval`.
     private static let exchangeNodes = 32
-    /// How many records a bucket should have: so many are sent for one that differs.
+    /// The target size of a bucket. One differing record causes its whole bucket to be sent.
     private static let recordsPerBucket = 8
 
-    /// Names all that this node knows, but for suspicions, which pass: equal digests need no exchange. The
-    /// order in which nodes became known has no part in it.
+    /// A digest of all records and deaths, independent of their order. Suspicions are transient, and left out.
     package var digest: UInt64 { digests(ofBuckets: 1).reduce(0, &+) }
 
-    /// How an exchange begins.
+    /// The first message of an exchange.
     package func exchangeOpening() -> RecordExchange { .opening(digest: digest) }
 
-    /// For a node that joins, or that is to hear all at once.
+    /// The full state, such as a joining node needs.
     package func exchangeOfAll() -> RecordExchange { .rumors(peers.indices.map { rumor(of: $0) }) }
 
-    /// What this node has become, for those that should not wait for gossip.
+    /// This node's own record, for peers that should not wait for gossip.
     package func exchangeOfOwn() -> RecordExchange { .rumors([rumor(of: PeerTable.ownNumber)]) }
 
     /// A step of an exchange arrived over the stream.
@@ -31,7 +30,7 @@ extension Membership {
         case .opening(let digest):
             guard digest != self.digest else {
                 hasExchanged = true
-                // That there is nothing new is word of the ring too.
+                // The empty reply completes the peer's exchange.
                 return .rumors([])
             }
             return .digests(digests(ofBuckets: bucketCount))
@@ -40,8 +39,8 @@ extension Membership {
         case .request(let bucketCount, let buckets, let rumors):
             merge(rumors, from: peer, now: now)
             hasExchanged = true
-            // Even where there is none: the other one waits for word of the ring.
-            return .rumors(self.rumors(inBuckets: buckets, of: Int(bucketCount), butFor: rumors))
+            // Reply even if nothing differs, to complete the peer's exchange.
+            return .rumors(self.rumors(inBuckets: buckets, of: Int(bucketCount), excluding: rumors))
         case .rumors(let rumors):
             merge(rumors, from: peer, now: now)
             hasExchanged = true
@@ -59,7 +58,7 @@ extension Membership {
         }
         return .request(
             bucketCount: UInt32(digests.count), buckets: buckets,
-            rumors: rumors(inBuckets: buckets, of: digests.count, butFor: []))
+            rumors: rumors(inBuckets: buckets, of: digests.count, excluding: []))
     }
 
     // MARK: Buckets
@@ -71,7 +70,7 @@ extension Membership {
     }
 
     private func bucket(of number: Int, among count: Int) -> Int {
-        Int(truncatingIfNeeded: peers.place(of: number)) & (count - 1)
+        Int(truncatingIfNeeded: peers[number].position) & (count - 1)
     }
 
     private func digests(ofBuckets count: Int) -> [UInt64] {
@@ -86,7 +85,7 @@ extension Membership {
         return sums
     }
 
-    private func rumors(inBuckets buckets: [UInt32], of count: Int, butFor known: [Rumor]) -> [Rumor] {
+    private func rumors(inBuckets buckets: [UInt32], of count: Int, excluding known: [Rumor]) -> [Rumor] {
         guard count > 0, count.nonzeroBitCount == 1 else { return [] }
         var isWanted = [Bool](repeating: false, count: count)
         for bucket in buckets where bucket < count { isWanted[Int(bucket)] = true }
@@ -95,7 +94,7 @@ extension Membership {
             .map { rumor(of: $0) }.filter { !known.contains($0) }
     }
 
-    // MARK: When
+    // MARK: Scheduling
 
     func exchangeIfDue() {
         guard clock >= schedule.exchange else { return }
@@ -104,10 +103,10 @@ extension Membership {
         if let number = chosen.first { effects.append(.pushPull(with: peers[number].record.node)) }
     }
 
-    /// Where one node joins or comes back there may be many, and gossip of many things at once leaves some
-    /// unknown to some. Where all is known, an exchange costs one small message.
+    /// Nodes often join or return together, and gossip may miss some of a burst of rumors. If none was missed, the exchange
+    /// costs one small message.
     func exchangeSoon() {
-        let soon = clock + settings.joinExchange + settings.joinExchange.part(using: &random)
+        let soon = clock + settings.joinExchange + settings.joinExchange.jitter(using: &random)
         schedule.exchange = min(schedule.exchange, soon)
     }
 

@@ -7,11 +7,11 @@ extension Membership {
     /// This node's record as it is now gossiped.
     package var ownRecord: RingRecord { peers.own }
 
-    /// Whether this node still passes on news of itself: a node that leaves waits until it does not.
+    /// True while this node still gossips its own record. A leaving node waits for that to end.
     package var isSpreadingOwnRecord: Bool { rumors.contains(PeerTable.ownNumber) }
 
-    /// Changes this node's standing or address. A rise in status is gossiped at once; anything else needs a
-    /// higher incarnation and so follows after `raiseIncarnation`.
+    /// Changes this node's status or address. A higher status is gossiped at once. Any other change waits for
+    /// `raiseIncarnation`.
     package func update(
         status: RingRecord.Status? = nil, address: NodeAddress? = nil, now: Instant
     ) {
@@ -29,8 +29,8 @@ extension Membership {
         if isAddressNew || wanted.status < peers.own.status { raise(above: peers.own.incarnation) }
     }
 
-    /// Takes this node's id over from a disk that is no more. The driver has made sure that nothing lives
-    /// under `record`'s address with that disk.
+    /// Takes this node's id over from a lost disk. The caller has checked that no process with that disk runs at `record`'s
+    /// address.
     package func claimIdentity(over record: RingRecord, now: Instant) {
         advance(to: now)
         guard record.node == peers.own.node, record.supersedes(peers.own) else { return }
@@ -49,13 +49,13 @@ extension Membership {
         }
     }
 
-    /// Weighs what others say of this node.
-    func takeAboutSelf(_ rumor: Rumor) {
+    /// Handles a rumor about this node.
+    func applyToSelf(_ rumor: Rumor) {
         let own = peers.own
         guard rumor.record.member.disk == own.member.disk else {
             guard rumor.record.supersedes(own) else { return }
-            // Another disk bore this id, and is out of the ring for ever: it was forgotten while this one joined. Nobody
-            // lives there, so the id goes on above it.
+            // Another disk had this id, and was forgotten while this node joined. The id is free, so continue above its
+            // incarnation.
             if rumor.record.status == .gone { return raise(above: rumor.record.incarnation) }
             return reportConflict(rumor.record)
         }
@@ -77,7 +77,7 @@ extension Membership {
     }
 
     private func refute() {
-        // Who has left is content to be thought dead.
+        // A node that has left does not refute its death.
         guard peers.own.status != .gone, !identity.isForgotten, !identity.isOutdated,
             !identity.isRefuting
         else { return }
@@ -88,7 +88,7 @@ extension Membership {
 
     private func raise(above incarnation: UInt64) {
         let (next, overflows) = incarnation.addingReportingOverflow(1)
-        // Only an invented record is so high; it is not worth an answer.
+        // Only a forged record can overflow, so it is ignored.
         guard !overflows, next > identity.raising ?? 0 else { return }
         identity.raising = next
         effects.append(.raiseIncarnation(to: next))

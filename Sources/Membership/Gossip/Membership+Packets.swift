@@ -4,35 +4,35 @@ import TorcWire
 
 /// Packets in and out.
 extension Membership {
-    /// A datagram arrived, from wherever. Whatever is wrong with it is counted and ends there.
+    /// Handles a datagram from any source. An invalid one is counted and dropped.
     package func onPacket(_ bytes: [UInt8], now: Instant) {
         advance(to: now)
         counters.packetsReceived += 1
         do throws(PacketError) {
-            take(try Packet.decode(bytes, ring: ring))
+            handle(try Packet.decode(bytes, ring: ring))
         } catch {
             countDrop(error)
         }
     }
 
-    private func take(_ packet: Packet) {
+    private func handle(_ packet: Packet) {
         let sender = packet.sender
         guard sender.node != peers.own.node else {
             counters.fromSelf += 1
             if sender.member != peers.own.member { reportConflict(sender) }
             return
         }
-        take(Rumor(record: sender, liveness: .alive))
+        apply(Rumor(record: sender, liveness: .alive))
         guard let number = peers.number(of: sender.node), isCurrent(sender, number) else {
             counters.outdatedSender += 1
-            return tell(sender, itsRecordAfter: packet.message)
+            return correctOutdated(sender, after: packet.message)
         }
-        for rumor in packet.rumors { take(rumor) }
+        for rumor in packet.rumors { apply(rumor) }
         answer(packet, from: number)
     }
 
-    /// Whether `sender` goes by the disk and incarnation that the ring knows. Its status may lag: it has
-    /// not heard of its eviction yet.
+    /// Whether `sender` has the disk and incarnation that the ring knows. Its status may lag, if it has not heard of its
+    /// eviction.
     private func isCurrent(_ sender: RingRecord, _ number: Int) -> Bool {
         let known = peers[number].record
         return sender.member == known.member && sender.incarnation == known.incarnation
@@ -46,24 +46,24 @@ extension Membership {
         case .pingRequest(let sequence, let target):
             onPingRequest(sequence: sequence, target: target, from: number)
         case .gossip:
-            // What it hears from this node otherwise may be long in coming.
-            tellIfNeeded(number, itShowed: packet.sender)
+            // The next regular packet to the sender may be a long way off.
+            promptRefutation(number, announced: packet.sender)
         }
     }
 
-    /// Lets node `number` know what it has to take back. Not in answer to each packet: two nodes that see
-    /// each other as dead would not stop.
-    private func tellIfNeeded(_ number: Int, itShowed record: RingRecord) {
+    /// Sends a peer the rumor that it must refute. This is rate-limited, or two nodes that hold each other dead would never
+    /// stop.
+    private func promptRefutation(_ number: Int, announced record: RingRecord) {
         let peer = peers[number]
         guard (peer.isInRing && peer.liveness != .alive) || peer.record.supersedes(record),
-            clock >= peer.lastTold + settings.gossipInterval
+            clock >= peer.lastPrompted + settings.gossipInterval
         else { return }
-        peers.noteTold(number, at: clock)
+        peers.notePrompted(number, at: clock)
         send(.gossip, to: number)
     }
 
-    /// One packet for one ping, so that nobody is flooded with it.
-    private func tell(_ sender: RingRecord, itsRecordAfter message: PacketMessage) {
+    /// Sends an outdated node the ring's record of it. Only pings are answered, to avoid a flood.
+    private func correctOutdated(_ sender: RingRecord, after message: PacketMessage) {
         guard case .ping = message, let number = peers.number(of: sender.node) else { return }
         send(.gossip, rumors: [rumor(of: number)], to: sender.node, at: sender.address)
     }
@@ -103,7 +103,7 @@ extension Membership {
     }
 
     func gossipIfDue() {
-        // After a time without news the first goes out at once.
+        // After a quiet period, the first rumor goes out at once.
         guard !rumors.isEmpty, clock >= schedule.gossip else { return }
         schedule.gossip = clock + settings.gossipInterval
         for number in randomPeers(settings.gossipFanout, where: { peers[$0].isReachable }) {
@@ -111,7 +111,7 @@ extension Membership {
         }
     }
 
-    /// How often a piece of news is passed on: more from 10, 100, 1,000 nodes on.
+    /// How many times a rumor is sent. The limit rises at 10, 100 and 1,000 nodes.
     var transmitsMax: Int {
         // The logarithm is a little too small: 0.978 for 10.
         settings.retransmitMultiplier * (1 + (Logarithm.base10Milli(peers.inRingCount) + 30) / 1_000)

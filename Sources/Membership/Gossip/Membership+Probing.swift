@@ -4,8 +4,8 @@ import TorcModel
 /// The failure detector. In each interval every neighbour and one other peer are probed, evenly spread over
 /// it.
 extension Membership {
-    /// Pings on behalf of others that are under way at a time.
-    private static let relaysMax = 64
+    /// The limit on concurrent pings for other nodes.
+    private static let indirectPingsMax = 64
 
     func continueProbes() {
         for probe in probes {
@@ -22,7 +22,7 @@ extension Membership {
             schedule.probe = schedule.probe + step
             probeNext()
         }
-        // What was not done in time is not made up for.
+        // Missed probes are skipped.
         if clock >= schedule.probe { schedule.probe = clock + step }
     }
 
@@ -30,7 +30,7 @@ extension Membership {
         guard let target = nextTarget() else { return }
         let running = probes.first { $0.target == target }
         let sequence = running?.sequence ?? nextSequence()
-        // Who suspects it knows already what another probe would tell, but for an answer.
+        // If this node already suspects the target, only an ack would be news, so a ping is enough.
         if running == nil, !isAccused(target) { startProbe(of: target, sequence) }
         send(.ping(sequence: sequence), to: target)
     }
@@ -88,7 +88,7 @@ extension Membership {
     private func fail(_ probe: Probe) {
         probes.removeAll { $0.sequence == probe.sequence }
         counters.probesFailed += 1
-        // Nodes that were asked and said nothing at all: more likely it is this node that hears badly.
+        // Missing nacks suggest that the fault is local.
         health.worsen(by: probe.asked > 0 ? probe.asked - probe.nacks : 1)
         guard peers[probe.target].isReachable else { return }
         suspect(
@@ -97,7 +97,7 @@ extension Membership {
         peers.backdateSuspicion(of: probe.target, to: probe.silentSince)
     }
 
-    /// Node `number` answered what this node asked.
+    /// Records a sign of life from node `number`, and ends its probe.
     func noteAnswer(of number: Int) {
         peers.noteAnswer(of: number, at: clock)
         guard let index = probes.firstIndex(where: { $0.target == number }) else { return }
@@ -110,9 +110,9 @@ extension Membership {
         if let probe = probes.first(where: { $0.sequence == sequence && $0.target == number }) {
             counters.probeTimes.note(nanoseconds: clock.since(probe.since).wholeMicroseconds * 1_000)
             noteAnswer(of: number)
-        } else if let index = relays.firstIndex(where: { $0.sequence == sequence && $0.target == number }) {
-            let relay = relays.remove(at: index)
-            send(.ack(sequence: relay.requesterSequence, node: node), to: relay.requester)
+        } else if let index = indirectPings.firstIndex(where: { $0.sequence == sequence && $0.target == number }) {
+            let ping = indirectPings.remove(at: index)
+            send(.ack(sequence: ping.requesterSequence, node: node), to: ping.requester)
         } else if let suspicion = peers[number].suspicion, suspicion.covers(sequence, upTo: lastSequence) {
             noteAnswer(of: number)
         }
@@ -127,22 +127,22 @@ extension Membership {
         guard let number = peers.number(of: target), number != PeerTable.ownNumber else {
             return send(.nack(sequence: sequence), to: requester)
         }
-        guard relays.count < Membership.relaysMax else { return }
+        guard indirectPings.count < Membership.indirectPingsMax else { return }
         let own = nextSequence()
-        relays.append(
-            Relay(
+        indirectPings.append(
+            IndirectPing(
                 sequence: own, target: number, requester: requester, requesterSequence: sequence,
                 nackAt: clock + settings.pingTimeout / 2, expireAt: clock + settings.probeTimeout))
         send(.ping(sequence: own), to: number)
     }
 
-    func expireRelays() {
-        for index in relays.indices {
-            guard let nackAt = relays[index].nackAt, clock >= nackAt else { continue }
-            relays[index].nackAt = nil
-            send(.nack(sequence: relays[index].requesterSequence), to: relays[index].requester)
+    func expireIndirectPings() {
+        for index in indirectPings.indices {
+            guard let nackAt = indirectPings[index].nackAt, clock >= nackAt else { continue }
+            indirectPings[index].nackAt = nil
+            send(.nack(sequence: indirectPings[index].requesterSequence), to: indirectPings[index].requester)
         }
-        relays.removeAll { clock >= $0.expireAt }
+        indirectPings.removeAll { clock >= $0.expireAt }
     }
 
     func redialIfDue() {
@@ -158,8 +158,7 @@ extension Membership {
         return lastSequence
     }
 
-    /// Up to `count` different peers for which `isWanted` holds, at random. It tries a bounded number of
-    /// times, so in a large ring with few that are wanted it may find none.
+    /// Up to `count` distinct random peers that satisfy `isWanted`. Attempts are bounded, so it may miss rare matches.
     func randomPeers(_ count: Int, where isWanted: (Int) -> Bool) -> [Int] {
         guard peers.count > 1 else { return [] }
         var found: [Int] = []

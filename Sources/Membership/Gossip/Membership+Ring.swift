@@ -2,14 +2,13 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What others read from membership, and the two decisions about other nodes' records.
+/// Queries, and the two changes that a node makes to other nodes' records: evict and forget.
 extension Membership {
-    /// How far a forgotten node's incarnation is put out of reach: it starts and refutes less often in its
-    /// whole life. So `gone` stays with that disk for ever, though records remain a plain CRDT; another
-    /// disk under the id goes on above it.
+    /// Added to a forgotten node's incarnation. No node restarts or refutes that often, so `gone` is final for its disk while
+    /// records remain a plain CRDT. A new disk with the same id continues above it.
     private static let forgottenStep: UInt64 = 1 << 32
 
-    /// Nil for a stranger. Of the node itself: alive.
+    /// Nil for an unknown node. The local node is always alive.
     package func liveness(of node: NodeID) -> Liveness? {
         peers.number(of: node).map { peers[$0].liveness }
     }
@@ -18,8 +17,7 @@ extension Membership {
         peers.number(of: node).map { peers[$0].record }
     }
 
-    /// When this node came to see `node` as dead; nil while it does not. Moved on where this process was
-    /// paused since.
+    /// When `node` was declared dead, postponed by any local pauses since; nil if it is not dead.
     package func deadSince(_ node: NodeID) -> Instant? {
         peers.number(of: node).flatMap { peers[$0].deadSince }
     }
@@ -29,7 +27,7 @@ extension Membership {
         peers.indices.map { peers[$0].record }.sorted { $0.node < $1.node }
     }
 
-    /// Names the records alone: nodes with the same have the same.
+    /// A digest of the records, without liveness.
     package var recordsDigest: UInt64 {
         peers.indices.reduce(0) { sum, number in
             var writer = ByteWriter(reserving: 128)
@@ -41,14 +39,14 @@ extension Membership {
     /// How many nodes of the ring this one sees as alive, itself included.
     package var aliveCount: Int { peers.aliveCount }
 
-    /// How many active nodes the ring has, and how many of them are alive in this one's eyes.
+    /// The number of active nodes, and how many of them this node sees as alive.
     package var activeCount: Int { peers.activeCount }
     package var activeAliveCount: Int { peers.activeAliveCount }
 
-    /// Whether most active nodes of the ring, this one counted where it is active, are alive in its eyes.
+    /// Whether this node sees a majority of the active nodes as alive, itself included.
     package var seesMajority: Bool { peers.activeAliveCount * 2 > peers.activeCount }
 
-    /// Who is dead for at least `span`, sorted; nobody while this node does not see a majority of the ring.
+    /// The nodes that have been dead for at least `span`, sorted. Empty unless this node sees a majority.
     package func evictionCandidates(now: Instant, after span: Duration) -> [NodeID] {
         advance(to: now)
         guard seesMajority else { return [] }
@@ -59,17 +57,17 @@ extension Membership {
         }.map { peers[$0].record.node }.sorted()
     }
 
-    /// Makes a dead node's record `down` and tells the ring. Nothing happens where it is not dead any more.
+    /// Marks a dead node `down` and gossips that. Does nothing if the node has come back.
     package func evict(_ node: NodeID, now: Instant) {
         advance(to: now)
         guard let number = peers.number(of: node), peers[number].liveness == .dead,
             peers[number].record.status < .down
         else { return }
-        take(Rumor(record: peers[number].record.with(status: .down), liveness: .alive))
+        apply(Rumor(record: peers[number].record.with(status: .down), liveness: .alive))
     }
 
-    /// Puts a node's disk out of the ring for ever and tells the ring. Of this node itself it is ignored:
-    /// that one leaves by `update(status:)`.
+    /// Removes another node's disk from the ring for good, and gossips that. The local node leaves with `update(status:)`
+    /// instead.
     package func forget(_ node: NodeID, now: Instant) {
         advance(to: now)
         guard let number = peers.number(of: node), number != PeerTable.ownNumber,
@@ -78,6 +76,6 @@ extension Membership {
         let record = peers[number].record
         let (incarnation, overflows) = record.incarnation.addingReportingOverflow(Membership.forgottenStep)
         guard !overflows else { return }
-        take(Rumor(record: record.with(status: .gone, incarnation: incarnation), liveness: .alive))
+        apply(Rumor(record: record.with(status: .gone, incarnation: incarnation), liveness: .alive))
     }
 }

@@ -2,21 +2,21 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Where knowledge of others changes: records by the rule of the CRDT, liveness by SWIM's.
+/// Applies rumors: records merge as a CRDT, and liveness follows SWIM's rules.
 extension Membership {
-    /// Weighs one rumor, from whatever source.
-    func take(_ rumor: Rumor) {
+    /// Applies one rumor from any source.
+    func apply(_ rumor: Rumor) {
         guard let number = peers.number(of: rumor.node) else { return adopt(rumor) }
-        guard number != PeerTable.ownNumber else { return takeAboutSelf(rumor) }
+        guard number != PeerTable.ownNumber else { return applyToSelf(rumor) }
         let known = peers[number].record
         if rumor.record.supersedes(known) {
             replaceRecord(of: number, by: rumor)
         } else if rumor.record.incarnation == known.incarnation, rumor.record.member == known.member {
-            takeLiveness(of: number, from: rumor)
+            applyLiveness(of: number, from: rumor)
         }
     }
 
-    /// There is news of node `number` that did not come by gossip.
+    /// Queues the state of node `number` for gossip.
     func spread(_ number: Int) { rumors.add(number) }
 
     /// What this node would tell others of node `number`.
@@ -27,7 +27,7 @@ extension Membership {
             accuser: peer.suspicion.flatMap { accuserToName(of: $0) })
     }
 
-    /// Each accuser names itself, all others one at random, so that all accusers get around.
+    /// An accuser names itself. Other nodes name a random accuser, so that all accusers become known.
     private func accuserToName(of suspicion: Suspicion) -> NodeID? {
         let own = peers.own.node
         return suspicion.accusers.contains(own) ? own : suspicion.accusers.randomElement(using: &random)
@@ -38,39 +38,39 @@ extension Membership {
         order.insert(number, random: &random)
         effects.append(.recordChanged(rumor.record))
         spread(number)
-        takeLiveness(of: number, from: rumor)
+        applyLiveness(of: number, from: rumor)
         exchangeSoon()
     }
 
     private func replaceRecord(of number: Int, by rumor: Rumor) {
         let known = peers[number].record
-        let isNewLife =
+        let isNewIncarnation =
             rumor.record.incarnation > known.incarnation || rumor.record.member != known.member
         peers.replaceRecord(of: number, by: rumor.record)
         effects.append(.recordChanged(rumor.record))
         spread(number)
-        if isNewLife, peers[number].isInRing, peers[number].liveness != .alive { revive(number) }
-        takeLiveness(of: number, from: rumor)
+        if isNewIncarnation, peers[number].isInRing, peers[number].liveness != .alive { revive(number) }
+        applyLiveness(of: number, from: rumor)
     }
 
     /// Liveness within one incarnation: it only grows.
-    private func takeLiveness(of number: Int, from rumor: Rumor) {
+    private func applyLiveness(of number: Int, from rumor: Rumor) {
         guard peers[number].isInRing else { return declareDead(number) }
         switch (peers[number].liveness, rumor.liveness) {
         case (_, .alive), (.dead, _): break
         case (.alive, .suspect), (.suspect, .suspect):
-            if let accuser = rumor.accuser { takeAccusation(of: number, by: accuser) }
+            if let accuser = rumor.accuser { applyAccusation(of: number, by: accuser) }
         case (.alive, .dead), (.suspect, .dead): declareDead(number)
         }
     }
 
-    private func takeAccusation(of number: Int, by accuser: NodeID) {
-        // What this node itself found, it knows best.
+    private func applyAccusation(of number: Int, by accuser: NodeID) {
+        // This node's own accusation has come back, and adds nothing.
         guard accuser != peers.own.node else { return }
         let isNews = peers[number].liveness == .alive
         suspect(number, accuser: accuser, since: clock, firstSequence: lastSequence &+ 1)
         if isNews, Int.random(in: 0..<peers.inRingCount, using: &random) < settings.suspicionCheckers {
-            order.hurry(number)
+            order.prioritize(number)
         }
     }
 
@@ -102,32 +102,32 @@ extension Membership {
     }
 
     private func revive(_ number: Int) {
-        // Where one comes back there may be half a ring.
+        // A node that returns may mean that a partition has healed.
         if peers[number].liveness == .dead { exchangeSoon() }
         peers.setLiveness(of: number, to: .alive)
         effects.append(.livenessChanged(peers[number].record.node, .alive))
     }
 
     func expireSuspicions() {
-        // Whoever else is alive might still come to the same suspicion.
+        // Every other live node could confirm a suspicion.
         let confirmers = peers.aliveCount - 1
         for number in peers.suspects {
             guard let suspicion = peers[number].suspicion else { continue }
             let timeout = suspicion.timeout(
                 settings: settings, nodes: peers.inRingCount, confirmers: confirmers)
-            judge(number, suspicion, deadline: suspicion.start + timeout)
+            expireIfDue(number, suspicion, deadline: suspicion.start + timeout)
         }
     }
 
-    private func judge(_ number: Int, _ suspicion: Suspicion, deadline: Instant) {
-        // Twice the time that the answer has, so that it is there when the time is over.
+    private func expireIfDue(_ number: Int, _ suspicion: Suspicion, deadline: Instant) {
+        // The final ping leaves two ping timeouts early, so that its ack can arrive before the deadline.
         guard clock + settings.pingTimeout * 2 >= deadline else { return }
         if peers[number].lastAnswer > suspicion.start {
             peers.restartSuspicion(of: number, at: peers[number].lastAnswer)
-        } else if let lastChance = suspicion.lastChance {
-            if clock >= deadline, clock >= lastChance + settings.pingTimeout { declareDead(number) }
+        } else if let finalPingAt = suspicion.finalPingAt {
+            if clock >= deadline, clock >= finalPingAt + settings.pingTimeout { declareDead(number) }
         } else {
-            peers.noteLastChance(of: number, at: clock)
+            peers.noteFinalPing(of: number, at: clock)
             send(.ping(sequence: nextSequence()), to: number)
         }
     }

@@ -1,6 +1,6 @@
 import TorcBase
 
-/// What membership did and what it dropped, since the start. For metrics and tests; nothing decides by it.
+/// Totals since the start, for metrics and tests only.
 package struct MembershipCounters: Equatable, Sendable {
     package var packetsSent = 0
     package var bytesSent = 0
@@ -15,8 +15,7 @@ package struct MembershipCounters: Equatable, Sendable {
     package var malformed = 0
     /// From this node's own id.
     package var fromSelf = 0
-    /// From a sender that the ring knows a later record of: an old disk, a lower incarnation, a forgotten
-    /// node, or a packet that took long.
+    /// The ring has a later record of the sender: it has an old disk or incarnation, was forgotten, or the packet was delayed.
     package var outdatedSender = 0
 
     package var probes = 0

@@ -1,14 +1,13 @@
-/// The failure detector's times and numbers. All nodes of a ring should have the same.
+/// The failure detector's timeouts and limits. All nodes of a ring should use the same ones.
 ///
-/// They go together, and docs/design/membership.md says how: a process may stand still for 4 s without being
-/// declared dead, and in a ring of ten a killed one is known dead to all within 5 s. Both hold only if a
-/// silence is noticed at once and judged late.
+/// They are tuned together (docs/design/membership.md): a process may pause for 4 s without being declared dead, and in a ring
+/// of ten all nodes know of a crash within 5 s. That requires noticing silence early and declaring death late.
 package struct MembershipSettings: Sendable {
     /// Each neighbour, and one other peer in turn, is probed once in each interval; stretched by the local
     /// health (`LocalHealth`).
     package var probeInterval: Duration = .milliseconds(500)
-    /// The next so many nodes on the circle are probed in every interval: a silence is noticed within one
-    /// interval, however large the ring.
+    /// How many successors on the circle are probed in every interval. So silence is noticed within one interval in a ring of
+    /// any size.
     package var neighbours = 2
     /// How long a direct ping may take before others are asked to try; stretched in the same way.
     package var pingTimeout: Duration = .milliseconds(200)
@@ -18,35 +17,35 @@ package struct MembershipSettings: Sendable {
     /// How many others are asked (k in the SWIM paper).
     package var indirectProbes = 3
 
-    /// A suspect in a ring of up to ten nodes has at least so long to refute it…
+    /// The minimum time that a suspect has to refute, in a ring of up to ten nodes.
     package var suspicionMin: Duration = .milliseconds(4_100)
-    /// …so much longer for each doubling of the ring beyond ten, since news takes longer…
+    /// Added to that minimum for each doubling of the ring, since rumors take longer to spread.
     package var suspicionGrowth: Duration = .milliseconds(400)
-    /// …and at most this many times as long, while nobody else has come to suspect it too.
+    /// An unconfirmed suspicion lasts this many times the minimum.
     package var suspicionStretchMax = 6
-    /// So many further accusers bring the time down to its minimum (K in the Lifeguard paper).
+    /// The number of confirmations that reduces the timeout to its minimum (K in the Lifeguard paper).
     package var suspicionConfirmations = 3
-    /// About so many nodes of the ring, by lot, probe a suspect as soon as they hear of the suspicion.
+    /// The expected number of nodes that probe a suspect as soon as they hear of the suspicion.
     package var suspicionCheckers = 8
     /// The worst local health: intervals and time-outs are stretched at most by this factor.
     package var healthFactorMax = 8
 
-    /// While there is news, it is also sent in packets of its own: so often, to so many.
+    /// The interval and fanout of dedicated gossip packets, which are sent while rumors are queued.
     package var gossipInterval: Duration = .milliseconds(100)
     package var gossipFanout = 3
     /// Each node passes news on this many times log10(nodes) times (λ in the SWIM paper).
     package var retransmitMultiplier = 4
-    /// What a joiner learns of the ring from its seed, it passes on so many times only.
+    /// How many times a joining node passes on the rumors from its seed.
     package var joinRetransmits = 2
 
-    /// Who hears of a new node, or of one that was dead, makes an exchange after so long, at most twice that.
+    /// The delay before an exchange once a node has joined or returned. Jitter may double it.
     package var joinExchange: Duration = .seconds(2)
 
-    /// One dead node is pinged so often, so that the two sides of a healed partition find each other.
+    /// The interval of pings to a random dead node, by which the sides of a healed partition find each other.
     package var redialInterval: Duration = .seconds(2)
-    /// Up to 32 nodes an exchange is made so often; the time grows with log2 of the nodes beyond.
+    /// The interval of exchanges. Above 32 nodes it grows with log2 of the ring's size.
     package var exchangeInterval: Duration = .seconds(30)
-    /// A process that was not driven for so long was paused itself, and learned nothing about others.
+    /// A gap of this length between inputs counts as a local pause.
     package var pauseMin: Duration = .seconds(1)
 
     package init() {}

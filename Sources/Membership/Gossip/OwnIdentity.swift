@@ -1,10 +1,10 @@
 import TorcModel
 
-/// What a node wants the ring to know of itself, and how far its disk is with it.
+/// The record that this node wants to announce, and the incarnation that must be durable first.
 ///
 ///     settled ──a change needs a higher incarnation──▶ raising(to: n) ──n is durable──▶ settled
 struct OwnIdentity {
-    /// The record that the ring should have, but for its incarnation.
+    /// The record to announce, apart from its incarnation.
     var wanted: RingRecord
     /// The incarnation that is being written to disk.
     var raising: UInt64?

@@ -4,9 +4,9 @@ import TorcModel
 /// All that membership knows of one node of the ring.
 struct Peer {
     var record: RingRecord
-    /// A hash of the id: its place on the circle, and its bucket in exchanges.
-    let place: UInt64
-    /// At the incarnation of `record`. Who is gone counts as dead.
+    /// A hash of the id, which gives its position on the circle and its bucket in exchanges.
+    let position: UInt64
+    /// Applies to the incarnation of `record`. A node that is gone counts as dead.
     var liveness: Liveness = .alive
     /// Set exactly while `liveness` is `.suspect`.
     var suspicion: Suspicion?
@@ -14,16 +14,16 @@ struct Peer {
     var deadSince: Instant?
     /// When it last answered something that this node asked, over packets or the stream.
     var lastAnswer: Instant = .zero
-    /// When it was last told, unasked, that it has something to take back.
-    var lastTold: Instant = .zero
+    /// When it was last sent a rumor to refute.
+    var lastPrompted: Instant = .zero
 
     init(record: RingRecord) {
         self.record = record
-        place = Fingerprint.of(record.node.text.utf8)
+        position = Fingerprint.of(record.node.text.utf8)
     }
 
     /// Whether it is still part of the ring, dead or not.
     var isInRing: Bool { record.status != .gone }
-    /// Whether it is probed and told news.
+    /// Whether it gets probes and gossip.
     var isReachable: Bool { isInRing && liveness != .dead }
 }

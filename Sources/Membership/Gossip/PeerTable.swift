@@ -1,8 +1,8 @@
 import TorcBase
 import TorcModel
 
-/// The nodes of the ring in the order in which they became known, which is also their number: it never
-/// changes, and nothing iterates in the order of a hash. Number 0 is the node itself.
+/// The ring's nodes, numbered in the order in which they became known. Numbers never change, so iteration is deterministic.
+/// Number 0 is the local node.
 ///
 /// Invariant: `suspects` and `dead` hold exactly the numbers with that liveness, and the counts agree.
 struct PeerTable {
@@ -17,14 +17,14 @@ struct PeerTable {
     private(set) var inRingCount = 0
     /// How many of these are alive.
     private(set) var aliveCount = 0
-    /// How many active records there are, and of how many nodes that are alive.
+    /// The number of active nodes, and how many of them are alive.
     private(set) var activeCount = 0
     private(set) var activeAliveCount = 0
 
     init(own record: RingRecord) {
         peers = [Peer(record: record)]
         numbers[record.node] = PeerTable.ownNumber
-        circle.insert(PeerTable.ownNumber, at: peers[PeerTable.ownNumber].place)
+        circle.insert(PeerTable.ownNumber, at: peers[PeerTable.ownNumber].position)
         count(peers[PeerTable.ownNumber], by: 1)
     }
 
@@ -34,17 +34,14 @@ struct PeerTable {
 
     func number(of node: NodeID) -> Int? { numbers[node] }
 
-    /// Lent, not copied: a peer has a dozen references to count.
+    /// Borrows the peer, since a copy would retain a dozen references.
     subscript(number: Int) -> Peer {
         _read { yield peers[number] }
     }
 
-    /// Where `number` is among all hashes of ids.
-    func place(of number: Int) -> UInt64 { peers[number].place }
-
-    /// The next `count` nodes after this one on the circle that are probed at all.
+    /// The next `count` reachable nodes on the circle.
     func neighbours(_ count: Int) -> [Int] {
-        circle.next(count, after: PeerTable.ownNumber, at: peers[PeerTable.ownNumber].place) {
+        circle.next(count, after: PeerTable.ownNumber, at: peers[PeerTable.ownNumber].position) {
             peers[$0].isReachable
         }
     }
@@ -54,7 +51,7 @@ struct PeerTable {
         let peer = Peer(record: record)
         numbers[record.node] = peers.count
         peers.append(peer)
-        circle.insert(peers.count - 1, at: peer.place)
+        circle.insert(peers.count - 1, at: peer.position)
         count(peer, by: 1)
         return peers.count - 1
     }
@@ -65,7 +62,7 @@ struct PeerTable {
         count(peers[number], by: 1)
     }
 
-    /// Leaves suspicion and time of death empty where they do not belong to `liveness`.
+    /// Pass `suspicion` only with `.suspect`, and `deadSince` only with `.dead`.
     mutating func setLiveness(
         of number: Int, to liveness: Liveness, suspicion: Suspicion? = nil, deadSince: Instant? = nil
     ) {
@@ -84,7 +81,7 @@ struct PeerTable {
 
     mutating func noteAnswer(of number: Int, at instant: Instant) { peers[number].lastAnswer = instant }
 
-    mutating func noteTold(_ number: Int, at instant: Instant) { peers[number].lastTold = instant }
+    mutating func notePrompted(_ number: Int, at instant: Instant) { peers[number].lastPrompted = instant }
 
     /// - Returns: whether the accusation was new.
     mutating func confirmSuspicion(
@@ -101,11 +98,11 @@ struct PeerTable {
         peers[number].suspicion?.backdate(to: instant)
     }
 
-    mutating func noteLastChance(of number: Int, at instant: Instant) {
-        peers[number].suspicion?.giveLastChance(at: instant)
+    mutating func noteFinalPing(of number: Int, at instant: Instant) {
+        peers[number].suspicion?.noteFinalPing(at: instant)
     }
 
-    /// Moves the times that lead to a decision about others.
+    /// Postpones suspicions and evictions after a local pause.
     mutating func shift(by gap: Duration) {
         for number in suspects { peers[number].suspicion?.shift(by: gap) }
         for number in dead { peers[number].deadSince = peers[number].deadSince.map { $0 + gap } }

@@ -1,23 +1,23 @@
 import TorcBase
 
-/// Whom to probe next: every peer once in a round, each round in an order of its own, so that the time
-/// until a dead node is probed is bounded. (SWIM paper, section 4.3.)
+/// Round-robin over all peers, shuffled for each round, which bounds the time until a dead node is probed (SWIM paper, section
+/// 4.3).
 struct ProbeOrder {
     private var order: [Int] = []
     private var position = 0
-    /// To be probed before all others: their stream broke, or somebody suspects them.
+    /// Peers to probe first, because their link broke or another node suspects them.
     private var urgent: [Int] = []
 
-    /// A new peer comes in at a random place of what is left of the round.
+    /// Inserts a new peer at a random position in the rest of the round.
     mutating func insert(_ number: Int, random: inout Random) {
         order.insert(number, at: Int.random(in: position...order.count, using: &random))
     }
 
-    mutating func hurry(_ number: Int) {
+    mutating func prioritize(_ number: Int) {
         if !urgent.contains(number) { urgent.append(number) }
     }
 
-    /// - Returns: the next of those that are in a hurry for which `isReachable` holds.
+    /// - Returns: the next urgent peer that is reachable.
     mutating func nextUrgent(isReachable: (Int) -> Bool) -> Int? {
         while !urgent.isEmpty {
             let number = urgent.removeFirst()

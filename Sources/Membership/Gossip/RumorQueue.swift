@@ -1,16 +1,14 @@
-/// Whom there is news of, and how often that news has been passed on. What the news is, is looked up when
-/// it is sent: so news of a node replaces older news of it by itself, and the queue is never longer than
-/// the ring. (SWIM paper, section 4.1: piggybacking, the least often sent first.)
+/// The nodes to gossip about, least often sent first (SWIM paper, section 4.1). A rumor is built when it is sent, so a newer
+/// one replaces an older one, and the queue is never longer than the ring.
 ///
-/// Invariant: `places[n]` is where the one valid entry of node n is; other entries are leftovers, which are
-/// thrown away when they come up.
+/// Invariant: the only valid entry of node n has the stamp `stamps[n]`. Stale entries are dropped when they come up.
 struct RumorQueue {
     private struct Entry {
         let number: Int
         let stamp: UInt32
     }
 
-    /// By the times that the news was sent; the newest of each level is last, and goes first.
+    /// Indexed by transmit count. The newest entry of a level is last, and is sent first.
     private var levels: [[Entry]] = []
     /// By number: the stamp of the valid entry, 0 for none.
     private var stamps: [UInt32] = []
@@ -21,11 +19,11 @@ struct RumorQueue {
 
     func contains(_ number: Int) -> Bool { number < stamps.count && stamps[number] != 0 }
 
-    /// There is news of node `number`.
+    /// Queues node `number` with a transmit count of zero.
     mutating func add(_ number: Int) { insert(number, level: 0) }
 
     /// Passes news of these nodes on only `times` more times.
-    mutating func hush(_ numbers: Range<Int>, toBeSent times: Int, limit: Int) {
+    mutating func capTransmits(_ numbers: Range<Int>, toBeSent times: Int, limit: Int) {
         for level in 0..<min(levels.count, max(limit - times, 0)) {
             for entry in levels[level] where isValid(entry) && numbers.contains(entry.number) {
                 if times > 0 { insert(entry.number, level: limit - times) } else { remove(entry.number) }
@@ -61,7 +59,7 @@ struct RumorQueue {
         while stamps.count <= number { stamps.append(0) }
         while levels.count <= level { levels.append([]) }
         if stamps[number] == 0 { count += 1 }
-        // 0 is for none; after four thousand million pieces of news no leftover is so old.
+        // 0 means no entry. No stale entry survives until the stamps wrap around.
         lastStamp = lastStamp == .max ? 1 : lastStamp + 1
         stamps[number] = lastStamp
         levels[level].append(Entry(number: number, stamp: lastStamp))

@@ -1,20 +1,17 @@
 import TorcBase
 import TorcModel
 
-/// One node's suspicion of another, until it is refuted or becomes death. The time to refute it shrinks as
-/// further nodes come to the same suspicion by themselves (Lifeguard, section IV.B: local health aware
-/// suspicion; log-shaped, as there).
+/// A suspicion, which ends in a refutation or a death. Its timeout shrinks logarithmically as other nodes confirm it
+/// (Lifeguard, section IV.B).
 struct Suspicion {
-    /// Since when the suspect is known to be silent: the second ping that it did not answer, or the news of
-    /// the suspicion. Moved on where the suspect has answered since.
+    /// When the silence began: at the second unanswered ping, or when the rumor arrived. An answer from the suspect resets it.
     private(set) var start: Instant
     /// Different nodes, in the order in which they were heard, never empty.
     private(set) var accusers: [NodeID]
-    /// The first ping of this node to the suspect that still counts. An answer to it or to a later one shows
-    /// life, however late: the suspect may have been paused and found the pings in its socket.
+    /// An ack of this ping or a later one counts, however late it is: a paused suspect finds the pings in its socket.
     let firstSequence: UInt32
-    /// When the suspect got its last chance: a ping shortly before the end.
-    private(set) var lastChance: Instant?
+    /// When the final ping was sent, shortly before the deadline.
+    private(set) var finalPingAt: Instant?
 
     init(start: Instant, accuser: NodeID, firstSequence: UInt32) {
         self.start = start
@@ -22,12 +19,12 @@ struct Suspicion {
         self.firstSequence = firstSequence
     }
 
-    /// Whether `sequence` is of a ping since then.
+    /// Whether `sequence` lies between `firstSequence` and `last`.
     func covers(_ sequence: UInt32, upTo last: UInt32) -> Bool {
         sequence &- firstSequence <= last &- firstSequence
     }
 
-    /// - Returns: whether `accuser` is a further one that still counts.
+    /// - Returns: true if `accuser` counts as a new confirmation.
     mutating func confirm(by accuser: NodeID, countingUpTo confirmations: Int) -> Bool {
         guard accusers.count <= confirmations, !accusers.contains(accuser) else { return false }
         accusers.append(accuser)
@@ -39,21 +36,18 @@ struct Suspicion {
 
     mutating func restart(at instant: Instant) {
         start = instant
-        lastChance = nil
+        finalPingAt = nil
     }
 
-    mutating func giveLastChance(at instant: Instant) { lastChance = instant }
+    mutating func noteFinalPing(at instant: Instant) { finalPingAt = instant }
 
     mutating func shift(by gap: Duration) {
         start = start + gap
-        lastChance = lastChance.map { $0 + gap }
+        finalPingAt = finalPingAt.map { $0 + gap }
     }
 
-    /// How long the suspect has.
-    /// - Parameters:
-    ///   - nodes: how many the ring has.
-    ///   - confirmers: how many further accusers there could be: what a ring of two cannot have, it does
-    ///     not wait for.
+    /// How long the suspect has to refute, in a ring of `nodes`.
+    /// - Parameter confirmers: how many nodes could confirm. A small ring does not wait for more confirmations than that.
     func timeout(settings: MembershipSettings, nodes: Int, confirmers: Int) -> Duration {
         let least = settings.suspicionMin(nodes: nodes)
         let wanted = min(settings.suspicionConfirmations, confirmers)

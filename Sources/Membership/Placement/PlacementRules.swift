@@ -1,6 +1,6 @@
 import TorcModel
 
-/// What the ring has said of who should hold which slots, beside its nodes.
+/// The ring settings that affect placement.
 package struct PlacementRules: Hashable, Sendable {
     /// How many nodes are to keep each slot.
     package let replicas: Int

@@ -1,16 +1,15 @@
-/// How many places the nodes may take: ceil(1.10 × fair share) of all places and of all first places.
+/// How many slots each node may hold and lead: ceil(1.10 × its fair share).
 ///
-/// A node's fair share goes by its weight, as far as distinct nodes and distinct zones let it. Where zones
-/// are of unequal size, a node of a small one must take more than its weight says, or replicas end up in
-/// one zone: it does, but at most twice as much (`zoneStretch`), so that a single node that was started in
-/// a zone of its own is not given a copy of everything. What that leaves over relaxes the zone.
+/// The fair share follows the node's weight, as far as distinct nodes and zones allow. A node in a small zone must take more,
+/// or replicas would share a zone. It takes at most twice its share (`zoneStretch`), so that a lone node in its own zone does
+/// not get a copy of everything. Beyond that, the zone rule is relaxed.
 struct Quota {
     private static let zoneStretch = 2
 
-    /// The most places, by node.
+    /// The most slots that each node may hold.
     let places: [Int]
-    /// The most first places, by node.
-    let firsts: [Int]
+    /// The most slots that each node may lead.
+    let leaderships: [Int]
 
     /// - Parameters:
     ///   - nodes: weight and zone of each; zones are numbered from 0 without gaps.
@@ -26,14 +25,14 @@ struct Quota {
             among: nodes.indices.map {
                 .init(weight: nodes[$0].weight, atLeast: zoned[$0], atMost: all)
             })
-        let firstShares = Shares.divide(
+        let leaderShares = Shares.divide(
             all, among: nodes.indices.map { .init(weight: nodes[$0].weight, atMost: shares[$0]) })
         places = shares.map { min(Shares.bound(of: $0), slots) }
-        firsts = firstShares.map(Shares.bound)
+        leaderships = leaderShares.map(Shares.bound)
     }
 
-    /// What each node should take so that zones get as many replicas of every slot as they must have and
-    /// may have. Adds up to less than everything where `atMost` does not allow it.
+    /// The share of each node that spreads every slot's replicas evenly over the zones. The sum falls short if `atMost` is too
+    /// low.
     private static func zoneShares(
         nodes: [Placement.Node], atMost: [Int], all: Int, replicas: Int
     ) -> [Int] {

@@ -1,8 +1,8 @@
 import TorcModel
 
-/// Why a ring cannot change so.
+/// Why a change of the ring is refused.
 package struct RefusedChange: Error, Equatable {
-    /// For a person.
+    /// A message for the operator.
     package let reason: String
 
     package init(reason: String) { self.reason = reason }

@@ -4,21 +4,16 @@ import TorcModel
 /// Everything that a node knows of its ring: one record for each node id. A CRDT: merging the same records
 /// gives the same ring, in whatever order and however often they come.
 ///
-/// Invariant: `records` is sorted by node id and holds each id once; both digests are those of `records`.
+/// Invariant: `records` is sorted by node id and holds each id once, and `digest` matches it.
 package struct Ring: Hashable, Sendable {
     /// By node id.
     package private(set) var records: [RingRecord] = []
 
-    /// Names the table of targets: XXH3 over what bears on placement, which is member, zone and weight of
-    /// each node that takes part, readers too. Two rings with the same digest have the same targets.
+    /// XXH3 of the member, zone and weight of each active node, read replicas included. Equal digests give equal targets.
     package private(set) var digest: UInt64
-
-    /// XXH3 over all of every record: equal when two nodes know the same.
-    package private(set) var recordsDigest: UInt64
 
     package init() {
         digest = Ring.placementDigest(of: [])
-        recordsDigest = Ring.fullDigest(of: [])
     }
 
     package init(_ records: [RingRecord]) {
@@ -26,18 +21,17 @@ package struct Ring: Hashable, Sendable {
         merge(records)
     }
 
-    /// Takes over what `record` knows better; true when that changed something.
+    /// Keeps `record` if it supersedes the known one. Returns true if the ring changed.
     @discardableResult
     package mutating func merge(_ record: RingRecord) -> Bool { merge([record]) }
 
-    /// Takes over what any of `news` knows better; true when that changed something.
+    /// Merges each record. Returns true if the ring changed.
     @discardableResult
     package mutating func merge(_ news: [RingRecord]) -> Bool {
         var changed = false
         for record in news where insert(record) { changed = true }
         if changed {
             digest = Ring.placementDigest(of: records)
-            recordsDigest = Ring.fullDigest(of: records)
         }
         return changed
     }
@@ -63,13 +57,7 @@ package struct Ring: Hashable, Sendable {
 
     /// Where the record of `node` is, or would be.
     private func index(of node: NodeID) -> Int {
-        var low = 0
-        var high = records.count
-        while low < high {
-            let middle = (low + high) / 2
-            if records[middle].node < node { low = middle + 1 } else { high = middle }
-        }
-        return low
+        records.indices.partitionPoint { records[$0].node < node }
     }
 
     private static func placementDigest(of records: [RingRecord]) -> UInt64 {
@@ -81,15 +69,9 @@ package struct Ring: Hashable, Sendable {
         }
         return XXH3.hash(writer.bytes)
     }
-
-    private static func fullDigest(of records: [RingRecord]) -> UInt64 {
-        var writer = ByteWriter()
-        writer.write(records)
-        return XXH3.hash(writer.bytes)
-    }
 }
 
 extension RingRecord {
-    /// Whether targets count on this node.
+    /// Whether placement assigns slots to this node.
     package var takesPlaces: Bool { status == .active && !isReader }
 }

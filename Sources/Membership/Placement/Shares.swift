@@ -1,13 +1,12 @@
-/// How many places each party should have: in proportion to its weight, within its bounds.
+/// Divides replicas among nodes or zones in proportion to weight, within bounds.
 ///
-/// The bounds are what makes a share possible: a node holds a slot at most once, and a zone that must have
-/// a replica of every slot cannot have fewer. What a bound keeps from one goes to the others by weight.
-/// Shares are counted in 1,024ths of a place, so that rounding does not add up to places.
+/// For example, a node holds a slot at most once, and a zone may need a replica of every slot. What a bound withholds goes to
+/// the others by weight. Shares count in 1,024ths of a replica, so that rounding errors stay small.
 enum Shares {
-    /// One place.
+    /// One replica.
     static let place = 1_024
 
-    /// Who takes part in a division.
+    /// A node or a zone.
     struct Party {
         let weight: Int
         /// Never less than this.
@@ -20,16 +19,11 @@ enum Shares {
     /// little more. Less where the upper bounds allow no more.
     static func divide(_ total: Int, among parties: [Party]) -> [Int] {
         // The rate is in 2^-20 shares per weight: at 2^50 the lightest party has a million places.
-        var low = 0
-        var high = 1 << 50
-        while low < high {
-            let rate = (low + high) / 2
-            if shares(at: rate, of: parties).reduce(0, +) >= total { high = rate } else { low = rate + 1 }
-        }
-        return shares(at: low, of: parties)
+        let rate: Int = (0..<(1 << 50)).partitionPoint { shares(at: $0, of: parties).reduce(0, +) < total }
+        return shares(at: rate, of: parties)
     }
 
-    /// `ceil(1.10 × share)` in places: how far a node may go.
+    /// A node's quota in replicas: `ceil(1.10 × share)`.
     static func bound(of share: Int) -> Int { (share * 11 + place * 10 - 1) / (place * 10) }
 
     private static func shares(at rate: Int, of parties: [Party]) -> [Int] {

@@ -1,8 +1,8 @@
 import TorcBase
 import TorcModel
 
-/// For each slot the nodes that should hold it, first the one that should lead: a wish, computed from the
-/// ring records alone. Two nodes with the same records compute the same table, bit for bit.
+/// The nodes that should hold each slot, with the leader first. Nodes with the same ring records compute the same table, bit
+/// for bit.
 ///
 /// Only active nodes take part. Where they are fewer than the replicas, each slot has all of them; where
 /// there is none, no slot has any. Computing it takes 3 to 15 ms for up to 200 nodes, ten times that where
@@ -10,19 +10,19 @@ import TorcModel
 package struct Targets: Equatable, Sendable {
     /// How many slots could not be placed within the rules.
     package struct Relaxed: Hashable, Sendable {
-        /// With more replicas in a zone than need be.
+        /// Slots with more replicas in one zone than necessary.
         package var zoneSlots = 0
-        /// With a node that has more than 1.10 of its fair share.
+        /// Slots on a node that has more than 1.10 times its fair share.
         package var loadSlots = 0
     }
 
-    /// Who takes part, by node id.
+    /// The active members, sorted by node id.
     package let members: [Member]
-    /// Who is to have a copy of every slot, and no place in any.
+    /// Read replicas, which copy every slot and are members of none.
     package let readers: [Member]
-    /// Nodes a slot: the replicas asked for, or as many as there are.
+    /// Replicas per slot: the configured number, or the number of members if that is less.
     package let replicas: Int
-    /// The digest of the ring that this is the table of.
+    /// The digest of the ring that this table was computed from.
     package let ringDigest: UInt64
     private let rules: PlacementRules
     package let relaxed: Relaxed
@@ -30,9 +30,9 @@ package struct Targets: Equatable, Sendable {
     /// Indices of `members`; those of slot s from s × replicas on.
     private let table: [Int32]
     private let places: [Int]
-    private let firsts: [Int]
+    private let leaderships: [Int]
 
-    /// `replicas` is taken as 1 when less and as `Configuration.membersMax` when more.
+    /// `replicas` is clamped to `1...Configuration.membersMax`.
     package init(ring: Ring, replicas: Int) { self.init(ring: ring, PlacementRules(replicas: replicas)) }
 
     package init(ring: Ring, _ rules: PlacementRules) {
@@ -43,7 +43,7 @@ package struct Targets: Equatable, Sendable {
         ringDigest = ring.digest
         self.rules = rules
         guard !records.isEmpty else {
-            (relaxed, table, places, firsts) = (Relaxed(), [], [], [])
+            (relaxed, table, places, leaderships) = (Relaxed(), [], [], [])
             return
         }
 
@@ -58,27 +58,27 @@ package struct Targets: Equatable, Sendable {
         let circle = TokenCircle(
             nodes: records.map { (Array($0.node.text.utf8), Int($0.weight)) }, slots: Slot.count)
         let pins = rules.pins.map { pin in
-            // Who has left, or is dead for long, is replaced by the rules until it is back.
+            // A pinned node that has left or was evicted is skipped until it returns.
             (slot: pin.slot.index, nodes: pin.nodes.compactMap { node in records.firstIndex { $0.node == node } })
         }
         let placement = Placement(nodes: nodes, circle: circle, slots: Slot.count, replicas: replicas, pins: pins)
         (relaxed, table) = (placement.relaxed, placement.table)
-        (places, firsts) = (placement.places, placement.firsts)
+        (places, leaderships) = (placement.places, placement.leaderships)
     }
 
     package func areOf(_ ring: Ring, _ rules: PlacementRules) -> Bool { ringDigest == ring.digest && self.rules == rules }
 
-    /// Who should hold `slot`, first the one that should lead. Empty when no node is active.
+    /// The members that should hold `slot`, with the leader first. Empty if no node is active.
     package subscript(slot: Slot) -> [Member] {
         table[range(of: slot)].map { members[Int($0)] }
     }
 
-    /// Whether a copy of `slot` belongs to `member`.
+    /// Whether `member` should have a copy of `slot`.
     package func wantCopy(of slot: Slot, at member: Member) -> Bool {
         places(slot, at: member.node) && self[slot].contains(member) || readers.contains(member)
     }
 
-    /// Who should lead `slot`; nil when no node is active.
+    /// The member that should lead `slot`; nil if no node is active.
     package func first(of slot: Slot) -> Member? {
         replicas == 0 ? nil : members[Int(table[slot.index * replicas])]
     }
@@ -89,7 +89,7 @@ package struct Targets: Equatable, Sendable {
         return table[range(of: slot)].contains(Int32(index))
     }
 
-    /// Whether exactly those who should hold `slot` are `present`, in whatever order.
+    /// Whether `present` are exactly the targets of `slot`, in any order.
     package func areMet(in slot: Slot, by present: [Member]) -> Bool {
         guard present.count == replicas else { return false }
         return table[range(of: slot)].allSatisfy { index in present.contains(members[Int(index)]) }
@@ -101,7 +101,7 @@ package struct Targets: Equatable, Sendable {
     }
 
     /// How many slots `node` should lead.
-    package func firstPlacesHeld(by node: NodeID) -> Int { index(of: node).map { firsts[$0] } ?? 0 }
+    package func firstPlacesHeld(by node: NodeID) -> Int { index(of: node).map { leaderships[$0] } ?? 0 }
 
     /// XXH3 of the whole table: equal digests, equal tables.
     package var digest: UInt64 {
@@ -115,12 +115,7 @@ package struct Targets: Equatable, Sendable {
     }
 
     private func index(of node: NodeID) -> Int? {
-        var low = 0
-        var high = members.count
-        while low < high {
-            let middle = (low + high) / 2
-            if members[middle].node < node { low = middle + 1 } else { high = middle }
-        }
-        return low < members.count && members[low].node == node ? low : nil
+        let index: Int = members.indices.partitionPoint { members[$0].node < node }
+        return index < members.count && members[index].node == node ? index : nil
     }
 }

@@ -13,7 +13,7 @@ final class RingTests: XCTestCase {
             let ring = Ring(records)
             var other = Ring()
             for record in (records + records).shuffled(using: &random) { other.merge(record) }
-            XCTAssertEqual(other.recordsDigest, ring.recordsDigest)
+            XCTAssertEqual(other.records, ring.records)
             XCTAssertEqual(other, ring)
         }
     }
@@ -22,10 +22,10 @@ final class RingTests: XCTestCase {
         var random = Random(seed: 2)
         for _ in 0..<500 {
             let (a, b, c) = (someRing(&random), someRing(&random), someRing(&random))
-            XCTAssertEqual(union(a, b).recordsDigest, union(b, a).recordsDigest)
-            XCTAssertEqual(union(a, union(b, c)).recordsDigest, union(union(a, b), c).recordsDigest)
-            XCTAssertEqual(union(a, a).recordsDigest, a.recordsDigest)
-            XCTAssertEqual(union(union(a, b), b).recordsDigest, union(a, b).recordsDigest)
+            XCTAssertEqual(union(a, b).records, union(b, a).records)
+            XCTAssertEqual(union(a, union(b, c)).records, union(union(a, b), c).records)
+            XCTAssertEqual(union(a, a).records, a.records)
+            XCTAssertEqual(union(union(a, b), b).records, union(a, b).records)
         }
     }
 
@@ -81,7 +81,7 @@ final class RingTests: XCTestCase {
             var other = ring
             XCTAssertTrue(other.merge(record))
             XCTAssertEqual(other.digest, ring.digest, "\(record)")
-            XCTAssertNotEqual(other.recordsDigest, ring.recordsDigest, "\(record)")
+            XCTAssertNotEqual(other.records, ring.records, "\(record)")
         }
     }
 

@@ -68,11 +68,11 @@ final class RumorQueueTests: XCTestCase {
         XCTAssertEqual(times, 3)
     }
 
-    func test_hush_leavesOnlySoManyTimes() {
+    func test_capTransmits_limitsTheRemainingSends() {
         var queue = RumorQueue()
         for number in 0..<10 { queue.add(number) }
-        queue.hush(5..<10, toBeSent: 2, limit: 8)
-        queue.hush(0..<2, toBeSent: 0, limit: 8)
+        queue.capTransmits(5..<10, toBeSent: 2, limit: 8)
+        queue.capTransmits(0..<2, toBeSent: 0, limit: 8)
         XCTAssertEqual(queue.count, 8)
         var times = [Int](repeating: 0, count: 10)
         for _ in 0..<20 {

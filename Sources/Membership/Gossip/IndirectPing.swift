@@ -1,7 +1,7 @@
 import TorcBase
 
 /// A ping on behalf of another node.
-struct Relay {
+struct IndirectPing {
     let sequence: UInt32
     let target: Int
     let requester: Int
