@@ -33,9 +33,10 @@ extension ReplicationPart {
     var surplusCopies: SurplusCopies { replicator.surplusCopies }
     var capacity: Capacity { replicator.capacity }
     var integrity: Integrity { replicator.integrity }
-    var readReplicas: ReadReplicas { replicator.readReplicas }
+    var scrubber: Scrubber { replicator.scrubber }
+    var antiEntropy: AntiEntropy { replicator.antiEntropy }
+    var repairer: CopyRepairer { replicator.repairer }
     var bootstrap: Bootstrap { replicator.bootstrap }
-    var reporter: StatusReporter { replicator.reporter }
 
     @inline(__always)
     func has(_ defect: Defect) -> Bool { replicator.has(defect) }

@@ -40,7 +40,7 @@ package final class Replicator {
     package var reportsEntries: Bool = false
     package var reportsChanges: Bool = false
 
-    let paxos: Paxos
+    let paxos: Paxos = Paxos()
     package let failover: Failover = Failover()
     package let epochs: Epochs = Epochs()
     package let reconfigurer: Reconfigurer
@@ -51,7 +51,10 @@ package final class Replicator {
     let supplier: Supplier
     package let surplusCopies: SurplusCopies = SurplusCopies()
     package let capacity: Capacity = Capacity()
-    package let integrity: Integrity
+    package let integrity: Integrity = Integrity()
+    let scrubber: Scrubber
+    let antiEntropy: AntiEntropy = AntiEntropy()
+    let repairer: CopyRepairer = CopyRepairer()
     package let readReplicas: ReadReplicas
     package let bootstrap: Bootstrap = Bootstrap()
     package let reporter: StatusReporter = StatusReporter()
@@ -61,20 +64,20 @@ package final class Replicator {
     private var shardsWithReplicas: ShardSet = ShardSet()
     /// What all of them add up to.
     package let census = SlotCensus()
-    package internal(set) var configurations = ConfigurationIndex()
-    package internal(set) var targets: Targets
+    package private(set) var configurations = ConfigurationIndex()
+    package private(set) var targets: Targets
     package internal(set) var peers = Peers()
     var outgoing = Outgoing()
     /// From when a write leaves for the members to when a majority has it.
     var rounds = SampledTimes<ShardWrite>()
 
-    package internal(set) var now = Instant.zero
+    package private(set) var now = Instant.zero
     /// The ring's time of day, as far as it is known here.
     package private(set) var wallTime = Timestamp(milliseconds: 0)
     /// Until then no shard is opened: what has expired is judged by the leader.
     package var isTimeKnown = true
     /// The silence of a peer that was never heard counts from here.
-    var startedAt: Instant
+    private(set) var startedAt: Instant
     var lastTick: Instant
     /// The time against which this node's own requests expire in the current tick (`noticeOwnStall`).
     package internal(set) var timeoutClock: Instant = .zero
@@ -85,7 +88,6 @@ package final class Replicator {
     var untold = UntoldShards()
     var unsaved = UnsavedShards()
     var unsent: UnsentWrites = UnsentWrites()
-    private var fetchNumber: UInt64 = 0
 
     var batch = TurnBatch()
     /// Messages to this node. They are handled before the turn ends, and never inside another input.
@@ -119,17 +121,16 @@ package final class Replicator {
         startedAt = now
         lastTick = now
         agenda = ShardAgenda(reviewsPerTurnMax: settings.reviewsPerTurnMax)
-        paxos = Paxos(settings)
         reconfigurer = Reconfigurer(settings, now: now)
         spreader = ConfigurationSpreader(now: now)
         confirmations = Confirmations(settings)
         copier = Copier(settings)
         supplier = Supplier(settings, now: now)
-        integrity = Integrity(settings, now: now)
+        scrubber = Scrubber(settings, now: now)
         readReplicas = ReadReplicas(settings)
         let parts: [ReplicationPart] = [
             paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
-            integrity, readReplicas, bootstrap, reporter,
+            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter,
         ]
         for part in parts { part.attach(to: self) }
     }
@@ -155,6 +156,22 @@ package final class Replicator {
 
     package func configuration(of slot: Slot) -> Configuration? { replica(slot).configuration }
 
+    func setConfiguration(_ configuration: Configuration, of replica: Replica) { configurations.set(configuration, of: replica) }
+    func noteReconfigured(_ replica: Replica) { configurations.noteChange(of: replica.shard) }
+    func configurationDigests() -> [UInt64] { configurations.digests() }
+    func interned(_ members: [Member]) -> [Member] { configurations.shared(members) }
+
+    /// The ring records have changed.
+    package func onTargets(_ targets: Targets) {
+        self.targets = targets
+        peers.setReadReplicas(targets.readers)
+        census.unsettled.formUnion(configurations.shards)
+        for replica in configuredReplicas
+        where replica.leadership != nil || replica.holding != .nothing || replica.invitedEpoch == replica.epoch {
+            agenda.review(replica.shard)
+        }
+    }
+
     // MARK: Time
 
     /// To be called before other inputs of a turn.
@@ -162,6 +179,9 @@ package final class Replicator {
         self.now = max(self.now, now)
         self.wallTime = wallTime
     }
+
+    func advanceTime(to now: Instant) { self.now = max(self.now, now) }
+    func resetStartTime() { startedAt = now }
 
     /// A message or write of this size is passing through this node.
     package func onTransfer(of bytes: Int) { sizeAllowance.note(bytes: bytes, now: now, timeout: settings.requestTimeout) }
@@ -220,10 +240,8 @@ package final class Replicator {
     func isConfigured(_ shard: ShardID) -> Bool { configurations.shards.contains(shard) }
     func hurryStream(of replica: Replica) { untold.insert(replica.shard) }
 
-    func nextFetchNumber() -> UInt64 {
-        fetchNumber += 1
-        return fetchNumber
-    }
+    func review(_ shards: ShardSet) { agenda.review(shards) }
+    func whenDurable(_ effect: Deferred) { batch.wait(effect) }
 
     /// True if this node has never heard of another.
     @inline(__always)

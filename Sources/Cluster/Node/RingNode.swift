@@ -247,7 +247,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     /// that a ring that goes on changing is followed all the same.
     package func onTargets(_ targets: Targets) {
         isComputingTargets = false
-        replicator.reconfigurer.onTargets(targets)
+        replicator.onTargets(targets)
     }
 
     private func onSettingsChanged(isAdopted: Bool) {

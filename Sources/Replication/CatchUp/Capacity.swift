@@ -9,30 +9,29 @@ import TorcWire
 /// Invariants: a leader appends no client's write that adds data while a reachable member has reported a shortage. A node with a shortage
 /// starts no copy, and joins no shard. So clients cannot fill a node so far that the ring loses it.
 package final class Capacity: ReplicationPart {
-    private var shortages = Shortages()
+    /// Of the reachable nodes, including this one.
+    private var shortages: [NodeID: Shortage] = [:]
+    /// The shards to copy once this node has space again.
+    private var postponed: ShardSet = ShardSet()
 
     /// This node has run out of something, or has room again.
     package func onShortage(_ shortage: Shortage?) {
         let known = shortages[me.node]
         guard known != shortage else { return }
         note(shortage, of: me.node)
-        for node in replicator.connectedPeers { tellOfShortage(to: node) }
+        for node in replicator.connectedPeers { send(.shortage(shortage), to: node) }
         if let shortage {
-            if known == nil { notice(.warning("takes no more data: \(words(shortage, of: me.node))")) }
+            if known == nil { notice(.warning("takes no more data: \(describe(shortage, of: me.node))")) }
         } else {
             notice(.info("has room for more data again"))
         }
         guard shortage != .endOfDisk else { return }
-        replicator.agenda.review(shortages.takePutOff())
-    }
-
-    private func tellOfShortage(to node: NodeID) {
-        send(.shortage(shortages[me.node]), to: node)
+        replicator.review(postponed.take())
     }
 
     func note(_ shortage: Shortage?, of node: NodeID) {
         shortages[node] = shortage
-        replicator.takesAtOnce = replicator.failure == nil && shortages.areNone
+        replicator.takesAtOnce = replicator.failure == nil && shortages.isEmpty
     }
 
     private func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
@@ -43,9 +42,9 @@ package final class Capacity: ReplicationPart {
         return nil
     }
 
-    func words(_ shortage: Shortage, of node: NodeID) -> String { "\(node) has \(words(shortage))" }
+    private func describe(_ shortage: Shortage, of node: NodeID) -> String { "\(node) has \(describe(shortage))" }
 
-    private func words(_ shortage: Shortage) -> String {
+    private func describe(_ shortage: Shortage) -> String {
         switch shortage {
         case .disk, .endOfDisk: "no room for more data on its disk: free space there, or delete keys"
         case .memory: "no room for more data in its memory: give it more by -memory, or delete keys"
@@ -53,37 +52,37 @@ package final class Capacity: ReplicationPart {
     }
 
     /// For STATUS, where this node has no room.
-    package var shortageWarnings: [String] { shortages[me.node].map { [words($0)] } ?? [] }
+    package var shortageWarnings: [String] { shortages[me.node].map { [describe($0)] } ?? [] }
 
     /// Those in reach, as far as this node has heard.
-    package var nodesWithoutRoom: some Collection<NodeID> { shortages.nodes }
+    package var nodesWithoutRoom: some Collection<NodeID> { shortages.keys }
 
     // MARK: Copies
 
     /// Whether this node may get itself a shard's table, or go on with that. A member had it: what it lacks is little, and others
     /// count on it.
     func hasRoomForTable(of replica: Replica) -> Bool {
-        guard !shortages.areNone, let shortage = shortages[me.node] else { return true }
+        guard !shortages.isEmpty, let shortage = shortages[me.node] else { return true }
         return shortage != .endOfDisk && replica.isMember(me) && replica.holding != .nothing
     }
 
     /// The copy waits for room.
     func putOff(_ replica: Replica) {
-        shortages.putOff(replica.shard)
-        if replica.pull != nil { copier.endPull(of: replica) }
+        postponed.insert(replica.shard)
+        copier.endPull(of: replica)
     }
 
     /// Whether `member` may be taken in by shards.
-    func hasRoom(_ member: Member) -> Bool { shortages.areNone || shortages[member.node] == nil }
+    func hasRoom(_ member: Member) -> Bool { shortages.isEmpty || shortages[member.node] == nil }
 
-    func isPutOff(_ shard: ShardID) -> Bool { shortages.isPutOff(shard) }
+    func isPutOff(_ shard: ShardID) -> Bool { postponed.contains(shard) }
 
-    func onSessionOpened(with node: NodeID) { if shortages[me.node] != nil { tellOfShortage(to: node) } }
+    func onSessionOpened(with node: NodeID) { if let shortage = shortages[me.node] { send(.shortage(shortage), to: node) } }
 
     /// Names a reachable member whose shortage `forbids` a write; nil if there is none.
     package func refusal(in replica: Replica, where forbids: (Shortage) -> Bool) -> String? {
-        guard !shortages.areNone, !has(.fillShortMembers) else { return nil }
-        return firstShortage(in: replica, where: forbids).map { words($1, of: $0) }
+        guard !shortages.isEmpty, !has(.fillShortMembers) else { return nil }
+        return firstShortage(in: replica, where: forbids).map { describe($1, of: $0) }
     }
 
     package func haveAllRoom(_ replica: Replica) -> Bool { firstShortage(in: replica) { _ in true } == nil }

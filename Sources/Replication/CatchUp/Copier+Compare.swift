@@ -54,10 +54,10 @@ extension Copier {
         let sent = Set(piece.entries.map(\.key))
         let lacking = piece.lacking.map(Set.init)
         var replaced: [[UInt8]: Entry] = [:]
-        var place: UInt32 = 0
+        var index: UInt32 = 0
         replicator.walk(replica, after: after, through: piece.through) { item in
-            let goes = lacking?.contains(place) ?? true
-            place += 1
+            let goes = lacking?.contains(index) ?? true
+            index += 1
             if sent.contains(item.key) {
                 replaced[item.key] = item.entry
             } else if goes, !keepsDefectively(isListed: lacking != nil) {

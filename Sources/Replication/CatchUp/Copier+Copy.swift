@@ -6,19 +6,17 @@ import TorcWire
 /// Applies the pieces of a table, and the log that is written between them.
 extension Copier {
     /// A piece of a plain copy: all entries that the source has behind the cursor, up to `through`.
-    func take(
-        _ run: EntryRun, through: [UInt8]?, applied: Version, tail: CopyTail?, into replica: Replica, _ pull: Pull
-    ) {
+    func onChunk(_ run: EntryRun, through: [UInt8]?, applied: Version, tail: CopyTail?, for replica: Replica, _ pull: Pull) {
         guard pull.isEmptyAhead else {
             let all = Difference(entries: run.entries, lacking: nil, through: through, applied: applied, tail: tail)
-            return take(all, into: replica, pull)
+            return onDifference(all, for: replica, pull)
         }
         guard let cursor = cursor(of: replica, at: applied, pull) else { return }
         fill(replica, with: run)
         advance(replica, from: cursor, through: through, applied: applied, tail: tail, pull)
     }
 
-    func take(_ piece: Difference, into replica: Replica, _ pull: Pull) {
+    func onDifference(_ piece: Difference, for replica: Replica, _ pull: Pull) {
         // The answer refers to entries by their index, and the stream may have changed a held table since they were named.
         if replica.isHeld, let namedAt = pull.namedAt, namedAt != replica.log.commit, !has(.applyStaleDifferences) {
             return failPull(of: replica)
@@ -141,9 +139,7 @@ extension Copier {
         if has(.copyWithoutRequestIDs) { return }
         for request in tail.requests {
             replica.remember(request, now: now) { _ in }
-            var writer = ByteWriter()
-            writer.write(request)
-            store.setMeta(.request(replica.shard, request.version), to: writer.bytes)
+            replicator.setMeta(.request(replica.shard, request.version)) { $0.write(request) }
         }
     }
 }

@@ -34,9 +34,4 @@ struct Pull {
     var namedAt: Version?
     var lastHeard: Instant
 
-    init(source: Member, session: UInt64, lastHeard: Instant) {
-        self.source = source
-        self.session = session
-        self.lastHeard = lastHeard
-    }
 }

@@ -1,5 +1,8 @@
 import TorcBase
+import TorcMembership
 import TorcModel
+import TorcStore
+import TorcWire
 
 /// Keeps a shard's log for the nodes that copy it. Each pin moves with its receiver, so even a long copy holds little log.
 ///
@@ -42,6 +45,14 @@ extension Supplier {
         let pin = LogPin(node: node, after: after, until: now + Self.pin + patience(withCopyOf: replica))
         replica.logPins = replica.logPins.filter { $0.node != node && now < $0.until } + [pin]
         replica.pinnedUntil = max(replica.pinnedUntil, pin.until)
+    }
+
+    func expirePins(of replica: Replica) {
+        if replica.pinnedUntil != .zero, now >= replica.pinnedUntil {
+            replica.pinnedUntil = .zero
+            replica.logPins = []
+        }
+        if replica.keptUntil != .zero, now >= replica.keptUntil { replica.keptUntil = .zero }
     }
 
     /// How far a pinned log may be trimmed, up to `version`.

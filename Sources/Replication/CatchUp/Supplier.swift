@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Serves the fetches of nodes that copy or compare a shard, without starving clients.
@@ -14,37 +15,59 @@ package final class Supplier: ReplicationPart {
     /// The least that a piece counts against a turn's budget: an empty shard takes time too.
     private static let supplyBytesMin = 32 * 1024
 
-    private var supplies: SupplyQueue
-
-    init(_ settings: ReplicatorSettings, now: Instant) {
-        supplies = SupplyQueue(countMax: settings.waitingFetchesMax, rate: settings.transferRate, now: now)
+    private struct WaitingFetch {
+        let fetch: Fetch
+        let member: Member
+        /// When the member was last told to keep waiting.
+        var notifiedAt: Instant
     }
 
-    var waitingCount: Int { supplies.count }
-    var isIdle: Bool { supplies.isEmpty }
+    /// Has only the latest fetch of each member and shard.
+    private var waiting: [WaitingFetch] = []
+    private var bandwidth: TokenBucket
 
-    func onSessionClosed(with node: NodeID) { supplies.removeAll(of: node) }
+    init(_ settings: ReplicatorSettings, now: Instant) {
+        bandwidth = TokenBucket(rate: settings.transferRate, capacity: .milliseconds(100), now: now)
+    }
 
-    func enqueue(_ fetch: Fetch, from member: Member) {
-        guard !supplies.append(fetch, from: member, now: now) else { return }
-        supply(.refused, of: replica(fetch.shard), epoch: fetch.epoch, number: fetch.number, to: member)
+    var waitingCount: Int { waiting.count }
+    var isIdle: Bool { waiting.isEmpty }
+
+    func onSessionClosed(with node: NodeID) { waiting.removeAll { $0.member.node == node } }
+
+    func onFetch(_ fetch: Fetch, from member: Member) {
+        if fetch.want.isLog { return serve(fetch, from: member) }
+        // The receiver is still copying the table, so it cannot use the stream yet.
+        if let flow = replica(fetch.shard).leadership?.flow(to: member), !flow.isDeclared { flow.sent = nil }
+        waiting.removeAll { $0.member == member && $0.fetch.shard == fetch.shard }
+        guard waiting.count < settings.waitingFetchesMax else { return answer(fetch, with: .refused, to: member) }
+        waiting.append(WaitingFetch(fetch: fetch, member: member, notifiedAt: now))
     }
 
     /// Once a turn.
     func supplyWaiting() {
         var sent = 0
-        while !supplies.isEmpty, sent < settings.supplyBytesPerTurnMax, let next = supplies.next(now: now, copiesThatTake) {
+        while !waiting.isEmpty, sent < settings.supplyBytesPerTurnMax, let index = mostUrgent(), bandwidth.isOpen(now: now) {
+            let next: WaitingFetch = waiting.remove(at: index)
             let before = sync.counters.bytesSent
             serve(next.fetch, from: next.member)
             let bytes = Int(clamping: sync.counters.bytesSent &- before)
-            supplies.noteSent(bytes)
+            bandwidth.take(bytes)
             sent += max(bytes, Self.supplyBytesMin)
         }
     }
 
+    private func mostUrgent() -> Int? {
+        var best: (index: Int, priority: Int)?
+        for (index, item) in waiting.enumerated() {
+            if let priority = priority(of: item), priority < best?.priority ?? .max { best = (index, priority) }
+        }
+        return best?.index
+    }
+
     /// The number of complete copies of the shard, as the fetch's priority. Nil if the receiver's connection is backed up, or the
     /// piece is still being read from disk.
-    private func copiesThatTake(_ waiting: WaitingFetch) -> Int? {
+    private func priority(of waiting: WaitingFetch) -> Int? {
         guard replicator.unsentBytes(to: waiting.member.node) < settings.supplyUnsentBytesMax else { return nil }
         if let key = waiting.fetch.want.cursor, !store.prepareChunk(of: waiting.fetch.shard.slot, after: key) { return nil }
         // Read replicas come last: no write depends on them.
@@ -54,10 +77,11 @@ package final class Supplier: ReplicationPart {
 
     /// Keeps waiting receivers from timing out, and pins the log that they will need.
     func tellWaiting() {
-        for waiting in supplies.takeUntold(now: now, for: tellInterval) {
-            let replica = replica(waiting.fetch.shard)
-            pinLog(of: replica, for: waiting.member)
-            supply(.later, of: replica, epoch: waiting.fetch.epoch, number: waiting.fetch.number, to: waiting.member)
+        let due: [Int] = waiting.indices.filter { now.since(waiting[$0].notifiedAt) >= tellInterval }
+        for index in due { waiting[index].notifiedAt = now }
+        for item in due.map({ waiting[$0] }) {
+            pinLog(of: replica(item.fetch.shard), for: item.member)
+            answer(item.fetch, with: .later, to: item.member)
         }
     }
 
@@ -65,6 +89,100 @@ package final class Supplier: ReplicationPart {
     private func completeCopies(of replica: Replica) -> Int {
         guard let leadership = replica.leadership else { return replicator.livingCopies(of: replica) }
         return 1 + leadership.flows.count { $0.isDeclared && replica.isMember($0.member) && isAlive($0.member) }
+    }
+
+    // MARK: Answers
+
+    private func serve(_ fetch: Fetch, from member: Member) {
+        let replica = replica(fetch.shard)
+        guard replica.epoch == fetch.epoch, replica.isHeld else {
+            spreader.reconcile(replica, epoch: fetch.epoch, with: member.node)
+            return answer(fetch, with: .refused, to: member)
+        }
+        guard !replica.isCorrupt || fetch.want.isLog else { return answer(fetch, with: .refused, to: member) }
+        let content: Supply.Content =
+            switch fetch.want {
+            case .log(let heldEpoch, let position): log(of: replica, heldEpoch: heldEpoch, after: position, for: member)
+            case .copy(let after): chunk(of: replica, after: after, for: member)
+            case .compare(let range, let digest): comparison(of: replica, range, digest: digest, for: member)
+            case .difference(let range, let names): difference(of: replica, range, names: names, for: member)
+            }
+        answer(fetch, with: content, to: member)
+    }
+
+    private func answer(_ fetch: Fetch, with content: Supply.Content, to member: Member) {
+        send(.supply(Supply(shard: fetch.shard, epoch: fetch.epoch, number: fetch.number, content: content)), to: member.node)
+    }
+
+    private func log(of replica: Replica, heldEpoch: Epoch, after position: Version, for member: Member) -> Supply.Content {
+        var start = position
+        if heldEpoch < replica.epoch {
+            // What the receiver has beyond the next epoch's base never happened.
+            guard let base = replica.bases.next(after: heldEpoch)?.base else { return .copyNeeded }
+            start = min(position, base)
+        }
+        guard heldEpoch <= replica.epoch, start <= replica.log.position else { return .refused }
+        guard replica.log.reaches(start) else { return .copyNeeded }
+        movePin(of: replica, for: member.node, to: start)
+        let piece = replica.log.entries(after: start, bytesMax: settings.appendBytesMax)
+        let isLast = piece.count == replica.log.count(after: start)
+        if isLast, let flow = replica.leadership?.flow(to: member) {
+            // From here on it follows the stream.
+            flow.sent = replica.log.position
+            flow.commitSent = replica.log.commit
+            flow.stableSent = .zero
+        }
+        return .log(previous: start, entries: piece, commit: replica.log.commit, digest: isLast ? replica.tally.digest : nil)
+    }
+
+    private func chunk(of replica: Replica, after: [UInt8]?, for member: Member) -> Supply.Content {
+        do {
+            let (run, isLast) = try store.run(of: replica.slot, after: after, bytesMax: settings.chunkBytesMax)
+            pinLog(of: replica, for: member)
+            let applied = replica.log.commit
+            sync.counters.entriesSent += UInt64(run.count)
+            sync.counters.bytesSent += UInt64(run.payloadBytes)
+            return .chunk(
+                entries: run, through: isLast ? nil : run.lastKey, applied: applied,
+                tail: isLast ? replica.requestTail(through: applied) : nil)
+        } catch {
+            replicator.fail(error)
+            return .refused
+        }
+    }
+
+    private func comparison(of replica: Replica, _ range: KeyRange, digest: UInt64, for member: Member) -> Supply.Content {
+        guard let (entries, covered) = replicator.ownPiece(of: replica, range) else { return .refused }
+        guard covered.through == range.through, entries.digest == digest else { return .differs(through: covered.through) }
+        renewPin(of: replica, for: member.node)
+        return difference([], lacking: [], covered, of: replica)
+    }
+
+    private func difference(of replica: Replica, _ range: KeyRange, names: [EntryName], for member: Member) -> Supply.Content {
+        guard let (entries, covered) = replicator.ownPiece(of: replica, range) else { return .refused }
+        let theirs = Set(names)
+        var ours: Set<EntryName> = []
+        let missing = entries.filter { item in
+            let name = EntryHash.name(of: item.entry, key: item.key)
+            ours.insert(name)
+            return !theirs.contains(name)
+        }
+        let lacking = names.indices.filter { !ours.contains(names[$0]) }.map(UInt32.init)
+        sync.counters.entriesSent += UInt64(missing.count)
+        for item in missing { sync.counters.bytesSent += UInt64(item.key.count + item.entry.value.count) }
+        renewPin(of: replica, for: member.node)
+        return difference(missing, lacking: lacking, covered, of: replica)
+    }
+
+    private func difference(
+        _ entries: [(key: [UInt8], entry: Entry)], lacking: [UInt32], _ covered: KeyRange, of replica: Replica
+    ) -> Supply.Content {
+        let applied = replica.log.commit
+        return .difference(
+            Difference(
+                entries: entries.map { KeyedEntry(key: $0.key, entry: $0.entry) }, lacking: lacking,
+                through: covered.through, applied: applied,
+                tail: covered.through == nil ? replica.requestTail(through: applied) : nil))
     }
 }
 

@@ -39,7 +39,7 @@ package final class SurplusCopies: ReplicationPart {
         replica.nextDropQueryAt = now + settings.dropQueryInterval
         let isSound = replica.isHeld && replica.pull == nil && !replica.isCorrupt
         let item = SlotEpoch(slot: replica.slot, epoch: replica.epoch)
-        send(.dropQuery(DropQuery(item, copy: isSound ? integrity.ownVouch(of: replica) : nil)), to: primary.node)
+        send(.dropQuery(DropQuery(item, copy: isSound ? replica.digestReport : nil)), to: primary.node)
     }
 
     /// Once a tick: of those that wait it is the turn of some.
@@ -82,7 +82,7 @@ package final class SurplusCopies: ReplicationPart {
                 .contradiction(
                     "slot \(replica.shard) has digest \(replica.tally.digest) here, and another one at its new members; "
                         + "this copy stays until it is known which is wrong"))
-            integrity.hurryScrub(of: replica)
+            scrubber.prioritize(replica)
         }
         replica.dropDelay = delay
     }
@@ -132,13 +132,13 @@ package final class SurplusCopies: ReplicationPart {
         let differing = votes?.differing ?? []
         if differing.isEmpty, isMajority, !silent.contains(where: isAlive) {
             // A member that is away is compared when it returns, before any further copy goes.
-            if silent.isEmpty { leadership.proven = votes?.own ?? integrity.ownVouch(of: replica) }
+            if silent.isEmpty { leadership.proven = votes?.own ?? replica.digestReport }
             return nil
         }
         let isNew = silent.contains { votes?.asked.contains($0) != true && leadership.isDeclared($0) }
         if isNew || votes.map({ now.since($0.since) > settings.pullTimeout }) ?? true {
             replica.owesVouch = true
-            replicator.untold.insert(replica.shard)
+            replicator.hurryStream(of: replica)
         }
         return differing.isEmpty ? (.uncompared, silent.map(\.node)) : (.differing, differing.map(\.node))
     }
@@ -146,13 +146,11 @@ package final class SurplusCopies: ReplicationPart {
     /// Whether the copy that is to go adds up to something else than this one did at the same place.
     private func isUnlike(_ copy: Vouch, _ replica: Replica, _ leadership: Leadership) -> Bool {
         guard !replica.isCorrupt else { return false }
-        let known = [leadership.opened, leadership.proven ?? replica.votes?.own, integrity.ownVouch(of: replica)].compactMap {
-            $0
-        }
-        guard known.contains(where: { $0.position == copy.position && $0.digest != copy.digest }) else { return false }
+        let known: [Vouch?] = [leadership.opened, leadership.proven ?? replica.votes?.own, replica.digestReport]
+        guard known.contains(where: { $0?.position == copy.position && $0?.digest != copy.digest }) else { return false }
         if !leadership.hasDoubted {
             leadership.hasDoubted = true
-            integrity.hurryScrub(of: replica)
+            scrubber.prioritize(replica)
         }
         return true
     }

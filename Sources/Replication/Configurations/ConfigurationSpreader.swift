@@ -4,55 +4,72 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Tells all nodes of decided configurations at once. Digests over the epochs of 256 shards each find what a node has missed.
+/// Broadcasts decided configurations at the end of the turn, before any message that depends on them.
+///
+/// Digests over the epochs of 256 shards each reveal what a node has missed. It then gets a few such groups in each turn.
 package final class ConfigurationSpreader: ReplicationPart {
-    private(set) var spreading: Spreading
+    private var news: [ShardConfiguration] = []
+    /// The shards that this node began to lead in this turn, by another node's decision.
+    private var newlyLed: ShardSet = ShardSet()
+    private var undeclared: ShardSet = ShardSet()
+    /// The peers that lack configurations (`PeerConnection.unlikeGroups`).
+    private var lagging: [PeerConnection] = []
+    private var nextDigestAt: Instant
 
-    init(now: Instant) { spreading = Spreading(now: now) }
+    init(now: Instant) { nextDigestAt = now }
+
+    var isDue: Bool { !news.isEmpty || !newlyLed.isEmpty || !undeclared.isEmpty }
+    var isAnyLagging: Bool { !lagging.isEmpty }
 
     /// Tells the shard's leader where this member stands, at the end of the turn.
-    func declare(_ shard: ShardID) { spreading.declare(shard) }
+    func declare(_ shard: ShardID) { undeclared.insert(shard) }
     /// Tells the shard's members that this node leads it, at the end of the turn.
-    func introduce(_ shard: ShardID) { spreading.introduce(shard) }
-    func forgetIntroduction(_ shard: ShardID) { spreading.forgetIntroduction(shard) }
+    func introduce(_ shard: ShardID) { newlyLed.insert(shard) }
+    func forgetIntroduction(_ shard: ShardID) { newlyLed.remove(shard) }
 
     func onTick() {
-        guard spreading.mayCompare(now: now, interval: settings.digestInterval), let peer = replicator.randomConnectedPeer()
-        else { return }
-        sendDigests(to: peer)
+        guard now >= nextDigestAt else { return }
+        nextDigestAt = now + settings.digestInterval
+        if let peer = replicator.randomConnectedPeer() { sendDigests(to: peer) }
     }
 
     func sendDue() {
         sendNews()
         introduceAsLeader()
-        sendDeclarations()
+        // After the decisions, so that a new leader already knows that it leads.
+        for shard in undeclared.take() { replicator.declare(replica(shard)) }
     }
 
     func sendDigests(to node: NodeID) {
-        send(.configurationDigests(replicator.configurations.digests()), to: node)
+        send(.configurationDigests(replicator.configurationDigests()), to: node)
     }
 
     func onDigests(_ digests: [UInt64], from node: NodeID) {
         guard let peer = replicator.peers[node] else { return }
         guard !peer.skipsNextDigests else { return peer.skipsNextDigests = false }
-        let own = replicator.configurations.digests()
+        let own = replicator.configurationDigests()
         guard digests.count == own.count else { return }
-        spreading.tell(peer, of: own.indices.filter { own[$0] != digests[$0] })
+        let isListed: Bool = !peer.unlikeGroups.isEmpty
+        peer.unlikeGroups = own.indices.filter { own[$0] != digests[$0] }
+        if !isListed, !peer.unlikeGroups.isEmpty { lagging.append(peer) }
     }
 
     /// Once a turn: who joins differs in all groups, and to tell it of 16,384 shards at once would hold up the clients.
     func tellOfConfigurations() {
-        for _ in 0..<settings.groupsToldPerTurnMax {
-            guard let (node, group) = spreading.nextGroup() else { return }
-            tell(node, of: group)
+        var sent: Int = 0
+        while let peer = lagging.first, sent < settings.groupsToldPerTurnMax {
+            let group: Int? = peer.unlikeGroups.popLast()
+            if peer.unlikeGroups.isEmpty { lagging.removeFirst() }
+            guard let group, let node = peer.member?.node else { continue }
+            sendGroup(group, to: node)
+            sent += 1
         }
     }
 
-    private func tell(_ node: NodeID, of group: Int) {
+    private func sendGroup(_ group: Int, to node: NodeID) {
         let shards = (group * ConfigurationIndex.groupSize)..<((group + 1) * ConfigurationIndex.groupSize)
-        let known = shards.compactMap(ShardID.init).filter(replicator.configurations.shards.contains).compactMap { shard in
-            replica(shard).configuration.map { ShardConfiguration(shard: shard, configuration: $0) }
-        }
+        let known: [ShardConfiguration] =
+            shards.compactMap(ShardID.init).filter(replicator.isConfigured).compactMap { replica($0).shardConfiguration }
         // Where ours are the older ones the answer brings the later; of shards that only the other side
         // knows we hear when it gets our digests.
         if !known.isEmpty { send(.configurations(known), to: node) }
@@ -75,20 +92,18 @@ package final class ConfigurationSpreader: ReplicationPart {
 
     /// The other side named `epoch`, which is not ours: whoever is behind is told.
     func reconcile(_ replica: Replica, epoch: Epoch, with node: NodeID) {
-        guard epoch != replica.epoch, let configuration = replica.configuration else { return }
+        guard epoch != replica.epoch, let configuration = replica.shardConfiguration else { return }
         // Where ours is the older one the answer brings the later one.
-        send(
-            .configurations([ShardConfiguration(shard: replica.shard, configuration: configuration)]),
-            to: node)
+        send(.configurations([configuration]), to: node)
     }
 
     /// Tells everybody, with all else that is decided in this turn.
     func spread(_ configuration: Configuration, of shard: ShardID) {
-        spreading.add(ShardConfiguration(shard: shard, configuration: configuration))
+        news.append(ShardConfiguration(shard: shard, configuration: configuration))
     }
 
     private func sendNews() {
-        var rest = spreading.takeNews()[...]
+        var rest: ArraySlice<ShardConfiguration> = exchange(&news, with: [])[...]
         guard !rest.isEmpty else { return }
         let nodes = replicator.connectedPeers + replicator.peers.gateways
         while !rest.isEmpty {
@@ -103,19 +118,14 @@ package final class ConfigurationSpreader: ReplicationPart {
     /// Members that knew of it earlier have declared themselves to a leader that was none yet.
     private func introduceAsLeader() {
         var missing: [NodeID: [ShardConfiguration]] = [:]
-        for shard in spreading.takeIntroductions() {
+        for shard in newlyLed.take() {
             let replica = replica(shard)
-            guard let configuration = replica.configuration, let leadership = replica.leadership else { continue }
+            guard let configuration = replica.shardConfiguration, let leadership = replica.leadership else { continue }
             for flow in leadership.flows where !flow.isDeclared && isReachable(flow.member) {
-                let news = ShardConfiguration(shard: shard, configuration: configuration)
-                missing[flow.member.node, default: []].append(news)
+                missing[flow.member.node, default: []].append(configuration)
             }
         }
         for node in missing.keys.sorted() { send(.configurations(missing[node] ?? []), to: node) }
     }
 
-    /// Behind the decisions of this turn, so that who leads by one of them knows it.
-    private func sendDeclarations() {
-        for shard in spreading.takeDeclarations() { replicator.declare(replica(shard)) }
-    }
 }

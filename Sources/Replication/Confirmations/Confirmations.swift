@@ -18,9 +18,19 @@ import TorcWire
 /// Source: Gray and Cheriton, Leases, 1989.
 package final class Confirmations: ReplicationPart {
     private var readRounds = ReadRounds()
-    private var leases: Leases
+    /// Whether this node asks for leases. It always grants them, so nodes need not switch at the same moment.
+    package var usesLeases: Bool
+    /// Reads the monotonic clock. The time of the turn will not do: the process may have been paused since it was read.
+    private var clock: () -> Instant = { .zero }
+    /// The end of the latest lease that this process has granted to each leader.
+    private var grantedUntil: NodeTable<Instant> = NodeTable()
+    /// Leases are not stored. Those that the previous process granted may hold until this time.
+    private var inheritedUntil: Instant = .zero
+    private var heldAccepts: [(accept: Accept, dueAt: Instant)] = []
+    /// When the first of `heldAccepts` is due.
+    private(set) var nextVoteAt: Instant?
 
-    init(_ settings: ReplicatorSettings) { leases = Leases(settings) }
+    init(_ settings: ReplicatorSettings) { usesLeases = settings.alwaysUsesLeases }
 
     /// The round that a read which begins now has to wait for; the latest that was asked; the latest that any member has confirmed.
     package var nextRound: UInt64 { readRounds.next }
@@ -28,16 +38,9 @@ package final class Confirmations: ReplicationPart {
     package var heardRound: UInt64 { readRounds.heard }
     var roundsForReads: UInt64 { readRounds.askedForReads }
     package var isRoundDue: Bool { readRounds.isDue }
-    /// When the first vote that waits for a lease is due.
-    var nextVoteAt: Instant? { leases.nextDueAt }
 
-    package var usesLeases: Bool {
-        get { leases.isOn }
-        set { leases.isOn = newValue }
-    }
-
-    package func setClock(_ read: @escaping () -> Instant) { leases.clock = read }
-    package func noteRestart(at time: Instant) { leases.noteRestart(at: time) }
+    package func setClock(_ read: @escaping () -> Instant) { clock = read }
+    package func noteRestart(at time: Instant) { inheritedUntil = time + settings.leaseTime }
 
     /// Asks the node in the next round, even if it has granted a lease.
     package func wantAnswer(from node: NodeID) { readRounds.wantWord(of: node) }
@@ -52,7 +55,7 @@ package final class Confirmations: ReplicationPart {
     /// Confirms the round that was just asked by the leases that hold, and asks the other members.
     private func confirmByLeases() {
         // Every read of the round has arrived by now.
-        let time: Instant = leases.clock()
+        let time: Instant = clock()
         let round: UInt64 = readRounds.asked
         for peer in readRounds.addressees {
             guard let node = peer.member?.node, peer.isConnected else { continue }
@@ -72,35 +75,39 @@ package final class Confirmations: ReplicationPart {
     /// Whether a read of the shard that came at `time` would rest on the lease of `member`. For the simulator.
     package func countsOnLease(of member: Member, in shard: ShardID, at time: Instant) -> Bool {
         let replica: Replica = replica(shard)
-        guard leases.isOn, !replica.isSealed, let flow = replica.leadership?.flow(to: member) else { return false }
+        guard usesLeases, !replica.isSealed, let flow = replica.leadership?.flow(to: member) else { return false }
         return flow.isDeclared && flow.peer.lease.holds(at: time)
     }
 
     // MARK: At a member
 
     func onLeaseRequest(_ round: UInt64, from node: NodeID) {
-        leases.grant(to: node)
+        grantedUntil[node] = clock() + settings.leaseTime
         send(.confirmation(round: round), to: node)
     }
 
     /// When a shard that is sealed now will be free of leases.
     func endOfLeases(on replica: Replica) -> Instant {
         guard let leader = replica.primary, !has(.acceptDuringLease) else { return .zero }
-        return leases.end(for: leader.node)
+        return grantedUntil[leader.node] ?? .zero
     }
 
     /// A leader that proposes its own successor has sealed the shard before, so that proposal never waits.
     /// - Returns: true if `accept` has to wait for a lease; it is then taken up again by `releaseHeldAccepts`.
     func holdForLease(_ accept: Accept, of replica: Replica) -> Bool {
         guard replica.primary != me, replica.primary != accept.ballot.proposer else { return false }
-        let end: Instant = max(replica.acceptor.leasedUntil, leases.inheritedUntil)
+        let end: Instant = max(replica.acceptor.leasedUntil, inheritedUntil)
         guard now < end else { return false }
-        leases.hold(accept, until: end)
+        heldAccepts.append((accept, end))
+        nextVoteAt = min(nextVoteAt ?? end, end)
         return true
     }
 
     func releaseHeldAccepts() {
-        for accept in leases.takeDue(now: now) where accept.epoch == replica(accept.shard).epoch {
+        let due: [Accept] = heldAccepts.filter { $0.dueAt <= now }.map(\.accept)
+        heldAccepts.removeAll { $0.dueAt <= now }
+        nextVoteAt = heldAccepts.lazy.map(\.dueAt).min()
+        for accept in due where accept.epoch == replica(accept.shard).epoch {
             paxos.onAccept(accept, from: accept.ballot.proposer.node)
         }
     }
@@ -126,7 +133,7 @@ package final class Confirmations: ReplicationPart {
         for node in unheard { readRounds.want(replicator.knownPeer(node)) }
         readRounds.ask()
         // A lease is no sign of life.
-        if leases.isOn, unheard.isEmpty {
+        if usesLeases, unheard.isEmpty {
             confirmByLeases()
         } else {
             for peer in readRounds.addressees {
@@ -136,8 +143,8 @@ package final class Confirmations: ReplicationPart {
     }
 
     func onConfirmation(_ round: UInt64, from node: NodeID) {
-        if leases.isOn { replicator.peers[node]?.lease.onConfirmation(round, usableFor: usableLeaseTime) }
         if let peer = replicator.peers[node] {
+            if usesLeases { peer.lease.onConfirmation(round, usableFor: usableLeaseTime) }
             peer.contact.onConfirmation(round, usableFor: settings.asyncLagMax)
             if readRounds.hear(round, from: peer) { delegate?.onConfirmationsChanged() }
         }

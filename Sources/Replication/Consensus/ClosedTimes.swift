@@ -24,5 +24,5 @@ struct ClosedTimes {
     var longestMilliseconds: Int { Int((longest.wholeMicroseconds + 999) / 1_000) }
 
     /// Such as `4 ms (median), 11 ms (p99), 15 ms at most`.
-    var words: String { "\(milliseconds(0.5)) ms (median), \(milliseconds(0.99)) ms (p99), \(longestMilliseconds) ms at most" }
+    var summary: String { "\(milliseconds(0.5)) ms (median), \(milliseconds(0.99)) ms (p99), \(longestMilliseconds) ms at most" }
 }

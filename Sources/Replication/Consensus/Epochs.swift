@@ -21,7 +21,7 @@ package final class Epochs: ReplicationPart {
         replicator.rememberPending(of: replica)
         replica.previousMembers = replica.configuration?.members ?? []
         if let primary = replica.configuration?.primary { failover.noteProgress(from: primary) }
-        replicator.configurations.set(configuration, of: replica)
+        replicator.setConfiguration(configuration, of: replica)
         replica.bases.add(configuration.base, of: configuration.epoch, after: configuration.predecessor)
         replica.forgetSuccession()
         if has(.loseRequestIDs) { replica.requests = nil }
@@ -34,7 +34,7 @@ package final class Epochs: ReplicationPart {
         replica.pullSource = nil
         failover.stopAwaiting(replica.shard)
         replica.hasGap = false
-        finish(replica)
+        alignLog(replica)
         replicator.saveRecord(of: replica)
         if replica.isHeld, !isRemembered { replicator.deferHeld(replica) }
         if configuration.primary == me {
@@ -43,8 +43,10 @@ package final class Epochs: ReplicationPart {
         } else if let closedSince {
             handOverTimes.add(.given, since: closedSince, now: now)
         }
-        if isRemembered, replica.isComplete { takePart(in: replica) }
-        replicator.configurations.noteChange(of: replica.shard)
+        if isRemembered, replica.isComplete {
+            if replica.leadership != nil { openIfPossible(replica) } else { spreader.declare(replica.shard) }
+        }
+        replicator.noteReconfigured(replica)
         delegate?.onNewEpoch(of: replica)
         attend(replica)
     }
@@ -71,15 +73,6 @@ package final class Epochs: ReplicationPart {
     private func hasAccepted(_ configuration: Configuration, _ replica: Replica) -> Bool {
         replica.isComplete && replica.acceptor.isAcceptedDurably && replica.acceptor.accepted?.value == configuration
             && replica.log.durable >= configuration.base
-    }
-
-    /// This member is complete as of the epoch that has just begun.
-    private func takePart(in replica: Replica) {
-        if replica.leadership != nil {
-            openIfPossible(replica)
-        } else {
-            spreader.declare(replica.shard)
-        }
     }
 
     func lead(_ replica: Replica, _ configuration: Configuration) {
@@ -125,11 +118,11 @@ package final class Epochs: ReplicationPart {
     /// A log of epoch h is a prefix of the order of h. What of it lies beyond the base of h + 1 never
     /// happened; all before that base belongs to the shard for ever, and so is committed. A log that ends
     /// exactly at that base is complete in h + 1.
-    private func finish(_ replica: Replica) {
+    private func alignLog(_ replica: Replica) {
         guard replica.holding == .whole else { return }
         while replica.heldEpoch < replica.epoch, let (next, base) = replica.bases.next(after: replica.heldEpoch) {
             guard base >= replica.log.commit else {
-                return fault(replica, "has committed writes beyond the base of epoch \(next)")
+                return discardCopy(replica, "has committed writes beyond the base of epoch \(next)")
             }
             if !has(.keepBeyondTheBase) { replicator.truncate(replica, after: base) }
             replicator.advanceCommit(of: replica, to: replica.log.position)
@@ -140,7 +133,7 @@ package final class Epochs: ReplicationPart {
     }
 
     /// What must never be: the copy here contradicts what was decided. It is not used any more.
-    func fault(_ replica: Replica, _ what: String) {
+    private func discardCopy(_ replica: Replica, _ what: String) {
         notice(.contradiction("slot \(replica.shard) \(what); its copy here is replaced"))
         replica.holding = .partial
         replica.heldEpoch = 0
@@ -160,21 +153,21 @@ package final class Epochs: ReplicationPart {
         leadership.phase = .open
         if let (kind, since) = leadership.handOver { handOverTimes.add(kind, since: since, now: now) }
         leadership.handOver = nil
-        leadership.opened = integrity.ownVouch(of: replica)
-        replicator.untold.insert(replica.shard)
+        leadership.opened = replica.digestReport
+        replicator.hurryStream(of: replica)
         delegate?.onResume(of: replica)
         attend(replica)
     }
 
     /// Says for how long shards were closed, once none has changed hands for `span`.
     package func reportHandOvers(quietFor span: Duration) {
-        if let words = handOverTimes.takeWords(now: now, quietFor: span) { notice(.info("hand-over: \(words)")) }
+        if let summary = handOverTimes.takeWords(now: now, quietFor: span) { notice(.info("hand-over: \(summary)")) }
     }
 
     /// All that a gateway does with a new configuration: its requests go to the new leader.
-    func route(_ replica: Replica, by configuration: Configuration) {
-        replicator.configurations.set(configuration, of: replica)
-        replicator.configurations.noteChange(of: replica.shard)
+    private func route(_ replica: Replica, by configuration: Configuration) {
+        replicator.setConfiguration(configuration, of: replica)
+        replicator.noteReconfigured(replica)
         failover.stopAwaiting(replica.shard)
     }
 }

@@ -6,30 +6,41 @@ import TorcWire
 
 /// Notices that a leader is unreachable, and proposes a successor once a majority agrees. Shards with waiting requests go first.
 package final class Failover: ReplicationPart {
-    private(set) var suspicions = Suspicions()
-    private(set) var awaited = AwaitedShards()
+    /// The leaders that seem unreachable. A suspicion binds no member: it only decides when to propose.
+    private(set) var suspicions: [Member: LeaderSuspicion] = [:]
+    /// True if something has happened since the last check that may lead to a failover.
+    private(set) var isCheckDue: Bool = false
+    private var nextCheckAt: Instant = .zero
+    /// The shards in which a request waits for a leader.
+    private(set) var awaited: ShardSet = ShardSet()
+    /// Newly awaited shards, by the node that is expected to lead them next.
+    private var unsentAwaited: [NodeID: [ShardID]] = [:]
 
-    var isIdle: Bool { !awaited.isAnyUntold && !suspicions.isLookDue }
-    func suspects(_ leader: Member) -> Bool { suspicions.contains(leader) }
-    func noteProgress(from leader: Member) { suspicions.noteProgress(from: leader, now: now) }
+    var hasUnsentAwaited: Bool { !unsentAwaited.isEmpty }
+    var isIdle: Bool { !hasUnsentAwaited && !isCheckDue }
+
+    func suspects(_ leader: Member) -> Bool { suspicions[leader] != nil }
+    func noteProgress(from leader: Member) { suspicions[leader]?.lastProgress = now }
     func stopAwaiting(_ shard: ShardID) { awaited.remove(shard) }
-    func onSessionOpened(with member: Member) { suspicions.end(member) }
-    func onRefused() { suspicions.hurry() }
-    func onOwnPause() { suspicions.endAll() }
+    func onSessionOpened(with member: Member) { suspicions[member] = nil }
+    func onRefused() { isCheckDue = true }
+    func onOwnPause() { suspicions.removeAll() }
 
     /// Looks at every leader that this node backs up; the first living backup of a shard proposes itself,
     /// the others later, by rank. Nobody is bound before a majority says that it has not heard from the
     /// leader either.
     func watchLeaders() {
         // Now and then all the same: a leader may be gone without anybody having seen it go.
-        let isDue = suspicions.beginLook(now: now, interval: settings.failoverAfter)
+        let isDue: Bool = now >= nextCheckAt
+        if isDue { nextCheckAt = now + settings.failoverAfter }
+        isCheckDue = false
         guard isDue || isAnyLost || !suspicions.isEmpty else { return }
         var lost: Set<Member> = []
         for primary in replicator.configurations.led.primaries where primary != me {
             guard let since = lostSince(primary) else { continue }
             if takeOver(from: primary, since: since) { lost.insert(primary) }
         }
-        suspicions.end { !lost.contains($0) && lostSince($0) == nil }
+        suspicions = suspicions.filter { lost.contains($0.key) || lostSince($0.key) != nil }
         for suspect in lost.sorted() { poll(about: suspect) }
     }
 
@@ -41,7 +52,7 @@ package final class Failover: ReplicationPart {
         for shard in replicator.configurations.led.shards(of: primary) {
             let replica = replica(shard)
             guard !replica.isSealed, replica.proposer.proposal == nil, replica.isComplete, replica.isMember(me) else { continue }
-            if !isAny { suspicions.begin(primary, since: since) }
+            if !isAny, !suspects(primary) { suspicions[primary] = LeaderSuspicion(since: since) }
             isAny = true
             // First what somebody waits for, then what somebody may soon ask for.
             if awaited.contains(shard) {
@@ -53,7 +64,7 @@ package final class Failover: ReplicationPart {
             }
         }
         for replica in later { failOverIfAgreed(replica, from: primary) }
-        if paxos.proposals.waiting.isEmpty { for replica in last { failOverIfAgreed(replica, from: primary) } }
+        if paxos.waiting.isEmpty { for replica in last { failOverIfAgreed(replica, from: primary) } }
         return isAny
     }
 
@@ -69,27 +80,27 @@ package final class Failover: ReplicationPart {
         return peer.lostSince(now: now, patience: replicator.silenceAllowed)
     }
 
-    /// What this node tells others who ask: has it heard from that member of late?
-    private func isHeard(_ member: Member) -> Bool { member == me || lostSince(member) == nil }
-
     private static let pollIntervalMin = Duration.milliseconds(50)
 
     private func poll(about suspect: Member) {
         // Each answer leads here again.
         let pause = max(settings.failoverRankDelay, Self.pollIntervalMin)
-        guard suspicions.mayPoll(about: suspect, now: now, pause: pause) else { return }
+        guard let suspicion = suspicions[suspect], suspicion.lastPoll.map({ now.since($0) >= pause }) ?? true else { return }
+        suspicions[suspect]?.lastPoll = now
         for node in replicator.connectedPeers where node != suspect.node { send(.poll(suspect: suspect), to: node) }
     }
 
     /// Who asks has not heard from `suspect` either.
     func onPoll(about suspect: Member, from node: NodeID) {
-        let heard = isHeard(suspect)
+        let heard: Bool = suspect == me || lostSince(suspect) == nil
         send(.pollAnswer(suspect: suspect, heard: heard), to: node)
         if !heard { onPollAnswer(suspect, heard: false, from: node) }
     }
 
     func onPollAnswer(_ suspect: Member, heard: Bool, from node: NodeID) {
-        suspicions.noteAnswer(about: suspect, heard: heard, from: node, now: now)
+        guard suspects(suspect) else { return }
+        suspicions[suspect]?.agreed[node] = heard ? nil : now
+        if !heard { isCheckDue = true }
     }
 
     func failOverIfAgreed(_ replica: Replica, from primary: Member) {
@@ -116,18 +127,20 @@ package final class Failover: ReplicationPart {
         guard let primary = replica(shard).primary, primary != me, !awaited.contains(shard) else { return }
         awaited.insert(shard)
         guard let successor = firstFollower(of: replica(shard)), successor != me else { return }
-        awaited.tell(successor.node, of: shard)
+        unsentAwaited[successor.node, default: []].append(shard)
     }
 
     /// Requests wait at another node, which takes this one for the first backup.
     func onAwaited(_ shards: [ShardID]) {
         for shard in shards where replica(shard).configuration != nil { awaited.insert(shard) }
-        if !suspicions.isEmpty { suspicions.hurry() }
+        if !suspicions.isEmpty { isCheckDue = true }
     }
 
     /// Once a turn, for all that began to wait in it.
     func sendAwaited() {
-        for (node, shards) in awaited.takeUntold() { send(.awaited(shards), to: node) }
+        for (node, shards) in exchange(&unsentAwaited, with: [:]).sorted(by: { $0.key < $1.key }) {
+            send(.awaited(shards), to: node)
+        }
     }
 
     private func firstFollower(of replica: Replica) -> Member? {

@@ -25,10 +25,10 @@ package struct HandOverTimes {
     /// What there is to say, once nothing has changed hands for so long; then it is forgotten.
     mutating func takeWords(now: Instant, quietFor span: Duration) -> String? {
         guard !times.isEmpty, now.since(lastAt) >= span else { return nil }
-        let words = Kind.allCases.compactMap { kind in
-            times[kind].map { "\($0.count) slots \(kind.rawValue), closed for \($0.words)" }
+        let parts = Kind.allCases.compactMap { kind in
+            times[kind].map { "\($0.count) slots \(kind.rawValue), closed for \($0.summary)" }
         }
         times = [:]
-        return words.joined(separator: "; ")
+        return parts.joined(separator: "; ")
     }
 }

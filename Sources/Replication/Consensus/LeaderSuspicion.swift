@@ -17,12 +17,12 @@ struct LeaderSuspicion {
     func allowsTakeover(
         of configuration: Configuration, by me: Member, now: Instant, _ settings: ReplicatorSettings, isAlive: (Member) -> Bool
     ) -> Bool {
-        let backups = configuration.members.dropFirst()
-        let rank = backups.prefix { $0 != me }.count(where: isAlive)
+        let followers = configuration.members.dropFirst()
+        let rank = followers.prefix { $0 != me }.count(where: isAlive)
         // While those before it get on with so many shards, a later rank does not get in their way.
         let begin = rank == 0 ? since : max(since, lastProgress)
         guard now >= begin + settings.failoverRankDelay * rank else { return false }
-        let agreeing = backups.count { member in
+        let agreeing = followers.count { member in
             member == me || agreed[member.node].map { now.since($0) < settings.failoverAfter } == true
         }
         return agreeing >= configuration.majority

@@ -10,16 +10,23 @@ import TorcWire
 ///
 /// Sources: Lamport, Paxos Made Simple, 2001. The value carries a base, as in Vertical Paxos (Lamport, Malkhi, Zhou, 2009).
 package final class Paxos: ReplicationPart {
-    private(set) var proposals: ProposalPlaces
+    /// The number of open proposals, at most `proposalsMax`.
+    private(set) var activeCount: Int = 0
+    /// At most `startsPerTurnMax`. A leader's proposals without a prepare phase do not count.
+    private var startsInTurn: Int = 0
+    /// The shards whose proposals are held back by these two limits.
+    private(set) var waiting: ShardSet = ShardSet()
 
-    init(_ settings: ReplicatorSettings) {
-        proposals = ProposalPlaces(countMax: settings.proposalsMax, startsPerTurnMax: settings.startsPerTurnMax)
+    private var startsLeft: Int { max(0, min(settings.proposalsMax - activeCount, settings.startsPerTurnMax - startsInTurn)) }
+
+    func beginTurn() { startsInTurn = 0 }
+
+    /// Schedules a step for the shards whose proposals may start now.
+    func scheduleWaiting() {
+        for _ in 0..<min(startsLeft, waiting.count) {
+            if let shard = waiting.removeFirst(preferring: failover.awaited) { attend(replica(shard)) }
+        }
     }
-
-    func beginTurn() { proposals.beginTurn() }
-
-    /// The shards whose proposals may start now.
-    func takeWaiting() -> [ShardID] { proposals.takeWaiting(preferring: failover.awaited.shards) }
 
     // MARK: Proposing
 
@@ -27,8 +34,9 @@ package final class Paxos: ReplicationPart {
     /// - Parameter lost: members that an operator has given up, a majority.
     func propose(_ members: [Member], for replica: Replica, lost: [Member] = []) {
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
-        guard proposals.mayStart else { return proposals.wait(replica.shard) }
-        proposals.begin()
+        guard startsLeft > 0 else { return waiting.insert(replica.shard) }
+        startsInTurn += 1
+        activeCount += 1
         let ballot = replica.proposer.begin(
             members, after: configuration, lost: lost, quorum: quorum(of: configuration, lost: lost), by: me,
             above: replica.acceptor.promised, now: now)
@@ -56,9 +64,9 @@ package final class Paxos: ReplicationPart {
     func proposeAsLeader(_ members: [Member], for replica: Replica, _ leadership: Leadership) {
         guard !leadership.hasProposed else { return propose(members, for: replica) }
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
-        guard proposals.hasPlace else { return proposals.wait(replica.shard) }
+        guard activeCount < settings.proposalsMax else { return waiting.insert(replica.shard) }
         leadership.hasProposed = true
-        proposals.begin(asPrimary: true)
+        activeCount += 1
         watch(replica)
         let value = Configuration(epoch: replica.epoch + 1, members: members, base: replica.log.position)
         let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byPrimary: me, now: now)
@@ -82,7 +90,7 @@ package final class Paxos: ReplicationPart {
     func onPromise(_ promise: Promise, from member: Member) {
         let replica = replica(promise.shard)
         guard promise.epoch == replica.epoch, replica.isMember(member), promise.position.epoch <= replica.epoch,
-            let promises = replica.proposer.take(promise, of: member), let furthest = furthest(promises)
+            let promises = replica.proposer.onPromise(promise, from: member), let furthest = furthest(promises)
         else { return }
         guard let value = value(following: replica, promises, base: furthest.position) else { return giveUpProposal(of: replica) }
         replica.proposer.propose(value)
@@ -111,7 +119,7 @@ package final class Paxos: ReplicationPart {
     func onAccepted(_ accepted: Accepted, from member: Member) {
         let replica = replica(accepted.shard)
         guard accepted.epoch == replica.epoch, replica.isMember(member),
-            let proposal = replica.proposer.take(accepted, of: member)
+            let proposal = replica.proposer.onAccepted(accepted, from: member)
         else { return }
         replica.leadership?.flow(to: member)?.accepted = proposal.ballot
         guard let value = proposal.decided else { return }
@@ -124,7 +132,7 @@ package final class Paxos: ReplicationPart {
 
     func onRejection(_ rejection: Rejection) {
         let replica = replica(rejection.shard)
-        if rejection.epoch == replica.epoch, replica.proposer.take(rejection) { giveUpProposal(of: replica) }
+        if rejection.epoch == replica.epoch, replica.proposer.onRejection(rejection) { giveUpProposal(of: replica) }
     }
 
     private func giveUpProposal(of replica: Replica) {
@@ -136,7 +144,7 @@ package final class Paxos: ReplicationPart {
     func endProposal(of replica: Replica) {
         guard replica.proposer.proposal != nil else { return }
         replica.proposer.end()
-        proposals.end()
+        activeCount -= 1
     }
 
     // MARK: Promising and accepting
@@ -198,7 +206,7 @@ package final class Paxos: ReplicationPart {
         let acceptance = Acceptance(ballot: accept.ballot, value: accept.value)
         replica.acceptor.accept(acceptance)
         replicator.saveRecord(of: replica)
-        replicator.batch.wait(.accepted(replica.shard, generation: replica.generation, acceptance))
+        replicator.whenDurable(.accepted(replica.shard, generation: replica.generation, acceptance))
         let accepted = Accepted(shard: replica.shard, epoch: replica.epoch, ballot: accept.ballot)
         replicator.sendDurably(.accepted(accepted), to: accept.ballot.proposer.node)
     }
@@ -213,10 +221,7 @@ package final class Paxos: ReplicationPart {
 
     func retryParkedAccept(of replica: Replica) {
         guard let parked = replica.acceptor.parked, replica.isComplete else { return }
-        guard replica.log.position >= parked.value.base else {
-            watch(replica)
-            return
-        }
+        guard replica.log.position >= parked.value.base else { return watch(replica) }
         if let accept = replica.acceptor.takeParked() { onAccept(accept, from: accept.ballot.proposer.node) }
     }
 
@@ -233,7 +238,7 @@ package final class Paxos: ReplicationPart {
         }
         guard replica.mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
         // After a start 16,384 shards wait for their turn: each is looked at when it comes (`Replicator.stepShards`), not in every tick.
-        if !proposals.mayStart, proposals.waiting.contains(replica.shard) { return }
+        if startsLeft == 0, waiting.contains(replica.shard) { return }
         watch(replica)
         guard now >= replica.proposer.nextAt, replica.isComplete, !replicator.isOnTrial,
             replicator.reachesMajority(of: configuration)

@@ -51,7 +51,7 @@ struct Proposer {
     // MARK: Answers
 
     /// - Returns: all promises, once they are enough to choose a value.
-    mutating func take(_ promise: Promise, of member: Member) -> Promises? {
+    mutating func onPromise(_ promise: Promise, from member: Member) -> Promises? {
         guard let proposal, proposal.ballot == promise.ballot, case .preparing(var promises) = proposal.phase else { return nil }
         promises.add(promise, of: member)
         self.proposal?.phase = .preparing(promises)
@@ -63,7 +63,7 @@ struct Proposer {
     mutating func propose(_ value: Configuration) { proposal?.phase = .accepting(value: value, by: []) }
 
     /// - Returns: the attempt that `member` has accepted, for the first time; nil: it speaks of another one, or again.
-    mutating func take(_ accepted: Accepted, of member: Member) -> Proposal? {
+    mutating func onAccepted(_ accepted: Accepted, from member: Member) -> Proposal? {
         guard let proposal, proposal.ballot == accepted.ballot, case .accepting(let value, let acceptors) = proposal.phase,
             !acceptors.contains(member)
         else { return nil }
@@ -72,7 +72,7 @@ struct Proposer {
     }
 
     /// - Returns: whether it refuses the present attempt.
-    mutating func take(_ rejection: Rejection) -> Bool {
+    mutating func onRejection(_ rejection: Rejection) -> Bool {
         guard proposal?.ballot == rejection.ballot else { return false }
         failures = max(failures, Int(min(rejection.promised.round, Ballot.roundMax)))
         return true

@@ -22,8 +22,6 @@ struct RememberedRequests: ~Copyable {
     /// Of the items that have theirs elsewhere, in the same order.
     private var others: Deque<(version: Version, answer: BriefAnswer)> = Deque()
 
-    init() {}
-
     var count: Int { items.count }
 
     subscript(index: Int) -> RememberedRequest {
@@ -77,9 +75,6 @@ struct RememberedRequests: ~Copyable {
         }
         return others[low].answer
     }
-}
-
-extension RememberedRequests {
     /// Oldest first.
     var all: [RememberedRequest] { (0..<count).map { self[$0] } }
 }

@@ -1,16 +1,167 @@
 import TorcBase
 import TorcModel
+import TorcStore
+import TorcWire
 
 /// Finds copies that do not hold what was written to them, keeps them from spreading, and repairs them from another member.
 ///
-/// Three things find corruption: an entry's checksum when a write reads it (`+Checksums`), the scrub (`+Scrub`), and the comparison of the
-/// members' digests (`+Vouch`). `+Mend` repairs a copy; `+Dispute` stops a shard whose right copy cannot be told.
+/// Three things find corruption: an entry's checksum when a write reads it, the `Scrubber`, and the comparison of the members' digests
+/// (`AntiEntropy`). `CopyRepairer` then repairs the copy.
+///
+/// A corrupt copy still keeps its log, acknowledges and votes, since these depend only on the log. It answers no read, computes no
+/// write and supplies no table.
 package final class Integrity: ReplicationPart {
-    var scrubs: ScrubRound
     /// Shards in which an entry has just failed its checksum.
-    var corruptSlots: [ShardID] = []
+    private var corruptShards: [ShardID] = []
 
-    init(_ settings: ReplicatorSettings, now: Instant) {
-        scrubs = ScrubRound(bytesPerSecond: settings.scrubBytesPerSecond, interval: settings.scrubInterval, now: now)
+    func markCorrupt(_ replica: Replica, _ what: String) {
+        guard !replica.isCorrupt else { return }
+        notice(.contradiction("slot \(replica.shard) \(what); it answers nothing until it is mended from another member"))
+        mark(replica, isCorrupt: true, isDisputed: replica.isDisputed, source: nil)
+        replica.leadership?.becameCorrupt = true
+        // They compared the copy as it was before.
+        replica.votes = nil
+        // Waiting reads may have seen what was never written: they are read anew (`answerReads`).
+        delegate?.onConfirmationsChanged()
+        replica.scrub = nil
+        scrubber.deprioritize(replica.shard)
+        attend(replica)
+        if replica.leadership != nil { delegate?.onSuspend(of: replica) }
+    }
+
+    /// The copy is replaced as a whole, or gone.
+    func forgetScrub(of replica: Replica) {
+        replica.scrub = nil
+        mark(replica, isCorrupt: false, isDisputed: false, source: nil)
+        replica.votes = nil
+    }
+
+    /// Records the copy's condition durably.
+    /// - Parameter source: the only member to repair it from.
+    func mark(_ replica: Replica, isCorrupt: Bool, isDisputed: Bool, source: Member?) {
+        guard replica.isCorrupt != isCorrupt || replica.isDisputed != isDisputed || replica.mendSource != source else {
+            return
+        }
+        replica.isCorrupt = isCorrupt
+        replica.isDisputed = isDisputed
+        replica.mendSource = source
+        replicator.saveRecord(of: replica)
+    }
+
+    /// As `mark`, where only that changes.
+    func mark(_ replica: Replica, isDisputed: Bool) {
+        mark(replica, isCorrupt: replica.isCorrupt, isDisputed: isDisputed, source: replica.mendSource)
+    }
+
+    /// Why the shard serves nothing, in words for an operator; nil: it serves.
+    package func stopReason(_ replica: Replica) -> String? {
+        guard replica.isCorrupt || replica.isDisputed else { return nil }
+        return replica.isCorrupt ? corruptionReason(replica) : antiEntropy.stopWords(replica)
+    }
+
+    private func corruptionReason(_ replica: Replica) -> String {
+        let remedy =
+            replica.memberCount > 1
+            ? "waits to be mended from another member; see STATUS"
+            : "there is no other; restart \(me.node) to read it from disk again"
+        return
+            "slot \(replica.shard) is stopped: the copy at its primary \(me.node) holds what was not written so, and \(remedy)"
+    }
+
+    // MARK: The operator's choice
+
+    /// The copy of `source` is taken for the right one: every other member makes its own equal to it.
+    func takeCopy(of source: Member, for replica: Replica) {
+        guard replica.isMember(me), replica.isMember(source), replica.isHeld else { return }
+        mark(replica, isCorrupt: false, isDisputed: false, source: nil)
+        guard source == me else {
+            markCorrupt(replica, "has digest \(replica.tally.digest); an operator takes the copy of \(source.node)")
+            return mark(replica, isCorrupt: true, isDisputed: false, source: source)
+        }
+        notice(.warning("slot \(replica.shard): an operator takes the copy here for the right one"))
+        forgetScrub(of: replica)
+        takeAsItIs(replica)
+        replica.nextVouchAt = now
+        replicator.noteChange()
+        replicator.markProgress(of: replica)
+        attend(replica)
+    }
+
+    /// Accepts the table as correct: its tally, checksums and the digests of large values are computed from what is there.
+    func takeAsItIs(_ replica: Replica) {
+        var tally = Tally(of: replica.slot)
+        var changed: [KeyedEntry] = []
+        replicator.walk(replica, after: nil, through: nil, by: replicator.pieceAsKept) { item in
+            let entry = item.entry.recounted
+            tally.add(entry, key: item.key)
+            store.renewChecksum(of: item.key, in: replica.slot)
+            if entry.digest != item.entry.digest { changed.append(KeyedEntry(key: item.key, entry: entry)) }
+        }
+        for item in changed { store.put(item.entry, key: item.key, in: replica.slot) }
+        replica.tally = tally
+    }
+
+    /// What is in the table, every entry read again.
+    func counted(_ replica: Replica) -> Tally {
+        var tally = Tally(of: replica.slot)
+        replicator.walk(replica, after: nil, through: nil) { tally.add($0.entry, key: $0.key) }
+        return tally
+    }
+}
+
+/// Keeps a corrupt entry from spreading. The scrub takes minutes to find one, and a write computed from it in the meantime would be
+/// replicated like any other.
+///
+/// Invariant: a leader enters nothing in its log, and takes no step of a relocation, on the strength of an entry that fails its checksum
+/// (`Store.isCorrupt`). It discards the computation and becomes corrupt; the request is held until the copy is repaired.
+///
+/// Plain reads are not verified. Neither is the data of a shard with a single copy, which could not be repaired.
+extension Integrity {
+    /// Whether the table's entry under `name`, if any, may be used. A failure is only recorded here, because the caller may be in the
+    /// middle of a walk or a script; `stopIfCorrupt` acts on it.
+    package func verify(_ name: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
+        guard store.isCorrupt(name, in: replica.slot) else { return true }
+        noteCorruptEntry(in: replica)
+        return false
+    }
+
+    package func verify(_ name: [UInt8], in replica: Replica) -> Bool { name.withUnsafeBytes { verify($0, in: replica) } }
+
+    /// Whether writes verify the entries that they read.
+    package func verifiesData(of replica: Replica) -> Bool { replica.memberCount > 1 && !has(.computeFromCorruptEntries) }
+
+    /// Whether one of the ring's own records may be read from the table. Nodes spread these, and write them back.
+    package func verifyRecord(_ name: [UInt8], in shard: ShardID) -> Bool {
+        guard OwnEntry.isName(name) else { return true }
+        let replica = replica(shard)
+        return !verifiesData(of: replica) || verify(name, in: replica)
+    }
+
+    package func noteCorruptEntry(in replica: Replica) {
+        if !replica.isCorrupt, !hasCorruptEntry(replica) { corruptShards.append(replica.shard) }
+    }
+
+    /// Whether a corrupt entry was found that `stopIfCorrupt` has not dealt with yet.
+    package func hasCorruptEntry(_ replica: Replica) -> Bool { !corruptShards.isEmpty && corruptShards.contains(replica.shard) }
+
+    /// The answer to a read that met a corrupt entry.
+    package func corruption(in replica: Replica) -> Outcome {
+        .unavailable("the copy of slot \(replica.shard) at \(me.node) has a corrupt entry, and is being repaired")
+    }
+
+    /// - Returns: true if the copy has a corrupt entry; whatever was just computed from it must be discarded.
+    @discardableResult
+    package func stopIfCorrupt(_ replica: Replica) -> Bool {
+        guard hasCorruptEntry(replica) else { return false }
+        corruptShards.removeAll { $0 == replica.shard }
+        // The version of the discarded write will be given to another.
+        delegate?.onEntryDiscarded(in: replica)
+        if replica.holding == .whole { markCorrupt(replica, "has an entry that fails its checksum") }
+        return true
+    }
+
+    /// Every tick, for what was found outside a client's write.
+    package func stopCorruptCopies() {
+        for shard in corruptShards { stopIfCorrupt(replica(shard)) }
     }
 }

@@ -8,7 +8,7 @@ struct LargeCount {
     let key: [UInt8]
     private let entry: Entry
     private let running = ContentDigest.Running()
-    private var place = 0
+    private var offset = 0
 
     init(_ key: [UInt8], _ entry: Entry) {
         self.key = key
@@ -17,9 +17,9 @@ struct LargeCount {
 
     /// Looks at the next piece; returns how many bytes that is, 0 when it is done.
     mutating func step() -> Int {
-        let piece = place..<min(place + Self.bytesPerStep, entry.value.count)
+        let piece = offset..<min(offset + Self.bytesPerStep, entry.value.count)
         entry.value.withUnsafeBytes { running.add(UnsafeRawBufferPointer(rebasing: $0[piece])) }
-        place = piece.upperBound
+        offset = piece.upperBound
         return piece.count
     }
 

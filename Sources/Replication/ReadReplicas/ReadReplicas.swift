@@ -12,22 +12,38 @@ import TorcWire
 /// Invariant: a leader names a shard in its answer only if a majority has confirmed it since the question came, and if all that was
 /// committed until then has already left on the same connection.
 package final class ReadReplicas: ReplicationPart {
+    private struct Question {
+        let node: NodeID
+        let askedAt: UInt64
+        let round: UInt64
+        let since: Instant
+    }
+
+    /// How long a question waits for confirmations. After that, the answer omits the unconfirmed shards.
+    private static let confirmationTimeout: Duration = .milliseconds(100)
+
     /// Nil: this is no read replica.
     private var copyAges: CopyAges?
-    private var readerQuestions = ReaderQuestions()
+    /// The latest unanswered question of each read replica.
+    private var questions: [Question] = []
+    /// Sent after the streams of the turn.
+    private var answers: [(NodeID, Freshness)] = []
 
     init(_ settings: ReplicatorSettings) { copyAges = settings.readerLagMax.map { _ in CopyAges() } }
 
-    var hasQuestions: Bool { !readerQuestions.isEmpty }
+    var hasQuestions: Bool { !questions.isEmpty || !answers.isEmpty }
+
+    private func isOverdue(_ question: Question) -> Bool { now.since(question.since) >= Self.confirmationTimeout }
     func onFollow(_ shard: ShardID) { copyAges?.follow(shard, since: now) }
 
     func onTick() {
         askForFreshness()
-        if readerQuestions.isAnyOverdue(now: now) { delegate?.onConfirmationsChanged() }
+        if questions.contains(where: isOverdue) { delegate?.onConfirmationsChanged() }
     }
 
     func onFreshnessQuestion(_ askedAt: UInt64, from node: NodeID) {
-        readerQuestions.add(.init(node: node, askedAt: askedAt, round: confirmations.nextRound, since: now))
+        questions.removeAll { $0.node == node }
+        questions.append(Question(node: node, askedAt: askedAt, round: confirmations.nextRound, since: now))
         confirmations.wantForReadReplica()
     }
 
@@ -36,15 +52,14 @@ package final class ReadReplicas: ReplicationPart {
         let confirmed = replicator.peers.all.reduce(confirmations.askedRound) { least, peer in
             peer.isConnected && !peer.isReader ? min(least, peer.confirmedRound) : least
         }
-        for question in readerQuestions.take(through: confirmed, now: now) {
+        for question in questions.filter({ $0.round <= confirmed || isOverdue($0) }) {
+            questions.removeAll { $0.node == question.node }
             guard let reader = replicator.peers[question.node], reader.isConnected, let member = reader.member else { continue }
             var followed = ShardSet()
-            replicator.forEachAhead(replicator.configurations.led.shards(of: me).map(AcknowledgedShards.Item.init), isBrief: true)
-            {
-                item in
-                if follows(member, replica(item.shard), question.round) { followed.insert(item.shard) }
+            replicator.forEachAhead(Array(replicator.configurations.led.shards(of: me)), isBrief: true) { shard in
+                if follows(member, replica(shard), question.round) { followed.insert(shard) }
             }
-            readerQuestions.answer(question.node, Freshness(askedAt: question.askedAt, shards: followed.words))
+            answers.append((question.node, Freshness(askedAt: question.askedAt, shards: followed.words)))
         }
     }
 
@@ -54,12 +69,12 @@ package final class ReadReplicas: ReplicationPart {
             let flow = leadership.flow(to: reader), flow.isDeclared, flow.sent != nil,
             has(.freshenUnconfirmed) || confirmations.isConfirmed(round, replica, leadership)
         else { return false }
-        if flow.commitSent < replica.log.commit { replicator.untold.insert(replica.shard) }
+        if flow.commitSent < replica.log.commit { replicator.hurryStream(of: replica) }
         return true
     }
 
     func sendAnswersToReaders() {
-        for (node, word) in readerQuestions.takeAnswers() { send(.freshness(word), to: node) }
+        for (node, answer) in exchange(&answers, with: []) { send(.freshness(answer), to: node) }
     }
 
     package func isYoung(_ replica: Replica) -> Bool {
@@ -97,9 +112,9 @@ package final class ReadReplicas: ReplicationPart {
         }
     }
 
-    func onFreshness(_ word: Freshness, from member: Member) {
-        let askedAt = Instant(microseconds: word.askedAt)
-        guard copyAges != nil, askedAt <= now, let followed = ShardSet(words: word.shards) else { return }
+    func onFreshness(_ answer: Freshness, from member: Member) {
+        let askedAt = Instant(microseconds: answer.askedAt)
+        guard copyAges != nil, askedAt <= now, let followed = ShardSet(words: answer.shards) else { return }
         for shard in replicator.configurations.led.shards(of: member) where followed.contains(shard) {
             let replica = replica(shard)
             guard replica.isComplete, !replica.hasGap, replica.pull == nil else { continue }

@@ -56,7 +56,7 @@ struct Batches {
     var isIdle: Bool { mostWaiting == 0 && left == 0 }
 
     /// Whether a change may begin; then it has.
-    mutating func take() -> Bool {
+    mutating func admit() -> Bool {
         guard left > 0 else { return false }
         left -= 1
         return true

@@ -24,7 +24,7 @@ package final class ForcedReconfiguration: ReplicationPart {
 
     /// What this node says before a repair: of every shard that cannot go on by itself.
     package func repairReport() -> RepairReport {
-        RepairReport(digests: replicator.configurations.digests(), copies: replicator.configuredReplicas.compactMap(reportedCopy))
+        RepairReport(digests: replicator.configurationDigests(), copies: replicator.configuredReplicas.compactMap(reportedCopy))
     }
 
     private func reportedCopy(of replica: Replica) -> SlotCopy? {
@@ -106,7 +106,7 @@ package final class ForcedReconfiguration: ReplicationPart {
         // An order for all shards holds for minutes. Those that are repaired, or wait for their turn, must not cost every tick.
         let isRepaired: Bool =
             replica.repairOrder.map { $0.item.epoch < replica.epoch } == true && !hasLostMajority(configuration)
-        guard !isRepaired, !paxos.proposals.waiting.contains(replica.shard) else { return }
+        guard !isRepaired, !paxos.waiting.contains(replica.shard) else { return }
         watch(replica)
         let lost = repairs.lostMembers(of: configuration)
         let left = configuration.members.filter { !lost.contains($0) }

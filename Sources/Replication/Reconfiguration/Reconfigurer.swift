@@ -6,32 +6,36 @@ import TorcWire
 
 /// Moves each shard that this node leads towards its targets: invites learners, closes the shard, and proposes the next members.
 package final class Reconfigurer: ReplicationPart {
-    private(set) var closings: Closings
-    private(set) var use: ClientUse
-    /// That of `sweep`.
-    private var sweepRound = ShardRound()
+    /// Shards close in batches, at most this many at a time, with pauses in which clients are served.
+    private(set) var closingMax: Int
+    private(set) var closingCount: Int = 0
+    private var batches: Batches
+    private var waiting: ShardSet = ShardSet()
+    /// The shards that have closed in order to shrink, and wait to hear from their remaining members.
+    private var unconfirmed: ShardSet = ShardSet()
+    private var use: ClientUse
+    private var sweepRound: ShardRound = ShardRound()
 
     init(_ settings: ReplicatorSettings, now: Instant) {
         use = ClientUse(now: now)
-        closings = Closings(countMax: settings.closingMax, rate: settings.changeRate)
+        closingMax = settings.closingMax
+        batches = Batches(size: settings.closingMax, rate: settings.changeRate)
     }
 
-    /// The shards that may close now.
-    func takeWaiting() -> [ShardID] { closings.takeWaiting(now: now) }
-    func endClosing() { closings.end() }
-    func endTurn() { closings.endTurn() }
-    func onConfirmation() { for shard in closings.takeUnheard() { replicator.agenda.attend(shard) } }
+    var isIdle: Bool { waiting.isEmpty && batches.isIdle }
+    var nextBatchAt: Instant? { !waiting.isEmpty && closingCount <= closingMax / 2 ? batches.nextAt : nil }
 
-    /// The ring records changed.
-    package func onTargets(_ targets: Targets) {
-        self.replicator.targets = targets
-        replicator.peers.note(targets.readers)
-        replicator.census.unsettled.formUnion(replicator.configurations.shards)
-        for replica in replicator.configuredReplicas
-        where replica.leadership != nil || replica.holding != .nothing || replica.invitedEpoch == replica.epoch {
-            replicator.agenda.review(replica.shard)
+    /// Schedules a step for the shards that may close now.
+    func scheduleWaiting() {
+        batches.begin(now: now, underWay: closingCount, waiting: waiting.count)
+        for _ in 0..<min(batches.left, waiting.count) {
+            if let shard = waiting.removeFirst() { attend(replica(shard)) }
         }
     }
+
+    func endClosing() { closingCount -= 1 }
+    func endTurn() { batches.endTurn() }
+    func onConfirmation() { for shard in unconfirmed.take() { attend(replica(shard)) } }
 
     /// Looks at a few shards that this node leads, all of them within `sweepInterval`: whether somebody is
     /// alive and ready changes with time, without any event.
@@ -40,11 +44,7 @@ package final class Reconfigurer: ReplicationPart {
         for shard in sweepRound.next(ShardID.count / ticks + 1, of: replicator.configurations.shards) {
             let replica = replica(shard)
             if let leadership = replica.leadership, !isUneventful(replica, leadership) { attend(replica) }
-            if replica.pinnedUntil != .zero, now >= replica.pinnedUntil {
-                replica.pinnedUntil = .zero
-                replica.logPins = []
-            }
-            if replica.keptUntil != .zero, now >= replica.keptUntil { replica.keptUntil = .zero }
+            supplier.expirePins(of: replica)
         }
     }
 
@@ -70,7 +70,7 @@ package final class Reconfigurer: ReplicationPart {
         case .open:
             guard !replica.isSealed, replica.isComplete else { return }
             hurryVouch(of: replica, leadership)
-            integrity.stepVouch(replica)
+            antiEntropy.stepVouch(replica)
             inviteLearners(for: replica, leadership)
             plan(replica, leadership)
         case .closing(let next, let since):
@@ -90,12 +90,10 @@ package final class Reconfigurer: ReplicationPart {
         for member in wanted where member != me && leadership.flow(to: member) == nil && capacity.hasRoom(member) {
             leadership.flows.append(replicator.flow(to: member, isMember: false))
         }
-        guard let configuration = replica.configuration else { return }
+        guard let configuration = replica.shardConfiguration else { return }
         for flow in leadership.flows where !flow.isMember && !flow.isInvited && isReachable(flow.member) {
             flow.isInvited = true
-            send(
-                .learn(ShardConfiguration(shard: replica.shard, configuration: configuration)),
-                to: flow.member.node)
+            send(.learn(configuration), to: flow.member.node)
         }
     }
 
@@ -114,12 +112,10 @@ package final class Reconfigurer: ReplicationPart {
         }
         // The next leader would have to run it from the start.
         if !replicator.isStopping, delegate?.delaysTransfer(of: replica) == true { return }
-        guard now >= leadership.nextPlanAt else {
-            watch(replica)
-            return
-        }
+        guard now >= leadership.nextPlanAt else { return watch(replica) }
         // Looked at again when a place becomes free: thousands that wait must not cost every tick.
-        guard closings.begin(replica.shard) else { return }
+        guard batches.admit() else { return waiting.insert(replica.shard) }
+        closingCount += 1
         leadership.phase = .closing(next: next, since: now)
         if next.count < replica.memberCount {
             for member in next where member != me { confirmations.wantAnswer(from: member.node) }
@@ -168,12 +164,12 @@ package final class Reconfigurer: ReplicationPart {
         watch(replica)
         guard replica.proposer.proposal == nil, !replica.isSealed else { return }
         if next.count < replica.memberCount, !haveSpoken(next, since: since) {
-            closings.waitForWord(replica.shard)
+            unconfirmed.insert(replica.shard)
         } else if isSettled(next, replica, leadership) {
             return paxos.proposeAsLeader(next, for: replica, leadership)
         }
         guard now.since(since) > settings.closingTimeout else { return }
-        closings.end()
+        endClosing()
         leadership.phase = .open
         leadership.nextPlanAt = now + settings.closingTimeout
         delegate?.onResume(of: replica)
@@ -202,8 +198,8 @@ package final class Reconfigurer: ReplicationPart {
     package func onStopping() {
         replicator.isStopping = true
         let isQuiet = use.isQuiet(for: Self.quiet, now: now)
-        closings.hurry(
-            countMax: isQuiet ? max(settings.closingMax, settings.closingMaxAtQuietStop) : settings.closingMax)
+        closingMax = isQuiet ? max(settings.closingMax, settings.closingMaxAtQuietStop) : settings.closingMax
+        batches = Batches(size: closingMax, rate: 0)
         for node in replicator.connectedPeers { send(.stopping, to: node) }
         transferLeaderships()
     }
@@ -212,10 +208,10 @@ package final class Reconfigurer: ReplicationPart {
     func noteUse() { use.note(store.durable &+ confirmations.roundsForReads, now: now) }
 
     /// Whether a shard is on its way to another leader.
-    package var isTransferring: Bool { closings.areAny }
+    package var isTransferring: Bool { closingCount > 0 || !waiting.isEmpty }
 
     /// Looks at all that this node still leads: somebody may be ready for it now.
     package func transferLeaderships() {
-        for replica in replicator.configuredReplicas where replica.leadership != nil { closings.wait(replica.shard) }
+        for replica in replicator.configuredReplicas where replica.leadership != nil { waiting.insert(replica.shard) }
     }
 }

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcStore
+import TorcWire
 
 /// What one node knows and holds of one shard.
 ///
@@ -132,6 +133,9 @@ package final class Replica {
     var leadershipAddress: UnsafeRawPointer? { ObjectPlaces.place(in: &currentLeadership) }
 
     package var primary: Member? { configuration?.primary }
+    var shardConfiguration: ShardConfiguration? { configuration.map { ShardConfiguration(shard: shard, configuration: $0) } }
+    /// The digest of this copy at its commit position.
+    var digestReport: Vouch { Vouch(shard: shard, epoch: epoch, position: log.commit, digest: tally.digest) }
     /// The version that the leader gives its next entry; nil if the epoch has none left.
     package var nextVersion: Version? { log.position.next(in: epoch) }
 

@@ -10,11 +10,11 @@ extension Replicator {
 
     /// Calls `take` with each of `messages`, in their order.
     /// - Parameter isBrief: it looks at no more than what is known of the shard's members.
-    func forEachAhead<Message: ShardMessage>(_ messages: [Message], isBrief: Bool = false, _ take: (Message) -> Void) {
+    func forEachAhead<Message: ShardMessage>(_ messages: [Message], isBrief: Bool = false, _ body: (Message) -> Void) {
         for start in stride(from: 0, to: messages.count, by: Self.aheadMax) {
             let some = messages[start..<min(start + Self.aheadMax, messages.count)]
             if some.count > 1 { if isBrief { prefetchFlows(some) } else { prefetch(some) } }
-            for message in some { take(message) }
+            for message in some { body(message) }
         }
     }
 

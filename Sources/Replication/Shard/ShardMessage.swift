@@ -17,6 +17,9 @@ extension Append: ShardMessage {
 }
 
 extension ShardPosition: ShardMessage {}
+extension ShardID: ShardMessage {
+    var shard: ShardID { self }
+}
 extension RequestView: ShardMessage {
     var shard: ShardID { slot.shard }
 }

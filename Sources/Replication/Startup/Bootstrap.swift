@@ -10,12 +10,12 @@ package final class Bootstrap: ReplicationPart {
     package func found(_ shards: some Sequence<ShardID> = ShardID.all) {
         let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero)
         for replica in shards.map(replica) {
-            replicator.configurations.set(configuration, of: replica)
+            replicator.setConfiguration(configuration, of: replica)
             replica.bases.add(.zero, of: configuration.epoch, after: 0)
             replica.holding = .whole
             replica.heldEpoch = configuration.epoch
             replica.leadership = Leadership(of: replica, flows: [], ticketCount: delegate?.ticketCount ?? 0)
-            replicator.configurations.noteChange(of: replica.shard)
+            replicator.noteReconfigured(replica)
             replicator.saveRecord(of: replica)
             replicator.deferHeld(replica)
         }
@@ -24,7 +24,7 @@ package final class Bootstrap: ReplicationPart {
     /// Gives each shard the first configuration of a ring that several nodes found together.
     package func found(_ shards: some Sequence<ShardID>, members: (ShardID) -> [Member]) {
         // The others are only now joining: the time that they spent waiting is no reason for a failover.
-        replicator.startedAt = now
+        replicator.resetStartTime()
         for shard in shards { epochs.adopt(Configuration(epoch: 1, members: members(shard), base: .zero), of: replica(shard)) }
     }
 
@@ -48,10 +48,8 @@ package final class Bootstrap: ReplicationPart {
 
     private func restore(asLeftovers areLeftovers: Bool) throws(StoreError) {
         var requests: [[RememberedRequest]] = Array(repeating: [], count: ShardID.count)
-        do {
-            try store.loadMeta { (key, value) throws(StoreError) in
-                try self.restoreMeta(key, value, requests: &requests)
-            }
+        try store.loadMeta { (key, value) throws(StoreError) in
+            try self.restoreMeta(key, value, requests: &requests)
         }
         if areLeftovers {
             for replica in replicator.replicas {
@@ -94,8 +92,8 @@ package final class Bootstrap: ReplicationPart {
             replicator.remember(entry.remembered, in: replica)
         }
         guard let configuration = replica.configuration else { return }
-        replicator.configurations.set(configuration, of: replica)
-        replica.previousMembers = replicator.configurations.shared(replica.previousMembers)
+        replicator.setConfiguration(configuration, of: replica)
+        replica.previousMembers = replicator.interned(replica.previousMembers)
         replica.mustReopen = configuration.primary == me
         if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
         restoreDefectively(replica, configuration)
@@ -114,7 +112,7 @@ package final class Bootstrap: ReplicationPart {
         if replica.isCorrupt, replica.mendSource == nil, integrity.counted(replica) == replica.tally {
             integrity.mark(replica, isCorrupt: false, isDisputed: true, source: nil)
         }
-        if replica.isDisputed { integrity.hurryScrub(of: replica) }
+        if replica.isDisputed { scrubber.prioritize(replica) }
     }
 
     /// What a restart does wrong.

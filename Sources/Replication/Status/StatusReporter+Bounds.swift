@@ -6,9 +6,9 @@ extension StatusReporter {
         let replicas = Array(replicator.configuredReplicas)
         func fullest(_ count: (Replica) -> Int) -> Int { replicas.map(count).max() ?? 0 }
         return [
-            Bound(what: "copies under way", count: copier.places.underWay.count, max: settings.pullsMax),
-            Bound(what: "proposals under way", count: paxos.proposals.underWay, max: settings.proposalsMax),
-            Bound(what: "slots that close", count: reconfigurer.closings.underWay, max: reconfigurer.closings.countMax),
+            Bound(what: "copies under way", count: copier.active.count, max: settings.pullsMax),
+            Bound(what: "proposals under way", count: paxos.activeCount, max: settings.proposalsMax),
+            Bound(what: "slots that close", count: reconfigurer.closingCount, max: reconfigurer.closingMax),
             Bound(what: "pending writes", count: fullest { $0.log.pendingCount }, max: Limits.pendingWritesPerSlotMax),
             Bound(
                 what: "request ids", count: fullest { $0.requests?.count ?? 0 },
@@ -20,13 +20,13 @@ extension StatusReporter {
             Bound(what: "backlog bytes", count: replicator.backlog.bytes, max: settings.backlogBytesMax),
             // The counts are kept beside what they count: they must agree.
             Bound(
-                what: "miscounted copies", count: abs(replicas.count { $0.pull != nil } - copier.places.underWay.count), max: 0),
+                what: "miscounted copies", count: abs(replicas.count { $0.pull != nil } - copier.active.count), max: 0),
             Bound(
                 what: "miscounted proposals",
-                count: abs(replicas.count { $0.proposer.proposal != nil } - paxos.proposals.underWay), max: 0),
+                count: abs(replicas.count { $0.proposer.proposal != nil } - paxos.activeCount), max: 0),
             Bound(
                 what: "miscounted closings",
-                count: abs(replicas.count { $0.leadership?.isClosing == true } - reconfigurer.closings.underWay), max: 0),
+                count: abs(replicas.count { $0.leadership?.isClosing == true } - reconfigurer.closingCount), max: 0),
             Bound(what: "miscounted slots", count: isCensusRight ? 0 : 1, max: 0),
             Bound(
                 what: "slots wrongly listed or not listed for housekeeping",

@@ -11,14 +11,10 @@ extension StatusReporter {
     }
 
     /// Who holds each slot, as far as it is known here.
-    package var slotConfigurations: [ShardConfiguration] {
-        replicator.configuredReplicas.compactMap { replica in
-            replica.configuration.map { ShardConfiguration(shard: replica.shard, configuration: $0) }
-        }
-    }
+    package var slotConfigurations: [ShardConfiguration] { replicator.configuredReplicas.compactMap(\.shardConfiguration) }
 
     /// How long a node takes at least to begin copies of so many slots.
-    package func learningTime(of count: Int) -> Duration { copier.places.time(forLessons: count) }
+    package func learningTime(of count: Int) -> Duration { copier.learningTime(of: count) }
 
     /// Slots of which there is data here, or should be.
     package var copiedSlots: SlotSet {
@@ -48,7 +44,7 @@ extension StatusReporter {
         let linesMax = 20
         let lines = proof.groups.prefix(linesMax).map { group in
             let copies = group.isCompared ? "" : ", of which there was no copy here yet,"
-            return "\(words(group.slots))\(copies) to \(group.members.map(\.text).joined(separator: ", "))"
+            return "\(describe(group.slots))\(copies) to \(group.members.map(\.text).joined(separator: ", "))"
         }
         let others = proof.groups.dropFirst(linesMax)
         guard !others.isEmpty else { return lines }
@@ -57,22 +53,18 @@ extension StatusReporter {
 
     package var syncCounters: SyncCounters { sync.counters }
     /// Slots that are being copied to this node.
-    package var copiesUnderWay: Int { copier.places.underWay.count }
+    package var copiesUnderWay: Int { copier.active.count }
     /// Committed writes that are kept for members that lack them.
     package var backlogBytes: Int { replicator.backlog.bytes }
 
     /// Says what sync has brought, once it is through.
     func reportSync() {
-        guard copier.places.isIdle, let words = sync.takeWords() else { return }
-        notice(.info("sync: \(words)"))
+        guard copier.isIdle, let summary = sync.takeWords() else { return }
+        notice(.info("sync: \(summary)"))
     }
 
     /// The first slot that this node knows to be led by that one.
-    package func slotLed(by node: NodeID) -> Slot? {
-        replicator.configurations.led.primaries.first { $0.node == node }.flatMap {
-            replicator.configurations.led.shards(of: $0).slots.first { _ in true }
-        }
-    }
+    package func slotLed(by node: NodeID) -> Slot? { slotOfEachLeader.first { replica($0.shard).primary?.node == node } }
 
     /// The slots to ask, so that every leader known here answers once.
     package var slotOfEachLeader: [Slot] {

@@ -9,7 +9,7 @@ extension StatusReporter {
     package func waiting(for replica: Replica) -> (what: String, why: String)? {
         guard let configuration = replica.configuration else { return nil }
         if let pull = replica.pull { return ("copy", "data from \(pull.source.node)") }
-        if replica.isCorrupt { return ("mending", "an intact copy from \(names(integrity.mendSources(of: replica)))") }
+        if replica.isCorrupt { return ("mending", "an intact copy from \(names(repairer.mendSources(of: replica)))") }
         if copier.wantsPull(replica) { return ("copy", pullReason(replica, configuration)) }
         if surplusCopies.isSuperfluous(replica) { return ("drop", dropReason(replica, configuration)) }
         guard replica.isMember(me) else {
@@ -41,7 +41,7 @@ extension StatusReporter {
         _ replica: Replica, _ configuration: Configuration, _ leadership: Leadership
     ) -> (what: String, why: String)? {
         if replica.isDisputed {
-            return ("agreement", "an operator, or another copy to be repaired: \(integrity.votesWords(replica)); see REPAIR")
+            return ("agreement", "an operator, or another copy to be repaired: \(antiEntropy.votesWords(replica)); see REPAIR")
         }
         if leadership.heardSealed != nil { return ("new epoch", majorityReason(configuration)) }
         let wanted = replicator.targets[replica.slot]
@@ -84,14 +84,14 @@ extension StatusReporter {
 
     private func majorityReason(_ configuration: Configuration) -> String {
         let absent = configuration.members.filter { !isReachable($0) }
-        let words = "a majority of \(names(configuration.members))"
-        return absent.isEmpty ? words : "\(words) (unreachable: \(absent.map(absenceWords).joined(separator: ", ")))"
+        let majority = "a majority of \(names(configuration.members))"
+        return absent.isEmpty ? majority : "\(majority) (unreachable: \(absent.map(absenceWords).joined(separator: ", ")))"
     }
 
     private func pullReason(_ replica: Replica, _ configuration: Configuration) -> String {
         guard !capacity.isPutOff(replica.shard) else { return "room for more data at \(me.node)" }
-        if copier.places.isFull {
-            let sources = Set(copier.places.underWay.compactMap { self.replica($0).pull?.source.node })
+        if copier.isFull {
+            let sources = Set(copier.active.compactMap { self.replica($0).pull?.source.node })
             return "other copies to finish, from \(sources.map { $0.text }.sorted().joined(separator: ", "))"
         }
         let others = configuration.members.filter { $0 != me }

@@ -54,10 +54,8 @@ package final class StatusReporter: ReplicationPart {
         guard replicator.census.counts.mayOpen > 0 else { return false }
         return replicator.census.unsettled.contains { shard in
             let replica = replica(shard)
-            guard replica.mustReopen || replica.leadership?.phase == .opening,
-                let configuration = replica.configuration
-            else { return false }
-            return configuration.members.count(where: isReachable) >= configuration.majority
+            guard replica.mustReopen || replica.leadership?.phase == .opening else { return false }
+            return replica.configuration.map(replicator.reachesMajority) ?? false
         }
     }
 
@@ -74,7 +72,7 @@ package final class StatusReporter: ReplicationPart {
     private func waiting(_ slots: [String: [String: [Slot]]]) -> [NodeStatus.Waiting] {
         var waiting = slots.keys.sorted().flatMap { what in
             (slots[what] ?? [:]).sorted { $0.key < $1.key }.map { why, slots in
-                NodeStatus.Waiting(what: "\(what) of \(words(slots))", waitingFor: why)
+                NodeStatus.Waiting(what: "\(what) of \(describe(slots))", waitingFor: why)
             }
         }
         let unknown = ShardID.count - replicator.configurations.shards.count
@@ -100,7 +98,7 @@ package final class StatusReporter: ReplicationPart {
     }
 
     /// How many, and the first few of them.
-    func words(_ slots: [Slot]) -> String {
+    func describe(_ slots: [Slot]) -> String {
         let first = slots.prefix(3).map(\.description).joined(separator: ", ")
         if slots.count == 1 { return "1 slot (\(first))" }
         return "\(slots.count) slots (\(first)\(slots.count > 3 ? ", …" : ""))"

@@ -7,7 +7,7 @@ package final class PeerConnection {
     /// Who answers at the other end of the present or last connection.
     package internal(set) var member: Member?
     /// Of `Peers`.
-    var place = 0
+    var index = 0
     /// Numbers the connection; 0: there is none.
     package internal(set) var session: UInt64 = 0
     /// From when on its silence counts: when it was last heard, or when this process went on after a pause, in which it could not

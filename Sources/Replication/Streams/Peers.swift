@@ -28,16 +28,16 @@ package struct Peers {
 
     /// Who asked over the connection of that number; nil: it has ended, or that was this node.
     package subscript(origin: Origin) -> PeerConnection? {
-        let place = Int(origin.session & (1 << Self.placeBits - 1))
-        guard origin != .coordinator, connections[place].session == origin.session else { return nil }
-        return connections[place]
+        let index = Int(origin.session & (1 << Self.placeBits - 1))
+        guard origin != .coordinator, connections[index].session == origin.session else { return nil }
+        return connections[index]
     }
 
     /// Of a connection's number: the place of its peer, below the count of connections.
     private static let placeBits: UInt64 = 16
 
     mutating func add(_ peer: PeerConnection, as node: NodeID) {
-        peer.place = connections.count
+        peer.index = connections.count
         connections.append(peer)
         all.append(peer)
         table[node] = peer
@@ -50,17 +50,17 @@ package struct Peers {
         lastSession += 1
         connectedCount += 1
         confirmingCount += peer.isReader ? 0 : 1
-        peer.openSession(lastSession << Self.placeBits | UInt64(peer.place), with: member, now: now)
+        peer.openSession(lastSession << Self.placeBits | UInt64(peer.index), with: member, now: now)
     }
 
     mutating func connect(_ peer: PeerConnection, toGateway member: Member, now: Instant) {
-        peer.place = freePlaces.popLast() ?? connections.count
-        if peer.place < connections.count { connections[peer.place] = peer } else { connections.append(peer) }
+        peer.index = freePlaces.popLast() ?? connections.count
+        if peer.index < connections.count { connections[peer.index] = peer } else { connections.append(peer) }
         table[member.node] = peer
         gateways.insert(member.node, at: gateways.firstIndex { member.node < $0 } ?? gateways.endIndex)
         lastSession += 1
         peer.isGateway = true
-        peer.openSession(lastSession << Self.placeBits | UInt64(peer.place), with: member, now: now)
+        peer.openSession(lastSession << Self.placeBits | UInt64(peer.index), with: member, now: now)
     }
 
     mutating func removeGateway(_ node: NodeID) {
@@ -68,7 +68,7 @@ package struct Peers {
         peer.closeSession()
         table[node] = nil
         gateways.removeAll { $0 == node }
-        freePlaces.append(peer.place)
+        freePlaces.append(peer.index)
     }
 
     mutating func disconnect(_ peer: PeerConnection) {
@@ -78,7 +78,7 @@ package struct Peers {
     }
 
     /// Who of them is a read replica has changed.
-    mutating func note(_ readers: [Member]) {
+    mutating func setReadReplicas(_ readers: [Member]) {
         for peer in all { peer.isReader = peer.member.map(readers.contains) ?? false }
         confirmingCount = all.count { $0.isConnected && !$0.isReader }
     }

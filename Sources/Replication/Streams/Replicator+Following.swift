@@ -11,10 +11,7 @@ extension Replicator {
             return spreader.reconcile(replica, epoch: append.epoch, with: member.node)
         }
         guard led.contains(append.shard) else { return }
-        guard replica.isHeld else {
-            attend(replica)
-            return
-        }
+        guard replica.isHeld else { return attend(replica) }
         guard !replica.isSealed || has(.followWhileSealed) else { return spreader.declare(replica.shard) }
         guard append.previous <= replica.log.position || has(.acceptGap) else {
             replica.hasGap = true

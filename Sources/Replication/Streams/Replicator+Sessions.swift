@@ -7,7 +7,7 @@ import TorcWire
 extension Replicator {
     /// A connection to `member` is ready for messages. One that was open before is closed by that.
     package func onSessionOpened(with member: Member, now: Instant) {
-        self.now = max(self.now, now)
+        advanceTime(to: now)
         if peers[member.node]?.isConnected == true { onSessionClosed(with: member.node, now: now) }
         let peer = knownPeer(member.node)
         peer.isReader = targets.readers.contains(member)
@@ -27,7 +27,7 @@ extension Replicator {
 
     /// The connection to `node` broke. Whether the node is gone is another question: `onRefused`.
     package func onSessionClosed(with node: NodeID, now: Instant) {
-        self.now = max(self.now, now)
+        advanceTime(to: now)
         guard let peer = peers[node], peer.isConnected else { return }
         peers.disconnect(peer)
         capacity.note(nil, of: node)
@@ -47,7 +47,7 @@ extension Replicator {
 
     /// The node cannot be reached: nobody accepts a connection there.
     package func onRefused(_ node: NodeID, now: Instant) {
-        self.now = max(self.now, now)
+        advanceTime(to: now)
         let peer = knownPeer(node)
         guard !peer.isConnected, peer.refusedSince == nil else { return }
         peer.refusedSince = self.now
@@ -114,7 +114,7 @@ extension Replicator {
 
     /// A message from the node at the other end of its connection.
     package func onMessage(_ message: PeerMessage, from node: NodeID, now: Instant) {
-        self.now = max(self.now, now)
+        advanceTime(to: now)
         guard let peer = peers[node], peer.isConnected, let member = peer.member else { return }
         peer.hear(now: self.now)
         handle(message, from: node, member: member)
@@ -122,7 +122,7 @@ extension Replicator {
 
     /// Something that is no message was heard on the connection to `node`.
     package func onSignOfLife(from node: NodeID, now: Instant) {
-        self.now = max(self.now, now)
+        advanceTime(to: now)
         guard let peer = peers[node], peer.isConnected else { return }
         peer.hear(now: self.now)
     }
@@ -145,7 +145,7 @@ extension Replicator {
         case .leaseRequest(let round): confirmations.onLeaseRequest(round, from: node)
         case .confirmation(let round): confirmations.onConfirmation(round, from: node)
         case .freshnessQuestion(let askedAt): readReplicas.onFreshnessQuestion(askedAt, from: node)
-        case .freshness(let word): readReplicas.onFreshness(word, from: member)
+        case .freshness(let answer): readReplicas.onFreshness(answer, from: member)
         case .poll(let suspect): failover.onPoll(about: suspect, from: node)
         case .pollAnswer(let suspect, let heard): failover.onPollAnswer(suspect, heard: heard, from: node)
         case .awaited(let shards): failover.onAwaited(shards)
@@ -156,11 +156,11 @@ extension Replicator {
         case .rejected(let rejection): paxos.onRejection(rejection)
         case .learn(let invitation): copier.onLearn(invitation, from: node)
         case .fetch(let fetch): supplier.onFetch(fetch, from: member)
-        case .supply(let supply): if !integrity.onMendSupply(supply, from: member) { copier.onSupply(supply, from: member) }
-        case .vouch(let vouch): integrity.onVouch(vouch, from: member)
-        case .verdict(let vouch): integrity.onVerdict(vouch, from: member)
-        case .doubt(let shard): integrity.onDoubt(shard)
-        case .mend(let item): integrity.onMend(item.shard, epoch: item.epoch, from: member)
+        case .supply(let supply): if !repairer.onMendSupply(supply, from: member) { copier.onSupply(supply, from: member) }
+        case .vouch(let vouch): antiEntropy.onVouch(vouch, from: member)
+        case .verdict(let vouch): antiEntropy.onVerdict(vouch, from: member)
+        case .doubt(let shard): scrubber.prioritize(replica(shard))
+        case .mend(let item): antiEntropy.onMend(item.shard, epoch: item.epoch, from: member)
         case .dropQuery(let query): surplusCopies.onDropQuery(query, from: member)
         case .dropGranted(let item): surplusCopies.onDropGranted(item, from: member)
         case .dropDelayed(let delay): surplusCopies.onDropDelayed(delay, from: member)

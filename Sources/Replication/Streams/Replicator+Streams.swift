@@ -63,7 +63,7 @@ extension Replicator {
                 guard let leadership = replica.leadership, !replica.isSealed else { continue }
                 leadership.stable = stablePosition(of: replica, leadership)
                 for flow in leadership.flows { emit(to: flow, of: replica, stable: leadership.stable) }
-                integrity.emitVouch(of: replica, leadership)
+                antiEntropy.emitVouch(of: replica, leadership)
                 trim(replica, through: leadership.stable)
             }
         }

@@ -16,7 +16,7 @@ extension Replicator {
     }
 
     package func endTick() {
-        integrity.scrubSome(after: now.since(lastTick))
+        scrubber.scrubSome(after: now.since(lastTick))
         reporter.reportSync()
         epochs.reportHandOvers(quietFor: .seconds(1))
         readReplicas.onTick()

@@ -20,7 +20,7 @@ import TorcWire
 extension Replicator {
     /// True if there is nothing to do but to wait for the store.
     package var isQuiet: Bool {
-        !hasWork && !agenda.isReviewing && !spreader.spreading.isAnyLagging && supplier.isIdle && !isAnyChangeWaiting
+        !hasWork && !agenda.isReviewing && !spreader.isAnyLagging && supplier.isIdle && !isAnyChangeWaiting
             && failover.isIdle && !outgoing.isSettledDue(now: now)
     }
 
@@ -28,13 +28,13 @@ extension Replicator {
 
     package var hasWork: Bool {
         !acknowledged.isEmpty || !ownMessages.isEmpty || agenda.isAnyDue || untold.isAnyDue || !outgoing.streaming.isEmpty
-            || confirmations.isRoundDue || !batch.isEmpty || !unsaved.areNone || spreader.spreading.isDue
+            || confirmations.isRoundDue || !batch.isEmpty || !unsaved.areNone || spreader.isDue
     }
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
-        if agenda.isReviewing || spreader.spreading.isAnyLagging { return now }
-        return confirmations.nextVoteAt.orEarlier(reconfigurer.closings.nextAt).orEarlier(copier.places.nextAt)
+        if agenda.isReviewing || spreader.isAnyLagging { return now }
+        return confirmations.nextVoteAt.orEarlier(reconfigurer.nextBatchAt).orEarlier(copier.nextBatchAt)
             .orEarlier(outgoing.settledDueAt).orEarlier(unsent.dueAt)
     }
 
@@ -47,9 +47,9 @@ extension Replicator {
     /// Starts the work that has a budget for each turn.
     package func beginFlush() {
         paxos.beginTurn()
-        if failover.suspicions.isLookDue { failover.watchLeaders() }
+        if failover.isCheckDue { failover.watchLeaders() }
         supplier.supplyWaiting()
-        if !copier.places.parked.isEmpty { copier.takeParked() }
+        if copier.hasParked { copier.takeParked() }
         spreader.tellOfConfigurations()
     }
 
@@ -63,7 +63,7 @@ extension Replicator {
     package func stepShards() {
         if agenda.isReviewing || isAnyChangeWaiting { scheduleWaiting() }
         if agenda.isAnyDue { for shard in agenda.takeDue() { step(replica(shard)) } }
-        if spreader.spreading.isDue { spreader.sendDue() }
+        if spreader.isDue { spreader.sendDue() }
     }
 
     /// Sends new entries to the members, and hands the batch to the store.
@@ -73,7 +73,7 @@ extension Replicator {
         emitStreams()
         if readReplicas.hasQuestions { readReplicas.sendAnswersToReaders() }
         if !unsaved.areNone { flushUnsaved() }
-        if failover.awaited.isAnyUntold { failover.sendAwaited() }
+        if failover.hasUnsentAwaited { failover.sendAwaited() }
         commitBatch()
     }
 
@@ -99,7 +99,7 @@ extension Replicator {
     package func step(_ replica: Replica) {
         guard replica.configuration != nil else { return }
         copier.step(replica)
-        integrity.stepMend(replica)
+        repairer.stepMend(replica)
         paxos.step(replica)
         forced.step(replica)
         if let leadership = replica.leadership { reconfigurer.step(replica, leadership) }
@@ -111,18 +111,18 @@ extension Replicator {
     }
 
     private var isAnyChangeWaiting: Bool {
-        !paxos.proposals.waiting.isEmpty || !reconfigurer.closings.isIdle || !copier.places.isQuiet
+        !paxos.waiting.isEmpty || !reconfigurer.isIdle || !copier.isQuiet
     }
 
     private func scheduleWaiting() {
         while let (shard, isIntroduction) = agenda.nextReview() {
             if isIntroduction, replica(shard).isComplete { declare(replica(shard)) }
         }
-        for shard in paxos.takeWaiting() { agenda.attend(shard) }
-        for shard in copier.takeWaiting() { agenda.attend(shard) }
+        paxos.scheduleWaiting()
+        copier.scheduleWaiting()
         // After a ring change, reviews keep all nodes busy for a tenth of a second. No shard should be closed for that long.
         guard !agenda.isReviewing else { return }
-        for shard in reconfigurer.takeWaiting() { agenda.attend(shard) }
+        reconfigurer.scheduleWaiting()
     }
 
     // MARK: The batch

@@ -89,7 +89,7 @@ final class RingNodeTests: XCTestCase {
         replica.holding = .partial
         replica.invitedEpoch = replica.epoch
         XCTAssertTrue(replicator.surplusCopies.isSuperfluous(replica))
-        replicator.targets = Targets(ring: Ring(), replicas: 3)
+        replicator.onTargets(Targets(ring: Ring(), replicas: 3))
         XCTAssertFalse(replicator.surplusCopies.isSuperfluous(replica))
     }
 

@@ -9,7 +9,7 @@ final class BatchesTests: XCTestCase {
     private func taken(_ batches: inout Batches, at milliseconds: UInt64, underWay: Int = 0, waiting: Int = 1_000) -> Int {
         batches.begin(now: at(milliseconds), underWay: underWay, waiting: waiting)
         var count = 0
-        while batches.take() { count += 1 }
+        while batches.admit() { count += 1 }
         batches.endTurn()
         return count
     }
@@ -38,9 +38,9 @@ final class BatchesTests: XCTestCase {
     func test_whatIsLeft_lapsesWithTheTurn() {
         var batches = Batches(size: 4, rate: 1_000)
         batches.begin(now: at(0), underWay: 0, waiting: 9)
-        XCTAssertTrue(batches.take())
+        XCTAssertTrue(batches.admit())
         batches.endTurn()
-        XCTAssertFalse(batches.take())
+        XCTAssertFalse(batches.admit())
     }
 
     func test_withoutLimit_batchesFollowEachOther() {

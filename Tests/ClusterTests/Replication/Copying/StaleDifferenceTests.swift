@@ -25,7 +25,7 @@ final class StaleDifferenceTests: XCTestCase {
         var pull = Pull(source: try XCTUnwrap(replica.configuration?.primary), session: 0, lastHeard: .zero)
         pull.phase = .copying(after: nil, start: nil)
         pull.namedAt = .zero
-        member.copier.take(difference, into: replica, pull)
+        member.copier.onDifference(difference, for: replica, pull)
         return member.tableEntry(key, of: replica) != nil
     }
 }

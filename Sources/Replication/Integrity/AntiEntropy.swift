@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// Compares the digests of a shard's members at one position: the leader puts its own into the stream, right behind
@@ -8,12 +9,7 @@ import TorcWire
 /// A member that is outvoted, even the leader, is repaired from one of the others. Where no digest has
 /// a majority the shard stops (`Integrity+Dispute`), and all count anew what they hold: a copy that rotted finds that
 /// out by itself.
-extension Integrity {
-    /// What the copy here adds up to.
-    func ownVouch(of replica: Replica) -> Vouch {
-        Vouch(shard: replica.shard, epoch: replica.epoch, position: replica.log.commit, digest: replica.tally.digest)
-    }
-
+final class AntiEntropy: ReplicationPart {
     // MARK: At the leader
 
     /// Behind the stream of the turn.
@@ -26,7 +22,7 @@ extension Integrity {
         replica.nextVouchAt = now + (replica.isDisputed ? settings.pullTimeout : settings.antiEntropyInterval)
         // A sole member has nobody to ask, but may have a dispute to end.
         guard !replicator.isAlone(replica) || replica.isDisputed else { return replica.votes = nil }
-        let vouch = ownVouch(of: replica)
+        let vouch = replica.digestReport
         let asked = leadership.flows.filter {
             $0.isDeclared && $0.commitSent == vouch.position && replica.isMember($0.member)
         }.map(\.member)
@@ -65,7 +61,7 @@ extension Integrity {
         if replica.isDisputed || !votes.differing.isEmpty { watch(replica) }
         guard !votes.differing.isEmpty else { return }
         if let digest = votes.winner(majority: configuration.majority) {
-            markCorrupt(
+            integrity.markCorrupt(
                 replica, "has digest \(votes.digest) at \(votes.position), and a majority has another, \(digest)")
         } else if votes.isAnsweredByAll || now.since(votes.since) > settings.pullTimeout {
             dispute(replica, votes)
@@ -86,23 +82,24 @@ extension Integrity {
         guard replica.epoch == vouch.epoch, replica.configuration?.primary == member, member != me,
             replica.isComplete, replica.pull == nil, !replica.isCorrupt, replica.log.commit == vouch.position
         else { return }
-        let own = ownVouch(of: replica)
+        let own = replica.digestReport
         if replicator.isReader {
             // The leader may be the one that has rotted: it is told by the others, and asks again.
             guard own != vouch, replica.isDisputed else {
-                mark(replica, isDisputed: own != vouch)
-                return own != vouch ? hurryScrub(of: replica) : ()
+                integrity.mark(replica, isDisputed: own != vouch)
+                return own != vouch ? scrubber.prioritize(replica) : ()
             }
-            return markCorrupt(replica, "has digest \(own.digest) here, and \(vouch.digest) at its primary \(member.node)")
+            return integrity.markCorrupt(
+                replica, "has digest \(own.digest) here, and \(vouch.digest) at its primary \(member.node)")
         }
         send(.verdict(own), to: member.node)
-        mark(replica, isDisputed: own != vouch)
+        integrity.mark(replica, isDisputed: own != vouch)
         guard own != vouch else { return }
         notice(
             .contradiction(
                 "slot \(vouch.shard) has digest \(own.digest) here at \(vouch.position), and \(vouch.digest) at its "
                     + "primary \(member.node)"))
-        hurryScrub(of: replica)
+        scrubber.prioritize(replica)
     }
 
     /// A majority has another digest than this copy had when it was asked. Where it has been repaired since, or was found
@@ -112,9 +109,49 @@ extension Integrity {
         guard replica.epoch == epoch, replica.configuration?.primary == member, member != me, replica.isComplete,
             replica.isDisputed
         else { return }
-        markCorrupt(replica, "has digest \(replica.tally.digest), and a majority has another")
+        integrity.markCorrupt(replica, "has digest \(replica.tally.digest), and a majority has another")
+    }
+}
+
+/// Stops a shard whose copies differ while no digest has a majority, so that the right copy cannot be told.
+///
+/// Invariant: from when its leader knows that until a majority has the same digest again, it takes no write and answers
+/// no read at `quorum` or `all`; both are refused at once, with the reason. Its log goes on to be followed. A member
+/// that was told of another digest than its own remembers that, over a restart as well, so that a leader that takes
+/// over stops as well.
+///
+/// The dispute ends when a member's scrub finds its own copy corrupt, when an absent member returns, or when an operator picks a
+/// copy (`takeCopy`).
+extension AntiEntropy {
+    private func dispute(_ replica: Replica, _ votes: DigestVotes) {
+        scrubber.prioritize(replica)
+        replica.nextVouchAt = min(replica.nextVouchAt, now + settings.pullTimeout)
+        guard !replica.isDisputed else { return }
+        integrity.mark(replica, isDisputed: true)
+        notice(.contradiction(stopWords(replica)))
+        if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
 
-    /// A copy that was taken from this node did not match its digest.
-    func onDoubt(_ shard: ShardID) { hurryScrub(of: replica(shard)) }
+    /// A majority has the same digest as the leader.
+    private func settle(_ replica: Replica) {
+        guard replica.isDisputed else { return }
+        integrity.mark(replica, isDisputed: false)
+        notice(.warning("slot \(replica.shard) goes on: a majority of its copies has the same digest again"))
+        if replica.leadership != nil { delegate?.onResume(of: replica) }
+    }
+
+    func stopWords(_ replica: Replica) -> String {
+        "slot \(replica.shard) is stopped: its copies differ, and no digest has a majority "
+            + "(\(votesWords(replica))); see REPAIR"
+    }
+
+    /// Each member's digest, as far as the leader knows.
+    func votesWords(_ replica: Replica) -> String {
+        let own = "digest \(replica.votes?.digest ?? replica.tally.digest) at \(me.node)"
+        let others = (replica.configuration?.members ?? []).filter { $0 != me }.map { member in
+            let digest = replica.votes?.digest(of: member)
+            return digest.map { "digest \($0) at \(member.node)" } ?? "none known of \(member.node)"
+        }
+        return ([own] + others).joined(separator: ", ")
+    }
 }

@@ -12,46 +12,7 @@ import TorcWire
 ///
 /// What was kept of the tally is what should be, so it does not follow the mending; only at the end it becomes what
 /// was counted, which differs where an entry had been overwritten after it had rotted.
-extension Integrity {
-    func markCorrupt(_ replica: Replica, _ what: String) {
-        guard !replica.isCorrupt else { return }
-        notice(.contradiction("slot \(replica.shard) \(what); it answers nothing until it is mended from another member"))
-        mark(replica, isCorrupt: true, isDisputed: replica.isDisputed, source: nil)
-        replica.leadership?.becameCorrupt = true
-        // They compared the copy as it was before.
-        replica.votes = nil
-        // Waiting reads may have seen what was never written: they are read anew (`answerReads`).
-        delegate?.onConfirmationsChanged()
-        replica.scrub = nil
-        scrubs.calm(replica.shard)
-        attend(replica)
-        if replica.leadership != nil { delegate?.onSuspend(of: replica) }
-    }
-
-    /// The copy is replaced as a whole, or gone.
-    func forgetScrub(of replica: Replica) {
-        replica.scrub = nil
-        mark(replica, isCorrupt: false, isDisputed: false, source: nil)
-        replica.votes = nil
-    }
-
-    /// Records the copy's condition durably.
-    /// - Parameter source: the only member to repair it from.
-    func mark(_ replica: Replica, isCorrupt: Bool, isDisputed: Bool, source: Member?) {
-        guard replica.isCorrupt != isCorrupt || replica.isDisputed != isDisputed || replica.mendSource != source else {
-            return
-        }
-        replica.isCorrupt = isCorrupt
-        replica.isDisputed = isDisputed
-        replica.mendSource = source
-        replicator.saveRecord(of: replica)
-    }
-
-    /// As `mark`, where only that changes.
-    func mark(_ replica: Replica, isDisputed: Bool) {
-        mark(replica, isCorrupt: replica.isCorrupt, isDisputed: isDisputed, source: replica.mendSource)
-    }
-
+final class CopyRepairer: ReplicationPart {
     func stepMend(_ replica: Replica) {
         guard replica.isCorrupt else { return }
         watch(replica)
@@ -92,10 +53,8 @@ extension Integrity {
 
     private func ask(_ want: Fetch.Want, of replica: Replica) {
         guard let source = replica.scrub?.source else { return }
-        let number: UInt64 = replicator.nextFetchNumber()
+        let number: UInt64 = copier.sendFetch(want, of: replica, to: source)
         replica.scrub?.number = number
-        send(
-            .fetch(Fetch(shard: replica.shard, epoch: replica.epoch, number: number, want: want)), to: source.node)
     }
 
     /// - Returns: whether the answer was to a question of a mend.
@@ -112,7 +71,7 @@ extension Integrity {
             replica.scrub?.asked = entries.map(\.key)
             ask(.difference(range, names: entries.map { EntryHash.name(of: $0.entry, key: $0.key) }), of: replica)
         case .difference(let difference) where supply.epoch == replica.epoch:
-            take(difference, into: replica)
+            onDifference(difference, for: replica)
         case .later: break
         case .refused, .copyNeeded, .chunk, .log, .difference:
             // Another may help, a little later.
@@ -121,19 +80,19 @@ extension Integrity {
         return true
     }
 
-    private func take(_ piece: Difference, into replica: Replica) {
+    private func onDifference(_ piece: Difference, for replica: Replica) {
         guard piece.applied <= replica.log.commit, piece.applied >= replica.log.start else {
             // The two logs will overlap soon; ask again then.
             replica.scrub?.number = 0
             return
         }
-        mend(replica, by: piece)
+        repair(replica, by: piece)
         guard let through = piece.through else { return endMend(of: replica) }
         replica.scrub?.cursor = through
         askForMend(of: replica)
     }
 
-    private func mend(_ replica: Replica, by piece: Difference) {
+    private func repair(_ replica: Replica, by piece: Difference) {
         guard var scrub = replica.scrub else { return }
         let since = replica.log.entries(after: piece.applied).prefix { $0.version <= replica.log.commit }
         var written: [[UInt8]: Entry?] = [:]
@@ -141,8 +100,8 @@ extension Integrity {
             for entry in since { entry.forEachChange { key, new in written.updateValue(new, forKey: key) } }
         }
         let sent = Set(piece.entries.map(\.key))
-        let places = (piece.lacking ?? []).map(Int.init).filter(scrub.asked.indices.contains)
-        let lacking = Set(places.map { scrub.asked[$0] })
+        let indices = (piece.lacking ?? []).map(Int.init).filter(scrub.asked.indices.contains)
+        let lacking = Set(indices.map { scrub.asked[$0] })
         scrub.asked = []
         var replaced: [[UInt8]: Entry] = [:]
         var there: [[UInt8]: Entry] = [:]
@@ -189,7 +148,7 @@ extension Integrity {
         sync.counters.entriesMended += scrub.mended
         replica.tally = scrub.tally
         replica.scrub = nil
-        mark(replica, isCorrupt: false, isDisputed: false, source: nil)
+        integrity.mark(replica, isCorrupt: false, isDisputed: false, source: nil)
         replica.mendAttempts = 0
         replica.nextVouchAt = now
         replicator.markProgress(of: replica)

@@ -1,30 +1,58 @@
+import TorcBase
 import TorcModel
 import TorcStore
 import TorcWire
 
-/// The scrub checks, at a bounded rate, that the tables hold what was written to them.
+/// Checks, at a bounded rate, that the tables hold what was written to them.
 ///
-/// Each shard's tally is kept write by write. The scrub reads every entry again, bounded in bytes per second, and adds
-/// up: where that is not what was kept, something has changed without a write. Such a copy is *corrupt*: it goes on
-/// to keep the log, acknowledge and vote, for all of that rests on the log; but it answers no read, computes no
-/// write and supplies no copy until it is repaired from another member (`Integrity+Mend`).
-extension Integrity {
+/// Every write updates its shard's tally. The scrub reads all entries again and recomputes the tally. If the two differ, the table
+/// has changed without a write, and the copy is corrupt. A round visits each shard once; urgent shards go first.
+final class Scrubber: ReplicationPart {
     /// What it costs to look for the next entry, in bytes of entries read.
     private static let seekCost = 1_024
+    /// A late tick earns credit for at most this long. Catching up in full would make its turn too long.
+    private static let creditSpanMax: Duration = .milliseconds(100)
+
+    /// The bytes that may be read now.
+    private var credit: Int = 0
+    /// The index of the shard that the round has reached.
+    private var cursor: Int = 0
+    private var nextRoundAt: Instant
+    private var urgent: ShardSet = ShardSet()
+
+    init(_ settings: ReplicatorSettings, now: Instant) { nextRoundAt = now + settings.scrubInterval }
+
     /// Reads as much as the rate allows for the time since the last tick.
     func scrubSome(after elapsed: Duration) {
         guard replicator.failure == nil, settings.scrubBytesPerSecond > 0, !has(.skipTheScrub) else { return }
-        scrubs.earn(elapsed)
-        while scrubs.isOpen, replicator.failure == nil, let shard = scrubs.next(now: now, mayScrub) {
+        let earned: Int = Int(clamping: min(elapsed, Self.creditSpanMax).wholeMicroseconds) * settings.scrubBytesPerSecond
+        credit = min(credit + earned / 1_000_000, settings.scrubBytesPerSecond / 10)
+        while credit > 0, replicator.failure == nil, let shard = nextShard() {
             if let key = replica(shard).scrub?.cursor, !store.prepareChunk(of: shard.slot, after: key) { return }
-            scrubs.spend(scrubPiece(of: replica(shard)) + Self.seekCost)
+            credit -= scrubPiece(of: replica(shard)) + Self.seekCost
         }
     }
 
     /// Scrubs the shard before all others.
-    func hurryScrub(of replica: Replica) {
+    func prioritize(_ replica: Replica) {
         guard replica.scrub == nil, !replica.isCorrupt else { return }
-        scrubs.hurry(replica.shard)
+        urgent.insert(replica.shard)
+    }
+
+    func deprioritize(_ shard: ShardID) { urgent.remove(shard) }
+
+    /// Skips the shards that cannot be scrubbed now. Returns nil between two rounds.
+    private func nextShard() -> ShardID? {
+        while let shard = urgent.first(where: { _ in true }) {
+            if mayScrub(shard) { return shard }
+            urgent.remove(shard)
+        }
+        while cursor < ShardID.count {
+            if let shard = ShardID(cursor), mayScrub(shard) { return shard }
+            cursor += 1
+        }
+        if now >= nextRoundAt { (cursor, nextRoundAt) = (0, now + settings.scrubInterval) }
+        return nil
     }
 
     private func mayScrub(_ shard: ShardID) -> Bool {
@@ -62,15 +90,16 @@ extension Integrity {
 
     private func endScrub(of replica: Replica, _ tally: Tally) {
         replica.scrub = nil
-        scrubs.end(replica.shard)
+        if cursor == replica.shard.index, !urgent.contains(replica.shard) { cursor += 1 }
+        urgent.remove(replica.shard)
         guard tally != replica.tally else { return }
         let what = "holds what was not written so: its digest is \(tally.digest), it should be \(replica.tally.digest)"
         guard replica.configuration?.members != [me] else {
             notice(.contradiction("slot \(replica.shard) \(what); there is no other copy to mend it from, it stays as it is"))
-            takeAsItIs(replica)
+            integrity.takeAsItIs(replica)
             replicator.noteChange()
             return replicator.markProgress(of: replica)
         }
-        markCorrupt(replica, what)
+        integrity.markCorrupt(replica, what)
     }
 }
