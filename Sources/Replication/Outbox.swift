@@ -1,8 +1,8 @@
 import TorcModel
 import TorcWire
 
-/// How replication speaks to other nodes. Messages to one node arrive in order or, when the connection
-/// breaks, not at all; the driver tells of that with `Replicator.onSessionClosed`.
+/// Sends messages to other nodes. Messages to one node arrive in order until the connection breaks, which the driver reports with
+/// `Replicator.onSessionClosed`.
 package protocol Outbox: AnyObject {
     func send(_ message: PeerMessage, to node: NodeID)
 

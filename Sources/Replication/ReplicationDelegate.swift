@@ -9,7 +9,7 @@ package protocol ReplicationDelegate: AnyObject {
     func onCommit(in replica: Replica, _ leadership: Leadership, everywhere: Version)
     /// A confirmation has arrived, or a copy can no longer be read.
     func onConfirmationsChanged()
-    /// The shard has opened, a planned change was put off, or its copy is sound again.
+    /// The shard has opened, a planned change was postponed, or its copy has been repaired.
     func onResume(of replica: Replica)
     /// The copy is corrupt, or differs from the others.
     func onSuspend(of replica: Replica)
@@ -28,7 +28,7 @@ package protocol ReplicationDelegate: AnyObject {
     /// This node is about to begin or cease to lead some shard.
     func onLeaderChange()
     func onNewEpoch(of replica: Replica)
-    /// This node is about to tell the shard's leader where it stands.
+    /// This node is about to report its state to the shard's leader.
     func onFollow(_ replica: Replica)
 
     // MARK: Records
@@ -40,7 +40,7 @@ package protocol ReplicationDelegate: AnyObject {
     func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in replica: Replica)
     func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in replica: Replica)
     func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot)
-    /// `Replica.soonestExpiry` has moved forward.
+    /// `Replica.soonestExpiry` has become earlier.
     func onSoonerExpiry(in replica: Replica)
     func onDrop(of replica: Replica)
 

@@ -5,7 +5,7 @@ import TorcWire
 
 /// One job of replication, with state of its own. It reaches the logs and the other parts through the `Replicator` that owns it.
 package class ReplicationPart {
-    /// Not counted, since the owner keeps the part.
+    /// Unretained, since the replicator owns the part.
     private var owner: Unmanaged<Replicator>?
 
     final func attach(to replicator: Replicator) { owner = Unmanaged.passUnretained(replicator) }

@@ -11,7 +11,7 @@ import TorcWire
 /// the outbox and its `ReplicationDelegate`.
 ///
 /// Invariants:
-/// - An acknowledgement, promise, acceptance or declaration is sent only once it and the data that it vouches for are durable.
+/// - An acknowledgement, promise, acceptance or declaration is sent only once it and the data that it covers are durable.
 /// - The leader is told of a seal on every connection before the promise is sent.
 package final class Replicator {
     package let me: Member
@@ -20,9 +20,9 @@ package final class Replicator {
     let isPersistent: Bool
     let outbox: any Outbox
     package var random: Random
-    /// Says what an operator should know.
+    /// Logs a message for the operator.
     package var notice: (Notice) -> Void = { _ in }
-    /// Whether the ring holds that member for lost: its disk is out of the ring, or another is in its place.
+    /// Whether the ring considers the member lost: its disk was removed from the ring, or replaced.
     package var isLost: (Member) -> Bool = { _ in false }
     /// False if the targets leave that member out only because its ring record had not arrived when they were computed.
     package var areTargetsCurrent: (Member) -> Bool = { _ in true }
@@ -59,22 +59,22 @@ package final class Replicator {
     package let bootstrap: Bootstrap = Bootstrap()
     package let reporter: StatusReporter = StatusReporter()
 
-    /// By shard; made when something is first heard or asked of it.
+    /// Indexed by shard. A replica is created on first use.
     package private(set) var replicasByShard: [Replica?] = Array(repeating: nil, count: ShardID.count)
     private var shardsWithReplicas: ShardSet = ShardSet()
-    /// What all of them add up to.
+    /// Totals over all replicas.
     package let census = SlotCensus()
     package private(set) var configurations = ConfigurationIndex()
     package private(set) var targets: Targets
     package internal(set) var peers = Peers()
     var outgoing = Outgoing()
-    /// From when a write leaves for the members to when a majority has it.
+    /// The time from sending a write to its commit.
     var rounds = SampledTimes<ShardWrite>()
 
     package private(set) var now = Instant.zero
     /// The ring's time of day, as far as it is known here.
     package private(set) var wallTime = Timestamp(milliseconds: 0)
-    /// Until then no shard is opened: what has expired is judged by the leader.
+    /// No shard opens until the ring's time is known, because the leader decides what has expired.
     package var isTimeKnown = true
     /// The silence of a peer that was never heard counts from here.
     private(set) var startedAt: Instant
@@ -98,11 +98,11 @@ package final class Replicator {
     package private(set) var failure: StoreError?
     /// Whether writes may go the short way: nothing has failed, and nobody lacks room.
     package internal(set) var takesAtOnce = true
-    /// A leader that is about to stop gives its role away.
+    /// A stopping node transfers its leaderships.
     package internal(set) var isStopping = false
-    /// The disk may be older than what the node has said (`DiskGuard`): nothing is decided, not even alone.
+    /// True while the disk may be an old copy (`DiskGuard`). The node then decides nothing, not even alone.
     package var isOnTrial = false
-    /// A gateway holds no shard, and only follows who leads each.
+    /// A gateway holds no shard, and only tracks the leaders.
     package var isGateway: Bool = false
 
     package init(
@@ -146,7 +146,7 @@ package final class Replicator {
     /// The replica that has the slot's records.
     package func replica(_ slot: Slot) -> Replica { replica(slot.shard) }
 
-    /// Of every shard of which anything was heard, in order.
+    /// All replicas that exist, in shard order.
     package var replicas: some Sequence<Replica> { shardsWithReplicas.lazy.map { [self] in replica($0) } }
 
     package var configuredReplicas: some Sequence<Replica> { configurations.shards.lazy.map { [self] in replica($0) } }
@@ -189,7 +189,7 @@ package final class Replicator {
     /// How long a peer may be silent. It copies a large value within one turn, in which it sends nothing.
     package var silenceAllowed: Duration { settings.failoverAfter + sizeAllowance.span / 8 }
 
-    // MARK: Saying and saving
+    // MARK: Sending and saving
 
     package func attend(_ replica: Replica) { agenda.attend(replica.shard) }
 
@@ -225,7 +225,7 @@ package final class Replicator {
         batch.wait(.held(replica.shard, generation: replica.generation, epoch: replica.epoch))
     }
 
-    /// The store is no longer to be trusted: nothing that it has not confirmed is acknowledged.
+    /// The store has failed. Nothing that it has not confirmed is acknowledged from now on.
     package func fail(_ error: StoreError) {
         guard failure == nil else { return }
         failure = error

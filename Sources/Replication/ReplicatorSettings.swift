@@ -1,11 +1,11 @@
 import TorcBase
 import TorcModel
 
-/// What may be set of replication. The defaults are those of `torc-node`.
+/// Replication's timeouts, rates and limits. The defaults are those of `torc-node`.
 package struct ReplicatorSettings: Sendable {
-    /// After how long without a word from it a leader is taken over.
+    /// How long a leader may be silent before a failover.
     package var failoverAfter = Duration.seconds(1)
-    /// How much later each further backup tries.
+    /// The delay between the failover attempts of successive followers.
     package var failoverRankDelay = Duration.milliseconds(200)
     /// How long a request may wait before the client is told that the ring is unavailable. The reply must arrive before the
     /// client's own timeout, after which libraries resend: Jedis has 2 s.
@@ -18,64 +18,64 @@ package struct ReplicatorSettings: Sendable {
     package var asyncDelay: Duration = .milliseconds(4)
     /// How far an async database may be ahead of its majority: the span of the writes that it can lose, and the age of what it can show.
     package var asyncLagMax: Duration = .milliseconds(500)
-    /// Shards of which a node gets itself a copy at a time.
+    /// The most shards that a node copies at a time.
     package var pullsMax = 32
-    /// Shards that a leader has closed for a planned change at a time: each waits for the turns that all of them take.
+    /// The most shards that a leader closes at a time for planned changes. Each stays closed for as long as the whole batch
+    /// takes.
     package var closingMax = 16
-    /// The same of a node that stops while nobody uses it.
+    /// The same limit for a node that stops while no client uses it.
     package var closingMaxAtQuietStop = 128
-    /// Shards a second that a node begins to close for a planned change, or to learn; 0: as many as it can. Nothing is lost
-    /// while they wait, and clients need the processor meanwhile. A stop does not pause.
+    /// How many shards a second a node starts to close or to learn; 0 for no limit. These changes are not urgent, and clients
+    /// need the processor. A stopping node ignores the limit.
     package var changeRate = 2_000
-    /// Over what time a node spreads what it learns, as far as `changeRate` allows that: where many nodes learn at
-    /// once, because one leaves, each has less to learn.
+    /// The time over which a learner spreads its copies, within `changeRate`. When a node leaves, many nodes learn at once, but
+    /// each has less to copy.
     package var learningTime = Duration.seconds(6)
-    /// How long a planned change may keep a shard closed before it is put off.
+    /// How long a planned change may keep a shard closed before it is postponed.
     package var closingTimeout = Duration.seconds(1)
-    /// Shards for which a node proposes a successor at a time. A restart of a whole ring proposes for every
-    /// shard: all at once, each would time out before its answers are handled, and be begun again.
+    /// The most proposals that a node has open. After a restart of the ring every shard needs one. Started all at once, they
+    /// would time out before their answers were handled.
     package var proposalsMax = 128
-    /// Changes of hands that are begun in one turn: whoever waits for something else waits for the turn.
+    /// The most proposals started in one turn, which keeps turns short.
     package var startsPerTurnMax = 64
-    /// Shards that are looked at in one turn since the ring, or a connection, has changed.
+    /// The most shards reviewed in one turn after the ring or a connection has changed.
     package var reviewsPerTurnMax = 64
-    /// Groups of 256 shards whose configurations are told in one turn to nodes that know others.
+    /// The most groups of 256 configurations sent to lagging nodes in one turn.
     package var groupsToldPerTurnMax = 8
-    /// Copies of which it is asked in one tick whether they may be given up.
+    /// The most surplus copies that ask in one tick whether they may be dropped.
     package var dropQueriesPerTickMax = 128
-    /// After how long a proposal that got no majority is given up; longer with each further round.
+    /// How long a proposal waits for a majority. Later rounds wait longer.
     package var proposalTimeout = Duration.milliseconds(500)
-    /// The shortest time after which a sealed member that knows no successor proposes one; a random part
-    /// of the same length comes on top.
+    /// How long a sealed member waits for a decision before it proposes, plus a random delay of up to the same length.
     package var sealedPatience = Duration.milliseconds(300)
-    /// How long it takes to look at every shard once more without a reason.
+    /// The period of the sweep over all shards.
     package var sweepInterval = Duration.seconds(5)
     package var pullTimeout = Duration.seconds(1)
     package var dropQueryInterval = Duration.milliseconds(200)
-    /// How often a random peer is asked to compare what configurations it knows.
+    /// How often the node compares its configurations with a random peer's.
     package var digestInterval = Duration.seconds(1)
     package var chunkBytesMax = 256 * 1024
-    /// Bytes a second of tables that a node supplies to others; 0: as fast as it goes.
+    /// The bytes of tables that a node supplies each second; 0 for no limit.
     package var transferRate = 0
-    /// Of those, how many leave in one turn, one piece more or less: requests of clients wait for the turn.
+    /// The same limit for one turn, give or take a chunk. Clients' requests wait for the turn.
     package var supplyBytesPerTurnMax = 128 * 1024
-    /// Bytes that may wait for a peer; then it is supplied with no more until the network has taken them.
+    /// A peer with this many unsent bytes gets no further chunk.
     package var supplyUnsentBytesMax = 32 * 1024 * 1024
-    /// Questions of others that wait for their turn.
+    /// The most fetches that a supplier queues.
     package var waitingFetchesMax = 4_096
     /// Bytes of log entries that one message carries.
     package var appendBytesMax = 1024 * 1024
     /// How often a leader compares the digest of each shard with those of the other members.
     package var antiEntropyInterval = Duration.seconds(60)
-    /// How often, at the most, everything that a node holds is read and counted anew.
+    /// The minimum time between the starts of two scrub rounds.
     package var scrubInterval = Duration.seconds(600)
-    /// What that may read; 0: nothing is.
+    /// 0 disables the scrub.
     package var scrubBytesPerSecond = 2 * 1024 * 1024
     package var backlogBytesMax = 64 * 1024 * 1024
-    /// Nil: an ordinary node. Else it is a read replica, whose copies answer nothing while they may be older than that.
+    /// Set only on a read replica, which does not answer from a copy that may be staler than this.
     package var readerLagMax: Duration?
     #if DEFECTS
-        /// What the simulator shall find.
+        /// The mutant that is switched on.
         package var defect: Defect?
     #endif
 
@@ -84,7 +84,7 @@ package struct ReplicatorSettings: Sendable {
 
     package init() {}
 
-    /// Copies and changes of hands go as fast as they can, whatever clients wait for.
+    /// Runs copies and reconfigurations at full speed, at the expense of clients.
     package mutating func transferUnpaced() {
         transferRate = 0
         changeRate = 0
@@ -93,7 +93,7 @@ package struct ReplicatorSettings: Sendable {
 }
 
 extension ReplicatorSettings {
-    /// Whether this build and these settings have that defect.
+    /// Whether the mutant is switched on.
     @inline(__always)
     package func has(_ defect: Defect) -> Bool {
         #if DEFECTS

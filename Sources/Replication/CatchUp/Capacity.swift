@@ -14,7 +14,7 @@ package final class Capacity: ReplicationPart {
     /// The shards to copy once this node has space again.
     private var postponed: ShardSet = ShardSet()
 
-    /// This node has run out of something, or has room again.
+    /// This node has run out of disk space or memory; nil if it has recovered.
     package func onShortage(_ shortage: Shortage?) {
         let known = shortages[me.node]
         guard known != shortage else { return }
@@ -36,7 +36,7 @@ package final class Capacity: ReplicationPart {
 
     private func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
         for member in replica.configuration?.members ?? [] {
-            // A node may have come with another disk than the one that the shard has data on.
+            // The node may have returned with a different disk, which does not hold this shard.
             if let shortage = shortages[member.node], matches(shortage), isReachable(member) { return (member.node, shortage) }
         }
         return nil
@@ -51,28 +51,28 @@ package final class Capacity: ReplicationPart {
         }
     }
 
-    /// For STATUS, where this node has no room.
+    /// The warning that STATUS shows while this node is out of space.
     package var shortageWarnings: [String] { shortages[me.node].map { [describe($0)] } ?? [] }
 
-    /// Those in reach, as far as this node has heard.
+    /// The reachable nodes that have reported a shortage.
     package var nodesWithoutRoom: some Collection<NodeID> { shortages.keys }
 
     // MARK: Copies
 
-    /// Whether this node may get itself a shard's table, or go on with that. A member had it: what it lacks is little, and others
-    /// count on it.
+    /// Whether this node may start or continue to copy the shard's table. A member that already has data may do so until its disk
+    /// is completely full: it lacks little, and the others depend on it.
     func hasRoomForTable(of replica: Replica) -> Bool {
         guard !shortages.isEmpty, let shortage = shortages[me.node] else { return true }
         return shortage != .endOfDisk && replica.isMember(me) && replica.holding != .nothing
     }
 
-    /// The copy waits for room.
+    /// Postpones the copy until there is space.
     func putOff(_ replica: Replica) {
         postponed.insert(replica.shard)
         copier.endPull(of: replica)
     }
 
-    /// Whether `member` may be taken in by shards.
+    /// Whether `member` has space to join more shards.
     func hasRoom(_ member: Member) -> Bool { shortages.isEmpty || shortages[member.node] == nil }
 
     func isPutOff(_ shard: ShardID) -> Bool { postponed.contains(shard) }

@@ -13,15 +13,15 @@ import TorcWire
 ///   covers those entries;
 /// - the copy is whole only when its digest is what the source kept at the same position (`isProven`).
 ///
-/// A comparison that is cut short, by a restart or by the loss of its source, leaves a table that is nearer to the
-/// source's. The next one begins anew, and finds equal what has come already: that is how it resumes.
+/// A comparison that is interrupted, by a restart or by the loss of its source, leaves the table closer to the source's. The next
+/// one starts from the first key, and finds the copied ranges equal.
 extension Copier {
-    /// Asks for what follows `after`.
+    /// Requests the chunk after the key `after`.
     func fetchPiece(of replica: Replica, after: [UInt8]?, from source: Member) {
         guard capacity.hasRoomForTable(of: replica) else { return capacity.putOff(replica) }
         if after == nil { replica.pull?.isEmptyAhead = false }
         if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
-        // For the pieces after this one.
+        // Read ahead for the following chunks.
         if let after { _ = store.prepareChunk(of: replica.slot, after: after) }
         guard let (entries, range) = replicator.ownPiece(of: replica, KeyRange(after: after, through: nil)) else { return }
         let tally = entries.reduce(into: Tally(of: replica.slot)) { $0.add($1.entry, key: $1.key) }
@@ -75,8 +75,8 @@ extension Copier {
         sync.counters.entriesTaken += UInt64(piece.entries.count)
     }
 
-    /// A copy must add up to what its source has counted, write by write, at the same position. An entry that has
-    /// rotted at the source does not spread so.
+    /// A copy's digest must equal the one that the source has maintained, write by write, at the same position. This keeps a
+    /// corrupt entry at the source from spreading.
     func isProven(_ replica: Replica, commit: Version, digest: UInt64?, _ pull: Pull) -> Bool {
         guard case .replaying = pull.phase, let digest, replica.log.commit == commit else { return true }
         sync.counters.copiesTaken += 1

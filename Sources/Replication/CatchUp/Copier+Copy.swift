@@ -5,7 +5,7 @@ import TorcWire
 
 /// Applies the pieces of a table, and the log that is written between them.
 extension Copier {
-    /// A piece of a plain copy: all entries that the source has behind the cursor, up to `through`.
+    /// A chunk of a plain copy: all of the source's entries after the cursor, up to `through`.
     func onChunk(_ run: EntryRun, through: [UInt8]?, applied: Version, tail: CopyTail?, for replica: Replica, _ pull: Pull) {
         guard pull.isEmptyAhead else {
             let all = Difference(entries: run.entries, lacking: nil, through: through, applied: applied, tail: tail)
@@ -28,8 +28,7 @@ extension Copier {
 
     private typealias Cursor = (after: [UInt8]?, start: Version)
 
-    /// How far the copy has come, and from which commit position of the source on it will need the log.
-    /// The first piece begins it.
+    /// The last key copied, and the source's commit position from which the log is needed. The first chunk starts the copy.
     /// - Parameter applied: the source's commit position when it made the piece.
     private func cursor(of replica: Replica, at applied: Version, _ pull: Pull) -> Cursor? {
         guard case .copying(let after, let started) = pull.phase else { return nil }
@@ -93,7 +92,7 @@ extension Copier {
         var rotten: [KeyedEntry] = []
         run.forEach { view in
             if let digest = view.digest {
-                // An entry that has rotted at the source must not pass for a good one: its digest is taken anew.
+                // Recompute the digest, so that an entry that is corrupt at the source does not pass as intact.
                 let item = KeyedEntry(key: Array(view.key), entry: view.entry.recounted)
                 tally.add(item.entry, key: item.key)
                 if item.entry.digest != digest { rotten.append(item) }

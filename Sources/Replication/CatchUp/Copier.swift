@@ -84,7 +84,7 @@ package final class Copier: ReplicationPart {
     }
 
     private func startPull(of replica: Replica) {
-        // A whole copy may lack only the log, which needs no room, unless an earlier attempt has shown otherwise.
+        // A whole copy may lack only the log, which needs no space, unless an earlier attempt has shown otherwise.
         let mayLackLogOnly = replica.holding == .whole && !capacity.isPutOff(replica.shard)
         guard mayLackLogOnly || capacity.hasRoomForTable(of: replica) else { return capacity.putOff(replica) }
         // A member's copy makes writes safe. A learner's does not yet, so it can wait.
@@ -174,8 +174,8 @@ package final class Copier: ReplicationPart {
         }
     }
 
-    /// An acceptance vouches for the data up to its base, so no copy may replace that data. A parked later ballot lifts this: if it
-    /// has another value, the earlier one was never decided.
+    /// An acceptance guarantees the data up to its base, so no copy may replace that data. A parked later ballot lifts this rule:
+    /// if it has another value, the earlier one was never decided.
     private func keepsWhatItAccepted(_ replica: Replica) -> Bool {
         replica.isHeld && replica.acceptor.accepted != nil && replica.acceptor.parked == nil
     }
@@ -228,7 +228,7 @@ package final class Copier: ReplicationPart {
         }
         replica.pullAttempts = 0
         endPull(of: replica)
-        // The leader goes on from where this member stands now.
+        // The leader resumes the stream from this member's new position.
         replicator.declare(replica)
         paxos.retryParkedAccept(of: replica)
     }
@@ -239,16 +239,18 @@ package final class Copier: ReplicationPart {
     }
 }
 
-/// A long copy goes no faster than the disk of the node that takes it: an answer of the source is put aside while the store is
-/// behind, or fetches the entries that the answer changes. The next question waits with it; the loop and its clients do not.
+/// Paces a long copy to the receiver's disk. An answer is parked while the store is behind, or is loading the entries that the
+/// answer changes. That delays the next fetch, but not the loop or its clients.
 ///
-/// Invariants: only answers in the midst of a copy are parked, where nothing else changes the shard, so it is as if they had come
-/// later; none for longer than `parkingMax` and a tick, so a copy goes on under any load and neither side gives it up.
+/// Invariants:
+/// - Answers are parked only in the middle of a copy. Nothing else changes the shard then, so parking equals a late arrival.
+/// - No answer is parked for longer than `parkingMax` plus a tick, so the copy advances under any load and neither side times
+///   out.
 extension Copier {
     private var parkingMax: Duration { settings.pullTimeout / 10 }
     var hasParked: Bool { !parked.isEmpty }
 
-    /// - Returns: false: it is to be taken now.
+    /// - Returns: false if the answer must be applied now.
     private func park(_ supply: Supply, for replica: Replica, _ pull: Pull) -> Bool {
         guard case .copying(let cursor?, _) = pull.phase, replica.holding == .partial else { return false }
         if case .log(_, let entries, let commit, _) = supply.content {

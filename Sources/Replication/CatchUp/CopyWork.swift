@@ -1,6 +1,6 @@
 import TorcWire
 
-/// What is under way to get a shard's copy, to supply one, or to give it up.
+/// A shard's state while its copy is being fetched, supplied or dropped.
 final class CopyWork: SparseState {
     var pull: Pull?
     var pullAttempts = 0
@@ -19,7 +19,7 @@ extension Replica {
         }
     }
 
-    /// How many sources could not help: the next is asked then.
+    /// The number of failed pulls, which selects the next source.
     var pullAttempts: Int {
         get { copyWork?.pullAttempts ?? 0 }
         set { CopyWork.change(&copyWork, isNeeded: newValue != 0) { $0.pullAttempts = newValue } }
@@ -31,7 +31,7 @@ extension Replica {
         set { CopyWork.change(&copyWork, isNeeded: !newValue.isEmpty) { $0.logPins = newValue } }
     }
 
-    /// Why the copy here is not to be given up yet, as the leader said last in the present epoch.
+    /// The leader's latest reason, in this epoch, why this copy may not be dropped yet.
     var dropDelay: DropDelay? {
         get { copyWork?.dropDelay }
         set { CopyWork.change(&copyWork, isNeeded: newValue != nil) { $0.dropDelay = newValue } }

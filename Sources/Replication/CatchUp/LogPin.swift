@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// That a node which copies a shard from here will ask for its log beyond a version.
+/// Keeps the log after a version for a node that is copying the shard from here.
 struct LogPin {
     let node: NodeID
     let after: Version

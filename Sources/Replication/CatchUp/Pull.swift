@@ -3,8 +3,8 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// A node getting itself what it lacks of a shard from `source`: the log beyond its position, or, where that
-/// does not reach back far enough, a copy in key order, and between its pieces and after them the log written meanwhile.
+/// The state of one catch-up from `source`. The node fetches the log after its position. If the source has trimmed that, the node
+/// copies the table in key order, and fetches the newer log between the chunks and after them.
 ///
 ///     log ──▶ done
 ///      │ copyNeeded
@@ -13,22 +13,22 @@ import TorcWire
 struct Pull {
     enum Phase: Equatable {
         case log
-        /// Has every key up to `after`; of the log it needs only what lies beyond `start`, which moves on as it follows.
+        /// All keys up to `after` are copied. Only the log after `start` is needed; `start` advances as that log is applied.
         case copying(after: [UInt8]?, start: Version?)
         /// The table is copied; the log from `start` on is still to come.
         case replaying(start: Version)
     }
 
     let source: Member
-    /// The connection on which it was asked for; a new one begins anew.
+    /// The connection that the pull uses. A new connection starts a new pull.
     let session: UInt64
-    /// The number of the question whose answer is awaited: any other answer is of an earlier one.
+    /// The number of the outstanding fetch. Answers with other numbers are stale.
     var number: UInt64 = 0
     var phase = Phase.log
-    /// The table has nothing beyond the cursor: what comes is a plain copy. Nobody else writes to a table that is
-    /// not held, so this stays true until the copy has passed.
+    /// True if the table has nothing after the cursor, so the rest is a plain copy. Nothing else writes to a table that is not
+    /// held, so this stays true until the copy ends.
     var isEmptyAhead = false
-    /// What the entries add up to of which the source was told the digest.
+    /// The range whose digest was last sent to the source, and its tally.
     var compared: (covered: KeyRange, tally: Tally)?
     /// The commit position at which entries were last named to the source.
     var namedAt: Version?

@@ -1,11 +1,11 @@
 import TorcModel
 
 extension Replica {
-    /// Whether all that the shard had up to `version` has belonged to it ever since. Not so where writes were lost with their disks, or
-    /// by an operator's word; nor where the bases of the epochs between are not known here any more.
+    /// Whether the shard's history still includes everything up to `version`. False if writes were lost with their disks or by a
+    /// forced reconfiguration, or if this node no longer knows the bases of the epochs in between.
     package func goesOn(from version: Version) -> Bool {
         var end = log.commit
-        // All up to the end of an epoch's base came before its first write.
+        // Everything up to an epoch's base precedes its first write.
         while end.epoch > version.epoch, let base = bases[end.epoch], base.epoch < end.epoch { end = base }
         return end.epoch == version.epoch && end >= version
     }

@@ -4,11 +4,11 @@ import TorcModel
 struct RiskQueue {
     private var shards: [ShardSet] = []
 
-    /// Every turn asks. A key path into the generic set would be interpreted at run time.
+    /// Called in every turn. A key path into the generic set would be interpreted at run time.
     var isEmpty: Bool { shards.allSatisfy { $0.isEmpty } }
     var count: Int { shards.reduce(0) { $0 + $1.count } }
 
-    /// Puts `shard` into the queue, or to another place in it.
+    /// Adds `shard` to the queue, or changes its priority.
     /// - Parameter copies: how many living nodes hold it.
     mutating func insert(_ shard: ShardID, copies: Int) {
         for index in shards.indices where index != copies { shards[index].remove(shard) }

@@ -11,7 +11,7 @@ import TorcWire
 extension Supplier {
     /// Long enough for a receiver to come back for the log that was written while it copied.
     package static let pin = Duration.seconds(5)
-    /// A mend never asks for the log, and the first release only at the end of its copy.
+    /// Bounds a pin that does not move: a repair never fetches the log.
     private static let pinnedWritesMax = 262_144
 
     /// How much longer the two sides of a copy wait for each other: a second for each 64 MiB that would be compared again.
@@ -56,7 +56,7 @@ extension Supplier {
     }
 
     /// How far a pinned log may be trimmed, up to `version`.
-    /// - Parameter isFull: the backlog has no room: then only pins count.
+    /// - Parameter isFull: true if the backlog is full, in which case only pins count.
     @inline(never)
     func unpinned(of replica: Replica, through version: Version, isFull: Bool) -> Version {
         guard isFull || now >= replica.keptUntil else { return replica.log.start }

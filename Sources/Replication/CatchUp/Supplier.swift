@@ -127,7 +127,7 @@ package final class Supplier: ReplicationPart {
         let piece = replica.log.entries(after: start, bytesMax: settings.appendBytesMax)
         let isLast = piece.count == replica.log.count(after: start)
         if isLast, let flow = replica.leadership?.flow(to: member) {
-            // From here on it follows the stream.
+            // From here on, the receiver follows the stream.
             flow.sent = replica.log.position
             flow.commitSent = replica.log.commit
             flow.stableSent = .zero
@@ -187,7 +187,7 @@ package final class Supplier: ReplicationPart {
 }
 
 extension Fetch.Want {
-    /// Behind which key the table is to be read; nil: from its start, or not at all.
+    /// The key after which the table is read; nil if it is read from the start, or not at all.
     fileprivate var cursor: [UInt8]? {
         switch self {
         case .log: nil

@@ -12,7 +12,7 @@ import TorcWire
 /// - If the leader knows the digest at the surplus copy's position, the two must be equal. Otherwise both copies are scrubbed, and the
 ///   surplus one stays until it is known to be the corrupt one.
 package final class SurplusCopies: ReplicationPart {
-    /// Copies that are to be given up, once their leaders say so.
+    /// The copies that wait for their leader's permission to be dropped.
     private var surplus = ShardQueue()
 
     func step(_ replica: Replica) {
@@ -23,11 +23,11 @@ package final class SurplusCopies: ReplicationPart {
 
     // MARK: At the node that has the copy
 
-    /// Whether there is a copy here that no configuration names and nobody asked this node to keep. An
-    /// invitation lapses when the ring does not want the shard here any more: a leader that heard of that
-    /// later may have invited this node meanwhile, and does not say so when it thinks better of it. To ask is
-    /// safe in any case: no copy is given up that the leader still counts on. After a start nothing is known of what the
-    /// ring wants, for a moment.
+    /// Whether this node has a copy of a shard in which it is neither a member nor an invited learner.
+    ///
+    /// An invitation lapses when the targets no longer include this node, because a leader that invited it on stale targets sends
+    /// no cancellation. Asking is always safe: the leader refuses to drop a copy that it needs. Just after a start, the targets
+    /// are still unknown.
     func isSuperfluous(_ replica: Replica) -> Bool {
         replica.holding != .nothing && !replica.isMember(me) && !replicator.isReader
             && (replica.invitedEpoch != replica.epoch
@@ -42,7 +42,7 @@ package final class SurplusCopies: ReplicationPart {
         send(.dropQuery(DropQuery(item, copy: isSound ? replica.digestReport : nil)), to: primary.node)
     }
 
-    /// Once a tick: of those that wait it is the turn of some.
+    /// Once a tick, repeats the drop queries that are due, up to a limit.
     func askForDrops() {
         for _ in 0..<settings.dropQueriesPerTickMax {
             guard let shard = surplus.first, now >= replica(shard).nextDropQueryAt else { return }
@@ -51,10 +51,10 @@ package final class SurplusCopies: ReplicationPart {
         }
     }
 
-    /// All copies here that no shard needs: such a shard is never at rest.
+    /// All surplus copies on this node. Their shards are never at rest.
     package var superfluousCopies: [Replica] { replicator.census.unsettled.map(replica).filter(isSuperfluous) }
 
-    /// They are asked for as soon as it is their turn, and not some time after the last question.
+    /// Makes all drop queries due now, without waiting for `dropQueryInterval`.
     package func hurryDrops() {
         for replica in superfluousCopies {
             replica.nextDropQueryAt = .zero
@@ -108,7 +108,7 @@ package final class SurplusCopies: ReplicationPart {
         guard let leadership = replica.leadership, leadership.phase == .open, !replica.isSealed else {
             return (.changing, [me.node])
         }
-        // Who lacks room is not invited, and may have a good copy from before.
+        // A target that is out of space is not invited, but may have a good copy from earlier.
         let isToCome = replicator.targets.wantCopy(of: replica.slot, at: member) && !capacity.hasRoom(member)
         guard leadership.flow(to: member) == nil, !isToCome else { return (.wanted, [me.node]) }
         let members = leadership.flows.filter { configuration.members.contains($0.member) }
@@ -119,7 +119,7 @@ package final class SurplusCopies: ReplicationPart {
         return obstacleToProof(replica, leadership, configuration)
     }
 
-    /// What the shard's copies have been seen to add up to at one position of this epoch; nil: they were equal.
+    /// Nil if the members' digests were equal at one position of this epoch.
     private func obstacleToProof(
         _ replica: Replica, _ leadership: Leadership, _ configuration: Configuration
     ) -> (DropDelay.Obstacle, [NodeID])? {
@@ -143,7 +143,7 @@ package final class SurplusCopies: ReplicationPart {
         return differing.isEmpty ? (.uncompared, silent.map(\.node)) : (.differing, differing.map(\.node))
     }
 
-    /// Whether the copy that is to go adds up to something else than this one did at the same place.
+    /// Whether the surplus copy's digest differs from the leader's at the same position.
     private func isUnlike(_ copy: Vouch, _ replica: Replica, _ leadership: Leadership) -> Bool {
         guard !replica.isCorrupt else { return false }
         let known: [Vouch?] = [leadership.opened, leadership.proven ?? replica.votes?.own, replica.digestReport]

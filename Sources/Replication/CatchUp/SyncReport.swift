@@ -1,13 +1,13 @@
 import TorcModel
 
-/// Counts what sync moves, and says it once it is through.
+/// Counts what catch-up transfers, and summarizes it for the log.
 package final class SyncReport {
     var counters = SyncCounters()
     private var reported = SyncCounters()
-    /// Shards whose copies here were given up on the word of their leaders, since this node began to leave.
+    /// The shards whose copies were dropped with their leader's permission since this node began to leave.
     package var provenDrops = ShardSet()
 
-    /// What there is to say since it was said last; nil: no shard was copied.
+    /// Summarizes the transfers since the last call; nil if no shard was copied.
     func takeWords() -> String? {
         guard counters.copiesTaken > reported.copiesTaken else { return nil }
         defer { reported = counters }

@@ -1,7 +1,7 @@
 import TorcBase
 
-/// How fast something may go on: a bucket that fills at so many tokens a second. What is taken may be more than there
-/// is in it; then nothing may be taken until that has come in, so the rate is kept whatever is taken at a time.
+/// A rate limiter. The balance may go negative, and the bucket then stays closed until the debt is repaid. So the rate holds
+/// however many tokens are taken at once.
 struct TokenBucket {
     /// Tokens a second; 0: no limit.
     let rate: Int
@@ -9,9 +9,9 @@ struct TokenBucket {
     private var tokens: Int
     private var filledAt: Instant
 
-    /// It begins full.
-    /// - Parameter capacity: how long it takes to fill, and so what may be taken at once after a rest. Who looks at it
-    ///   every so often needs so much, else it would overflow between two looks.
+    /// The bucket starts full.
+    /// - Parameter capacity: the time it takes to fill, which sets the burst size. It must cover the caller's polling interval,
+    ///   or tokens are lost between polls.
     init(rate: Int, capacity: Duration, now: Instant) {
         self.rate = max(rate, 0)
         tokensMax = max(TokenBucket.tokens(in: capacity, at: self.rate), 1)
@@ -19,21 +19,20 @@ struct TokenBucket {
         filledAt = now
     }
 
-    /// Whether something may be taken now.
+    /// Whether tokens may be taken now.
     mutating func isOpen(now: Instant) -> Bool { tokens(now: now) > 0 }
 
-    /// What is in it; `Int.max` without a limit.
+    /// The balance; `Int.max` if there is no limit.
     mutating func tokens(now: Instant) -> Int {
         guard rate > 0 else { return .max }
         let gained = TokenBucket.tokens(in: min(now.since(filledAt), .seconds(3_600)), at: rate)
         tokens = min(tokensMax, tokens + gained)
-        // What is less than a token is counted the next time.
+        // A fraction of a token carries over to the next call.
         let (product, isTooMuch) = gained.multipliedReportingOverflow(by: 1_000_000)
         filledAt = isTooMuch ? now : filledAt + .microseconds(product / rate)
         return tokens
     }
 
-    /// So many tokens are taken.
     mutating func take(_ count: Int) {
         guard rate > 0 else { return }
         tokens -= count

@@ -8,7 +8,7 @@ package struct ConfigurationIndex {
     static let groupSize: Int = 256
 
     private var lists = MemberLists()
-    /// Those of which one is known: all, soon after the start.
+    /// The shards whose configuration is known. Soon after a start, that is all of them.
     package private(set) var shards = ShardSet()
     package private(set) var led = LeadIndex()
     /// By shard. A walk over these touches far less memory than one over the replicas.
@@ -18,10 +18,9 @@ package struct ConfigurationIndex {
     private var knownDigests: [UInt64]?
     /// The number of shards that have each list of members.
     package private(set) var slotCounts: [[Member]: Int] = [:]
-    /// Those that changed in this turn, for the coordinator.
+    /// The shards that were reconfigured in this turn, for the coordinator.
     private(set) var changed = ShardSet()
 
-    /// The shard has this configuration now.
     mutating func set(_ configuration: Configuration, of replica: Replica) {
         let former = shards.contains(replica.shard) ? replica.primary : nil
         led.move(replica.shard, from: former, to: configuration.primary)
@@ -42,7 +41,7 @@ package struct ConfigurationIndex {
         var digests: [UInt64] = [UInt64](repeating: 0, count: ShardID.count / Self.groupSize)
         for shard in shards {
             let group: Int = shard.index / Self.groupSize
-            // FNV-1a over shards and epochs: equal exactly when, but for chance, all epochs are equal.
+            // FNV-1a over shards and epochs. Barring collisions, equal digests mean equal epochs.
             let word: UInt64 = UInt64(shard.index) << 32 | UInt64(epochs[shard.index])
             digests[group] = (digests[group] ^ word) &* 0x100_0000_01B3 &+ 1
         }

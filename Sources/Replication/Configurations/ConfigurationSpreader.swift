@@ -21,7 +21,7 @@ package final class ConfigurationSpreader: ReplicationPart {
     var isDue: Bool { !news.isEmpty || !newlyLed.isEmpty || !undeclared.isEmpty }
     var isAnyLagging: Bool { !lagging.isEmpty }
 
-    /// Tells the shard's leader where this member stands, at the end of the turn.
+    /// Reports this member's state to the shard's leader, at the end of the turn.
     func declare(_ shard: ShardID) { undeclared.insert(shard) }
     /// Tells the shard's members that this node leads it, at the end of the turn.
     func introduce(_ shard: ShardID) { newlyLed.insert(shard) }
@@ -54,7 +54,7 @@ package final class ConfigurationSpreader: ReplicationPart {
         if !isListed, !peer.unlikeGroups.isEmpty { lagging.append(peer) }
     }
 
-    /// Once a turn: who joins differs in all groups, and to tell it of 16,384 shards at once would hold up the clients.
+    /// Once a turn. A joining node lacks all groups, and sending 16,384 configurations at once would stall the clients.
     func tellOfConfigurations() {
         var sent: Int = 0
         while let peer = lagging.first, sent < settings.groupsToldPerTurnMax {
@@ -70,8 +70,8 @@ package final class ConfigurationSpreader: ReplicationPart {
         let shards = (group * ConfigurationIndex.groupSize)..<((group + 1) * ConfigurationIndex.groupSize)
         let known: [ShardConfiguration] =
             shards.compactMap(ShardID.init).filter(replicator.isConfigured).compactMap { replica($0).shardConfiguration }
-        // Where ours are the older ones the answer brings the later; of shards that only the other side
-        // knows we hear when it gets our digests.
+        // If ours are older, the reply brings the newer ones. We learn of shards that only the peer knows when it gets our
+        // digests.
         if !known.isEmpty { send(.configurations(known), to: node) }
     }
 
@@ -90,14 +90,14 @@ package final class ConfigurationSpreader: ReplicationPart {
         if !later.isEmpty { send(.configurations(later), to: node) }
     }
 
-    /// The other side named `epoch`, which is not ours: whoever is behind is told.
+    /// The peer has named `epoch`. If that differs from ours, brings the side that is behind up to date.
     func reconcile(_ replica: Replica, epoch: Epoch, with node: NodeID) {
         guard epoch != replica.epoch, let configuration = replica.shardConfiguration else { return }
-        // Where ours is the older one the answer brings the later one.
+        // If ours is older, the reply brings the newer one.
         send(.configurations([configuration]), to: node)
     }
 
-    /// Tells everybody, with all else that is decided in this turn.
+    /// Broadcasts the configuration, together with the other decisions of this turn.
     func spread(_ configuration: Configuration, of shard: ShardID) {
         news.append(ShardConfiguration(shard: shard, configuration: configuration))
     }
@@ -115,7 +115,7 @@ package final class ConfigurationSpreader: ReplicationPart {
 
     private static let newsMax = 4_096
 
-    /// Members that knew of it earlier have declared themselves to a leader that was none yet.
+    /// Makes members declare themselves again. They may have done so before this node knew that it leads.
     private func introduceAsLeader() {
         var missing: [NodeID: [ShardConfiguration]] = [:]
         for shard in newlyLed.take() {

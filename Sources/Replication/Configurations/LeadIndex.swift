@@ -1,11 +1,11 @@
 import TorcModel
 
-/// The shards of each leader: a failover looks at those of one node only, of thousands that there are.
+/// The shards of each leader, so that a failover need not scan all shards.
 ///
 /// Invariant: a shard is under at most one leader, that of the latest configuration known here.
 package struct LeadIndex {
     private var shardsByPrimary: [Member: ShardSet] = [:]
-    /// In a fixed order, for every decision that walks over them.
+    /// Sorted, to keep decisions deterministic.
     private(set) var primaries: [Member] = []
 
     package func shards(of primary: Member) -> ShardSet { shardsByPrimary[primary] ?? ShardSet() }

@@ -1,13 +1,13 @@
 import TorcModel
 
-/// The member lists of shards, so that those with the same one share it: a ring has few, and 16,384 shards.
+/// Interns member lists. A ring has few distinct lists, but 16,384 shards.
 struct MemberLists {
-    /// More than any ring that has come to rest has in one node's shards, but for very large ones: then some are there twice.
+    /// Enough for any settled ring except a very large one, in which some lists are then stored twice.
     private static let countMax = 1_024
 
     private var known: Set<[Member]> = []
 
-    /// An equal list, in memory that others have too.
+    /// Returns an equal list with shared storage.
     mutating func shared(_ list: [Member]) -> [Member] {
         if known.count >= Self.countMax { known = [] }
         return known.insert(list).memberAfterInsert

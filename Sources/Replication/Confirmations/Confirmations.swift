@@ -93,7 +93,7 @@ package final class Confirmations: ReplicationPart {
     }
 
     /// A leader that proposes its own successor has sealed the shard before, so that proposal never waits.
-    /// - Returns: true if `accept` has to wait for a lease; it is then taken up again by `releaseHeldAccepts`.
+    /// - Returns: true if `accept` has to wait for a lease; `releaseHeldAccepts` then retries it.
     func holdForLease(_ accept: Accept, of replica: Replica) -> Bool {
         guard replica.primary != me, replica.primary != accept.ballot.proposer else { return false }
         let end: Instant = max(replica.acceptor.leasedUntil, inheritedUntil)
@@ -112,7 +112,8 @@ package final class Confirmations: ReplicationPart {
         }
     }
 
-    /// Whether a majority has answered a question that was asked less than `asyncLagMax` ago. No later epoch was decided before that.
+    /// Whether a majority has confirmed a round that began less than `asyncLagMax` ago. No later epoch was decided before that
+    /// round.
     package func isInContact(_ leadership: Leadership, of replica: Replica, countsStopping: Bool) -> Bool {
         var count: Int = 1
         for flow in leadership.flows where flow.isDeclared && flow.isMember && flow.peer.contact.holds(at: now) {
@@ -127,7 +128,7 @@ package final class Confirmations: ReplicationPart {
         for flow in leadership.flows where flow.isDeclared && !flow.isReader { readRounds.want(flow.peer) }
     }
 
-    /// One question to each peer, for all reads of the turn and for all shards that are about to lose a member.
+    /// Sends one request to each peer, for all reads of the turn and for all shards that are about to lose a member.
     package func ask() {
         let unheard: [NodeID] = readRounds.takeUnheard()
         for node in unheard { readRounds.want(replicator.knownPeer(node)) }
@@ -162,7 +163,7 @@ package final class Confirmations: ReplicationPart {
         return confirmed > replica.memberCount / 2
     }
 
-    /// The other shards of this leader have other members.
+    /// Asks every peer, in order to cover all shards that this node leads.
     package func wantAllPeers() {
         for peer in replicator.peers.all where peer.isConnected && !peer.isReader { readRounds.want(peer) }
     }

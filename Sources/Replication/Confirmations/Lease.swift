@@ -1,17 +1,17 @@
 import TorcBase
 
-/// What a leader has been promised by one member, on the present connection (`Confirmations`).
+/// One member's promise to a leader, on the current connection (`Confirmations`).
 ///
 /// Invariant: a lease counts from before its request left, so the member's promise, which counts from its arrival, ends later.
 struct Lease {
-    /// The request that is not answered yet.
+    /// The outstanding request.
     private var request: (round: UInt64, askedAt: Instant)?
     private var renewsAt: Instant = .zero
     private var endsAt: Instant = .zero
 
     func holds(at time: Instant) -> Bool { time < endsAt }
 
-    /// Half of it is used up, and no renewal is under way.
+    /// True if half of the lease has passed and no renewal is outstanding.
     func needsRenewal(at time: Instant) -> Bool { request == nil && time >= renewsAt }
 
     mutating func noteRequest(_ round: UInt64, at time: Instant) { request = (round, time) }

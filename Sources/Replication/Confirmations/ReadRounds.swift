@@ -1,21 +1,21 @@
 import TorcModel
 
-/// Numbers the questions by which a leader makes sure that it still leads, before it answers reads.
+/// Numbers the rounds of confirmations by which a leader proves that it still leads before it answers reads.
 ///
-/// One question, a *round*, is for all reads that began before it, in all shards. So an answer to a later round confirms the earlier
-/// reads as well, and a member is asked once a turn however many reads there are.
+/// A round covers all reads that began before it, in all shards. So a later round also confirms earlier reads, and a member is
+/// asked once a turn however many reads there are.
 struct ReadRounds {
     /// The latest round that was asked, and the latest that any member has confirmed.
     private(set) var asked: UInt64 = 0
     private(set) var heard: UInt64 = 0
-    /// The members that the next round goes to, and those that the latest one went to.
+    /// The recipients of the next round, and those of the latest one.
     private var wanted: [PeerConnection] = []
     private(set) var addressees: [PeerConnection] = []
     private var hasReads = false
     private var hasQuestions = false
     /// How many rounds were asked for reads.
     private(set) var askedForReads: UInt64 = 0
-    /// Nodes that must be heard from: any message of theirs will do.
+    /// The nodes that must send a sign of life. Any message will do.
     private var unheard: Set<NodeID> = []
 
     /// The number of the next round.
@@ -24,8 +24,8 @@ struct ReadRounds {
     var isDue: Bool { hasReads || hasQuestions || !unheard.isEmpty }
 
     /// A read waits for the next round, which is asked at the end of this turn.
-    /// - Parameter count: of all peers.
-    /// - Returns: whether the read still has to name its members (`want`); not where all peers are asked anyway.
+    /// - Parameter count: the number of peers that can confirm.
+    /// - Returns: true if the caller must still name the shard's members (`want`); false if all peers are asked anyway.
     mutating func begin(of count: Int) -> Bool {
         hasReads = true
         return wanted.count < count
@@ -42,14 +42,14 @@ struct ReadRounds {
 
     mutating func wantWord(of node: NodeID) { unheard.insert(node) }
 
-    /// In a fixed order.
+    /// Sorted, to keep decisions deterministic.
     mutating func takeUnheard() -> [NodeID] {
         guard !unheard.isEmpty else { return [] }
         defer { unheard.removeAll() }
         return unheard.sorted()
     }
 
-    /// The next round is asked now; `addressees` says whom.
+    /// Starts the next round. The caller sends it to `addressees`.
     mutating func ask() {
         if hasReads { askedForReads += 1 }
         hasReads = false
@@ -60,7 +60,7 @@ struct ReadRounds {
         for peer in addressees { peer.requestedRound = asked }
     }
 
-    /// - Returns: whether that was news.
+    /// - Returns: true if the peer had not confirmed this round before.
     mutating func hear(_ round: UInt64, from peer: PeerConnection) -> Bool {
         guard round <= peer.requestedRound, round > peer.confirmedRound else { return false }
         peer.confirmedRound = round

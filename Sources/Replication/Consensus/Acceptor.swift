@@ -6,25 +6,25 @@ import TorcWire
 ///
 /// Invariants:
 /// - once it has promised a ballot it promises and accepts nothing under a lower one;
-/// - who has promised is *sealed*: it takes part in nothing of its epoch any more, until that has a successor;
-/// - others hear what stands here only once it is on disk.
+/// - a member that has promised is *sealed*: it takes no further part in its epoch;
+/// - this state is on disk before other nodes learn of it.
 ///
-/// It knows nothing of the shard's log and of connections: `Paxos` asks it, and does what follows.
+/// `Paxos` connects it to the log and the network.
 package struct Acceptor {
-    /// The highest; nil: none.
+    /// The highest ballot promised.
     package private(set) var promised: Ballot?
-    /// The latest; nil: nothing.
+    /// The latest value accepted.
     package private(set) var accepted: Acceptance?
     /// Whether `accepted` is on disk.
     private(set) var isAcceptedDurably = false
-    /// What is to be accepted once the log here reaches its base.
+    /// A request that waits for the local log to reach its base.
     private(set) var parked: Accept?
     /// The end of the read leases that the leader had been granted when the shard was sealed. Nothing is accepted before.
     var leasedUntil: Instant = .zero
 
     init() {}
 
-    /// As it was on disk.
+    /// Restores the state from disk.
     init(promised: Ballot?, accepted: Acceptance?) {
         self.promised = promised
         self.accepted = accepted
@@ -34,7 +34,7 @@ package struct Acceptor {
     var isSealed: Bool { promised != nil }
     var isUnused: Bool { promised == nil && accepted == nil && parked == nil }
 
-    /// The promise that forbids to take part in `ballot`; nil: nothing does.
+    /// The higher ballot that was promised, if there is one.
     func objection(to ballot: Ballot) -> Ballot? { promised.flatMap { $0 > ballot ? $0 : nil } }
 
     mutating func promise(_ ballot: Ballot) {
@@ -56,7 +56,7 @@ package struct Acceptor {
         parked = nil
     }
 
-    /// - Returns: whether that is still what it has accepted last.
+    /// - Returns: true if `acceptance` is still the latest.
     mutating func noteDurable(_ acceptance: Acceptance) -> Bool {
         guard accepted == acceptance else { return false }
         isAcceptedDurably = true

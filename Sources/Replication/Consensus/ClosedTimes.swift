@@ -1,6 +1,6 @@
-/// How long shards could not be written to, or read at `quorum`, while they changed hands.
+/// A histogram of how long reconfigurations kept shards closed to writes and to reads at `quorum`.
 struct ClosedTimes {
-    /// By whole milliseconds, the last for all that took longer.
+    /// One bucket for each millisecond. The last one counts all longer times.
     private var counts = [UInt32](repeating: 0, count: 1_024)
     private(set) var count = 0
     private var longest = Duration.zero
@@ -11,7 +11,7 @@ struct ClosedTimes {
         longest = max(longest, duration)
     }
 
-    /// The time that `part` of all did not exceed, in milliseconds, rounded up.
+    /// The quantile `part` in milliseconds, rounded up.
     func milliseconds(_ part: Double) -> Int {
         var left = Int((Double(count) * part).rounded(.up))
         for (index, number) in counts.enumerated() {

@@ -51,8 +51,8 @@ package final class Epochs: ReplicationPart {
         attend(replica)
     }
 
-    /// Whatever this node did for the shard in the epoch that has ended.
-    /// - Returns: since when it had been closed for a planned change.
+    /// Ends this node's leadership, proposal and pull of the old epoch.
+    /// - Returns: when the shard was closed, if this is a planned change.
     private func stepDown(_ replica: Replica) -> Instant? {
         var closedSince: Instant?
         if let leadership = replica.leadership {
@@ -68,8 +68,8 @@ package final class Epochs: ReplicationPart {
         return closedSince
     }
 
-    /// Whether this member has accepted durably what has now been decided. So it cannot forget it: sealed, it asks what
-    /// became of it. And it has all up to the base.
+    /// Whether this member has durably accepted the decided value, and has the log up to its base. If so, it cannot lose the
+    /// decision: after a crash it is still sealed, and finds out the outcome.
     private func hasAccepted(_ configuration: Configuration, _ replica: Replica) -> Bool {
         replica.isComplete && replica.acceptor.isAcceptedDurably && replica.acceptor.accepted?.value == configuration
             && replica.log.durable >= configuration.base
@@ -77,7 +77,7 @@ package final class Epochs: ReplicationPart {
 
     func lead(_ replica: Replica, _ configuration: Configuration) {
         replicator.check(replica.leadership == nil && configuration.primary == me, "a leadership lasts for one epoch")
-        // It may have led this epoch before it was started: no version is given twice.
+        // This node may have led the epoch before a restart, and must not issue a version twice.
         guard configuration.epoch != replica.ledBefore || has(.leadTwice) else {
             replica.mustReopen = true
             return
@@ -87,18 +87,18 @@ package final class Epochs: ReplicationPart {
             of: replica, flows: configuration.members.filter { $0 != me }.map { replicator.flow(to: $0, isMember: true) },
             ticketCount: delegate?.ticketCount ?? 0)
         replica.votes = nil
-        // Who had a copy before asks soon whether those of the members are equal. Otherwise not while everything that
-        // was lost is taken over at once.
+        // A former member will soon ask whether the members' digests agree. Otherwise compare later, so as not to slow down a
+        // failover of many shards.
         let isLeft = !replica.previousMembers.allSatisfy(configuration.members.contains)
         replica.nextVouchAt = now + (isLeft ? settings.dropQueryInterval / 2 : settings.antiEntropyInterval)
         if replica.isDisputed { replica.nextVouchAt = now }
         spreader.introduce(replica.shard)
     }
 
-    /// This node goes on to lead. Who has durably accepted that has all up to the base, and is complete when the decision
-    /// reaches it, which goes out before anything of the new epoch does.
-    /// - Parameter acceptors: members whose connection has been the same since, and who have said nothing of a later
-    ///   epoch: they have promised nothing in it.
+    /// If this node remains the leader, counts the acceptors as complete without waiting for their declarations. They have the
+    /// log up to the base, and the decision reaches them before any message of the new epoch.
+    /// - Parameter acceptors: the members that accepted on their current connection and have not mentioned a later epoch, and so
+    ///   have promised nothing in it.
     func countAcceptors(_ acceptors: [Member], of replica: Replica) {
         guard let leadership = replica.leadership, let base = replica.configuration?.base else { return }
         for member in acceptors {
@@ -112,12 +112,10 @@ package final class Epochs: ReplicationPart {
         openIfPossible(replica)
     }
 
-    /// Makes the log equal to the base of each epoch that followed, as far as their bases are known and
-    /// what is here reaches them.
+    /// Cuts the log at the base of each following epoch, as far as the bases are known and the log reaches them.
     ///
-    /// A log of epoch h is a prefix of the order of h. What of it lies beyond the base of h + 1 never
-    /// happened; all before that base belongs to the shard for ever, and so is committed. A log that ends
-    /// exactly at that base is complete in h + 1.
+    /// A log of epoch h is a prefix of the order of h. Entries beyond the base of h + 1 are discarded, and those up to it are
+    /// committed. A log that ends exactly at that base is complete in h + 1.
     private func alignLog(_ replica: Replica) {
         guard replica.holding == .whole else { return }
         while replica.heldEpoch < replica.epoch, let (next, base) = replica.bases.next(after: replica.heldEpoch) {
@@ -132,15 +130,15 @@ package final class Epochs: ReplicationPart {
         }
     }
 
-    /// What must never be: the copy here contradicts what was decided. It is not used any more.
+    /// Stops using a copy that contradicts a decision, which should never happen.
     private func discardCopy(_ replica: Replica, _ what: String) {
         notice(.contradiction("slot \(replica.shard) \(what); its copy here is replaced"))
         replica.holding = .partial
         replica.heldEpoch = 0
     }
 
-    /// The leader serves once a majority of its epoch's members is complete: then all up to the base is
-    /// committed, and nobody of the epoch before can commit anything more.
+    /// The leader serves once a majority of its epoch's members is complete. Everything up to the base is then committed, and the
+    /// previous epoch can commit nothing more.
     func openIfPossible(_ replica: Replica) {
         guard let leadership = replica.leadership, leadership.phase == .opening, replica.isComplete,
             !replica.isSealed, replicator.isTimeKnown, let configuration = replica.configuration
@@ -159,12 +157,12 @@ package final class Epochs: ReplicationPart {
         attend(replica)
     }
 
-    /// Says for how long shards were closed, once none has changed hands for `span`.
+    /// Logs how long shards were closed, once none has been reconfigured for `span`.
     package func reportHandOvers(quietFor span: Duration) {
         if let summary = handOverTimes.takeWords(now: now, quietFor: span) { notice(.info("hand-over: \(summary)")) }
     }
 
-    /// All that a gateway does with a new configuration: its requests go to the new leader.
+    /// A gateway uses a configuration only to route requests.
     private func route(_ replica: Replica, by configuration: Configuration) {
         replicator.setConfiguration(configuration, of: replica)
         replicator.noteReconfigured(replica)

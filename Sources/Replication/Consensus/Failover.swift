@@ -26,11 +26,10 @@ package final class Failover: ReplicationPart {
     func onRefused() { isCheckDue = true }
     func onOwnPause() { suspicions.removeAll() }
 
-    /// Looks at every leader that this node backs up; the first living backup of a shard proposes itself,
-    /// the others later, by rank. Nobody is bound before a majority says that it has not heard from the
-    /// leader either.
+    /// Checks the leaders that this node follows. A shard's first living follower proposes itself at once, the others later by
+    /// rank. No member is sealed until a majority agrees that the leader is silent.
     func watchLeaders() {
-        // Now and then all the same: a leader may be gone without anybody having seen it go.
+        // Also check periodically: a leader may be gone without any event to show it.
         let isDue: Bool = now >= nextCheckAt
         if isDue { nextCheckAt = now + settings.failoverAfter }
         isCheckDue = false
@@ -44,7 +43,7 @@ package final class Failover: ReplicationPart {
         for suspect in lost.sorted() { poll(about: suspect) }
     }
 
-    /// - Returns: whether there is anything to be taken over from it.
+    /// - Returns: true if the leader has a shard that this node could fail over.
     private func takeOver(from primary: Member, since: Instant) -> Bool {
         var later: [Replica] = []
         var last: [Replica] = []
@@ -54,7 +53,7 @@ package final class Failover: ReplicationPart {
             guard !replica.isSealed, replica.proposer.proposal == nil, replica.isComplete, replica.isMember(me) else { continue }
             if !isAny, !suspects(primary) { suspicions[primary] = LeaderSuspicion(since: since) }
             isAny = true
-            // First what somebody waits for, then what somebody may soon ask for.
+            // Shards with waiting requests go first, then those with data, then empty ones.
             if awaited.contains(shard) {
                 failOverIfAgreed(replica, from: primary)
             } else if replica.keys > 0 || replica.log.count > 0 {
@@ -72,9 +71,9 @@ package final class Failover: ReplicationPart {
         replicator.peers.all.contains { $0.lostSince(now: now, patience: replicator.silenceAllowed) != nil }
     }
 
-    /// Since when that member, with that disk, is out of reach; nil: it is not.
+    /// Since when the member (the node with that disk) has been unreachable; nil if it is reachable.
     private func lostSince(_ member: Member) -> Instant? {
-        // Who has not been heard since the start counts from there.
+        // The silence of a peer that was never heard counts from this node's start.
         let peer = replicator.peers[member.node] ?? PeerConnection(lastHeard: replicator.startedAt)
         if peer.isConnected, let present = peer.member, present != member { return peer.lastHeard }
         return peer.lostSince(now: now, patience: replicator.silenceAllowed)
@@ -83,14 +82,14 @@ package final class Failover: ReplicationPart {
     private static let pollIntervalMin = Duration.milliseconds(50)
 
     private func poll(about suspect: Member) {
-        // Each answer leads here again.
+        // Every answer triggers another check, so polls need a minimum interval.
         let pause = max(settings.failoverRankDelay, Self.pollIntervalMin)
         guard let suspicion = suspicions[suspect], suspicion.lastPoll.map({ now.since($0) >= pause }) ?? true else { return }
         suspicions[suspect]?.lastPoll = now
         for node in replicator.connectedPeers where node != suspect.node { send(.poll(suspect: suspect), to: node) }
     }
 
-    /// Who asks has not heard from `suspect` either.
+    /// A poll implies that its sender has not heard from `suspect` either.
     func onPoll(about suspect: Member, from node: NodeID) {
         let heard: Bool = suspect == me || lostSince(suspect) == nil
         send(.pollAnswer(suspect: suspect, heard: heard), to: node)
@@ -116,13 +115,13 @@ package final class Failover: ReplicationPart {
         if replicator.isStopping, configuration.primary == me {
             primary = configuration.members.first { $0 != me && isAlive($0) } ?? me
         } else {
-            // Who proposes is complete; of another only the leader is known to be so likely.
+            // The proposer is complete. Of the other members, only the leader is likely to be.
             primary = isAlive(configuration.primary) ? configuration.primary : me
         }
         return [primary] + configuration.members.filter { $0 != primary }
     }
 
-    /// A request waits here for a leader of `shard` that can be reached.
+    /// A local request is waiting for `shard` to have a reachable leader.
     package func awaitLeader(of shard: ShardID) {
         guard let primary = replica(shard).primary, primary != me, !awaited.contains(shard) else { return }
         awaited.insert(shard)
@@ -130,13 +129,13 @@ package final class Failover: ReplicationPart {
         unsentAwaited[successor.node, default: []].append(shard)
     }
 
-    /// Requests wait at another node, which takes this one for the first backup.
+    /// Requests are waiting at another node, which expects this node to lead these shards next.
     func onAwaited(_ shards: [ShardID]) {
         for shard in shards where replica(shard).configuration != nil { awaited.insert(shard) }
         if !suspicions.isEmpty { isCheckDue = true }
     }
 
-    /// Once a turn, for all that began to wait in it.
+    /// Once a turn, for the shards that became awaited in it.
     func sendAwaited() {
         for (node, shards) in exchange(&unsentAwaited, with: [:]).sorted(by: { $0.key < $1.key }) {
             send(.awaited(shards), to: node)

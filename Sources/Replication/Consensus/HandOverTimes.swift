@@ -1,13 +1,13 @@
 import TorcBase
 
-/// How long shards were closed to clients while they changed hands, since that was said last and since the start.
+/// How long reconfigurations kept shards closed to clients, since the last report and since the start.
 package struct HandOverTimes {
     package enum Kind: String, CaseIterable {
-        /// Led by this node before and after: until it was open again.
+        /// This node remained the leader. Measured until the shard reopened.
         case kept
-        /// Led by another node now: until this one knew that.
+        /// Another node became the leader. Measured until this node learned of the decision.
         case given = "given away"
-        /// Led by another node before: from when this one knew that it leads, until it was open.
+        /// This node became the leader. Measured from when it learned of the decision until the shard opened.
         case taken = "taken over"
     }
 
@@ -22,7 +22,7 @@ package struct HandOverTimes {
         lastAt = now
     }
 
-    /// What there is to say, once nothing has changed hands for so long; then it is forgotten.
+    /// Summarizes and resets the times, once no shard has been reconfigured for `span`.
     mutating func takeWords(now: Instant, quietFor span: Duration) -> String? {
         guard !times.isEmpty, now.since(lastAt) >= span else { return nil }
         let parts = Kind.allCases.compactMap { kind in

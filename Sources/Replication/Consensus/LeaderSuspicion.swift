@@ -1,25 +1,25 @@
 import TorcBase
 import TorcModel
 
-/// A leader that this node believes to be out of reach: when to take its shards over, and on whose word.
+/// Decides when to fail over the shards of a leader that seems unreachable.
 ///
-/// The first living backup of a shard begins at once, each further one later: else they would get in each other's way. And nobody
-/// begins before a majority of the shard's members says that it has not heard from the leader either.
+/// A shard's first living follower starts at once and each further one later, so that their proposals do not compete. None starts
+/// until a majority of the members agrees that the leader is silent.
 struct LeaderSuspicion {
     let since: Instant
     var lastPoll: Instant?
-    /// When a failover from it was last seen to go on.
+    /// When a failover of one of its shards last made progress.
     var lastProgress = Instant.zero
-    /// Who has not heard from it either, and when they said so.
+    /// The nodes that agree that it is silent, and when they said so.
     var agreed: [NodeID: Instant] = [:]
 
-    /// Whether `me` may have itself follow the leader of `configuration`.
+    /// Whether `me` may propose itself as the next leader.
     func allowsTakeover(
         of configuration: Configuration, by me: Member, now: Instant, _ settings: ReplicatorSettings, isAlive: (Member) -> Bool
     ) -> Bool {
         let followers = configuration.members.dropFirst()
         let rank = followers.prefix { $0 != me }.count(where: isAlive)
-        // While those before it get on with so many shards, a later rank does not get in their way.
+        // A later rank keeps waiting while the earlier ones make progress through the leader's shards.
         let begin = rank == 0 ? since : max(since, lastProgress)
         guard now >= begin + settings.failoverRankDelay * rank else { return false }
         let agreeing = followers.count { member in

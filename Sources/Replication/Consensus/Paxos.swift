@@ -30,8 +30,8 @@ package final class Paxos: ReplicationPart {
 
     // MARK: Proposing
 
-    /// Begins a proposal that `members`, the leader first, follow the present configuration.
-    /// - Parameter lost: members that an operator has given up, a majority.
+    /// Proposes `members`, the leader first, as the next configuration.
+    /// - Parameter lost: in a forced reconfiguration, the members that the operator has given up.
     func propose(_ members: [Member], for replica: Replica, lost: [Member] = []) {
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
         guard startsLeft > 0 else { return waiting.insert(replica.shard) }
@@ -43,8 +43,8 @@ package final class Paxos: ReplicationPart {
         watch(replica)
         let prepare = Prepare(shard: replica.shard, epoch: replica.epoch, ballot: ballot)
         onPrepare(prepare, from: me.node)
-        // While the own promise is being synced. A crash may forget this ballot and use it again: the answers
-        // to it do not outlive the connections, and nothing was proposed under it (`Proposer`).
+        // Sent while the local promise is still syncing. It is safe if a crash makes this node reuse the ballot: the answers do
+        // not outlive the connections, and no value was proposed under it (`Proposer`).
         sendToOthers(.prepare(prepare), of: replica)
     }
 
@@ -57,10 +57,9 @@ package final class Paxos: ReplicationPart {
         members.indices.allSatisfy { index in !members[..<index].contains { $0.node == members[index].node } }
     }
 
-    /// Begins a proposal of the epoch's leader, which needs no promises: none is committed beyond its own position.
+    /// Proposes as the epoch's leader, which skips the prepare phase: nothing is committed beyond its own position.
     ///
-    /// It uses its ballot once: only while it leads, which it does not again in this epoch once it has ended, and
-    /// after that only with the value that it proposed.
+    /// The leader's ballot carries only one value. A leadership uses it once, and an epoch has only one leadership.
     func proposeAsLeader(_ members: [Member], for replica: Replica, _ leadership: Leadership) {
         guard !leadership.hasProposed else { return propose(members, for: replica) }
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
@@ -103,7 +102,7 @@ package final class Paxos: ReplicationPart {
         has(.lowestPositionAsBase) ? promises.furthest(by: <) : promises.furthest()
     }
 
-    /// What a quorum's promises leave to propose: what was accepted binds; nil: nothing may be.
+    /// The value to propose after a quorum's promises. An accepted value takes precedence. Nil if there is no valid value.
     private func value(following replica: Replica, _ promises: Promises, base: Version) -> Configuration? {
         guard let configuration = replica.configuration, let proposal = replica.proposer.proposal else { return nil }
         let bound = has(.ignoreAcceptedValues) ? nil : promises.bound
@@ -164,7 +163,7 @@ package final class Paxos: ReplicationPart {
         replicator.sendDurably(.promise(promise), to: node)
     }
 
-    /// Says no to `node` where this member has promised a higher ballot.
+    /// Sends a rejection if this member has promised a higher ballot.
     private func hasRejected(_ ballot: Ballot, of replica: Replica, from node: NodeID) -> Bool {
         guard let promised = replica.acceptor.objection(to: ballot), !has(.promiseLowerBallots) else { return false }
         let rejection = Rejection(shard: replica.shard, epoch: replica.epoch, ballot: ballot, promised: promised)
@@ -172,8 +171,8 @@ package final class Paxos: ReplicationPart {
         return true
     }
 
-    /// From here on this member takes part in nothing of its epoch. The leader hears of that before
-    /// anyone hears of the promise, unless it has proposed this itself, and so was sealed before.
+    /// Ends this member's part in its epoch. The leader is told before the promise is sent, unless the leader is the proposer and
+    /// so is sealed already.
     private func seal(_ replica: Replica, for ballot: Ballot) {
         let wasSealed = replica.isSealed
         replicator.check(replica.isComplete && replica.isMember(me), "only a complete member votes")
@@ -196,7 +195,7 @@ package final class Paxos: ReplicationPart {
             forced.repairs.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
             !hasRejected(accept.ballot, of: replica, from: node)
         else { return }
-        // Only who durably holds the shard up to the base vouches for it.
+        // A member may accept only if it durably holds the shard up to the base.
         guard replica.isComplete, replica.log.position >= accept.value.base || has(.acceptWithoutTheBase) else {
             replica.acceptor.park(accept)
             return attend(replica)
@@ -211,8 +210,7 @@ package final class Paxos: ReplicationPart {
         replicator.sendDurably(.accepted(accepted), to: accept.ballot.proposer.node)
     }
 
-    /// What is accepted durably is not forgotten: if it has been decided meanwhile, that is as good as to have recorded
-    /// the decision.
+    /// If the value has been decided meanwhile, the durable acceptance counts as a durable record of the decision.
     func onAcceptedDurably(_ replica: Replica, generation: UInt32, _ acceptance: Acceptance) {
         if !replica.acceptor.noteDurable(acceptance), replica.configuration == acceptance.value {
             replicator.onHeldDurably(replica, generation: generation, epoch: replica.epoch)
@@ -237,7 +235,8 @@ package final class Paxos: ReplicationPart {
             failover.failOverIfAgreed(replica, from: configuration.primary)
         }
         guard replica.mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
-        // After a start 16,384 shards wait for their turn: each is looked at when it comes (`Replicator.stepShards`), not in every tick.
+        // After a start, 16,384 shards may be waiting. `scheduleWaiting` steps each in its turn, so they need no step in every
+        // tick.
         if startsLeft == 0, waiting.contains(replica.shard) { return }
         watch(replica)
         guard now >= replica.proposer.nextAt, replica.isComplete, !replicator.isOnTrial,

@@ -11,15 +11,15 @@ struct Proposal {
     }
 
     let ballot: Ballot
-    /// Who shall be a member if no accepted value binds, the leader first.
+    /// The members to propose, the leader first, unless a value was accepted earlier.
     let members: [Member]
-    /// The members that are given up, where this is a repair.
+    /// The members that a forced reconfiguration gives up.
     var lost: [Member] = []
     let quorum: Quorum
     let since: Instant
     var phase: Phase
 
-    /// What it has come to; nil: nothing yet.
+    /// The value, once a quorum has accepted it.
     var decided: Configuration? {
         guard case .accepting(let value, let acceptors) = phase, quorum.isReached(by: acceptors) else { return nil }
         return value

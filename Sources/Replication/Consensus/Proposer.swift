@@ -6,27 +6,26 @@ import TorcWire
 ///
 /// Invariants:
 /// - there is one attempt at a time, each under a higher ballot than this member has used, promised or been refused for;
-/// - no value is proposed before this member's own promise counts, which it does when it is on disk. So whatever crashes, no two
-///   values are ever proposed under one ballot;
-/// - after each failure the next attempt waits longer, for a random time: two proposers do not duel for ever.
+/// - no value is proposed until this member's own promise is on disk, so no crash leads to two values under one ballot;
+/// - each failure is followed by a longer, random backoff, so two proposers do not duel forever.
 ///
-/// It knows nothing of the shard's log and of connections: `Paxos` tells it what was heard, and does what follows.
+/// `Paxos` connects it to the log and the network.
 struct Proposer {
-    /// The present attempt; nil: there is none.
+    /// The current attempt.
     private(set) var proposal: Proposal?
-    /// Attempts that came to nothing in this epoch, or the round of a higher ballot that was heard of.
+    /// The number of failed attempts in this epoch, raised to the round of any higher ballot that rejected one.
     private(set) var failures = 0
-    /// No attempt begins before.
+    /// The earliest time for the next attempt.
     private(set) var nextAt = Instant.zero
 
     var isUnused: Bool { proposal == nil && failures == 0 && nextAt == .zero }
 
     // MARK: Beginning
 
-    /// Begins to ask for promises.
+    /// Starts the prepare phase.
     /// - Parameters:
-    ///   - members: who shall follow if no accepted value binds.
-    ///   - lost: whom an operator has given up.
+    ///   - members: the members to propose, unless a value was accepted earlier.
+    ///   - lost: the members that the operator has given up.
     ///   - promised: the highest ballot that this member has promised.
     mutating func begin(
         _ members: [Member], after configuration: Configuration, lost: [Member], quorum: Quorum, by me: Member,
@@ -39,8 +38,8 @@ struct Proposer {
         return ballot
     }
 
-    /// Begins to ask for acceptances at once: the lowest ballot of all belongs to the epoch's leader, so no value can have been
-    /// accepted under a lower one.
+    /// Starts with the accept phase. The epoch's leader owns the lowest ballot, so no value can have been accepted under a lower
+    /// one.
     mutating func begin(_ value: Configuration, quorum: Quorum, byPrimary me: Member, now: Instant) -> Ballot {
         let ballot = Ballot(round: 0, proposer: me)
         proposal = Proposal(
@@ -59,10 +58,10 @@ struct Proposer {
         return givers.contains(proposal.ballot.proposer) && proposal.quorum.isReached(by: givers) ? promises : nil
     }
 
-    /// All members are asked to accept `value` now.
+    /// Starts the accept phase.
     mutating func propose(_ value: Configuration) { proposal?.phase = .accepting(value: value, by: []) }
 
-    /// - Returns: the attempt that `member` has accepted, for the first time; nil: it speaks of another one, or again.
+    /// - Returns: the current attempt; nil if the message is a duplicate or belongs to another attempt.
     mutating func onAccepted(_ accepted: Accepted, from member: Member) -> Proposal? {
         guard let proposal, proposal.ballot == accepted.ballot, case .accepting(let value, let acceptors) = proposal.phase,
             !acceptors.contains(member)
@@ -71,7 +70,7 @@ struct Proposer {
         return self.proposal
     }
 
-    /// - Returns: whether it refuses the present attempt.
+    /// - Returns: true if it rejects the current attempt.
     mutating func onRejection(_ rejection: Rejection) -> Bool {
         guard proposal?.ballot == rejection.ballot else { return false }
         failures = max(failures, Int(min(rejection.promised.round, Ballot.roundMax)))
@@ -82,19 +81,19 @@ struct Proposer {
 
     mutating func end() { proposal = nil }
 
-    /// The present attempt came to nothing.
+    /// Ends the current attempt and backs off.
     mutating func fail(now: Instant, _ settings: ReplicatorSettings, using random: inout Random) {
         end()
         failures += 1
         nextAt = now + Self.pause(round: failures, settings, using: &random)
     }
 
-    /// Somebody else has been promised `ballot`, and gets time for it.
+    /// Gives the proposer of `ballot` time to finish.
     mutating func giveWay(to ballot: Ballot, now: Instant, _ settings: ReplicatorSettings, using random: inout Random) {
         nextAt = max(nextAt, now + Self.pause(round: Int(clamping: ballot.round), settings, using: &random))
     }
 
-    /// Whether the present attempt takes too long. Where many are under way they take longer.
+    /// Whether the current attempt has timed out. The timeout grows with the round, since proposals are slower under load.
     func isOverdue(now: Instant, _ settings: ReplicatorSettings) -> Bool {
         proposal.map { now.since($0.since) > settings.proposalTimeout * Self.backoff($0.ballot.round) } ?? false
     }

@@ -1,17 +1,18 @@
 import TorcModel
 
-/// Who has to agree on what follows a configuration.
+/// The members that must agree on the next configuration.
 struct Quorum {
-    /// How many of its members, at least.
+    /// The minimum number of members.
     let count: Int
-    /// Who must be among them.
+    /// The members that must be among them.
     var needed: [Member] = []
 
     func isReached(by members: [Member]) -> Bool { members.count >= count && needed.allSatisfy(members.contains) }
 }
 
 extension Quorum {
-    /// - Parameter lost: the members that an operator has given up; then all the others have to agree, else a majority.
+    /// - Parameter lost: the members that the operator has given up. If there are any, all others must agree; otherwise a
+    ///   majority.
     init(of configuration: Configuration, lost: [Member]) {
         if lost.isEmpty {
             self.init(count: configuration.majority)

@@ -1,4 +1,4 @@
-/// What a node has to do with the successor of a shard's configuration: it falls away with that.
+/// The Paxos state for a shard's next configuration. It is discarded once that is decided.
 final class Succession: SparseState {
     var acceptor = Acceptor()
     var proposer = Proposer()
@@ -20,10 +20,10 @@ extension Replica {
         set { Succession.change(&succession, isNeeded: !newValue.isUnused) { $0.proposer = newValue } }
     }
 
-    /// Whether this node takes part in nothing of the present epoch any more (`Acceptor`).
+    /// Whether this node has voted on the next epoch, and so takes no further part in the current one (`Acceptor`).
     package var isSealed: Bool { succession?.acceptor.isSealed ?? false }
 
-    /// Its configuration has a successor, or is not its own.
+    /// Called when the next configuration is decided, or the stored state turns out not to be this member's.
     func forgetSuccession() {
         succession = nil
         unsettle()

@@ -11,10 +11,10 @@ struct OriginNumbers: Sendable {
     private var latest: Reached?
     private var second: Reached?
     private var others: [Reached] = []
-    /// The highest number of any origin that was dropped from `others` for want of room; nil: none was.
+    /// The highest number of any origin that was evicted from `others`; nil if none was.
     private var forgotten: UInt64?
 
-    /// Whether the request may have come before. False: it is new, for certain.
+    /// False if the request is certainly new.
     func mayReach(_ request: RequestID) -> Bool {
         if let latest, latest.origin == request.origin { return request.number <= latest.number }
         if let second, second.origin == request.origin { return request.number <= second.number }
@@ -34,7 +34,7 @@ struct OriginNumbers: Sendable {
 
     @inline(never)
     private mutating func noteAnother(_ request: RequestID) {
-        // This origin may be one of those that were dropped, so it may have come as far as any of them.
+        // This origin may have been evicted earlier, so assume the highest evicted number.
         var before = forgotten ?? 0
         if let index = others.firstIndex(where: { $0.origin == request.origin }) { before = others.remove(at: index).number }
         if let second { others.append(second) }

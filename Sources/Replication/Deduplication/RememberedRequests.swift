@@ -4,22 +4,22 @@ import TorcWire
 
 /// A queue of remembered requests, versions ascending.
 ///
-/// Every shard keeps 64 and more of them, and each write touches the first and the last. So an item has 40 bytes and no
-/// reference: what most writes are answered, nothing or a number, is in it, the rest beside it.
+/// A shard keeps 64 or more, and each write touches the first and the last. So an item has 40 bytes and no reference. The common
+/// answers (nothing, or a number) are inline, and the others are in a second queue.
 struct RememberedRequests: ~Copyable {
     // Not private: an optimized build of the tests refers to it from their module.
     struct Item {
         let request: RequestID
         let version: Version
         let timestamp: Timestamp
-        /// `BriefAnswer.plain`; `elsewhere`: the answer is in `others`.
+        /// `BriefAnswer.plain`, or `elsewhere` if the answer is in `others`.
         let answer: Int64
 
         static let elsewhere = Int64.min + 1
     }
 
     private var items = Deque<Item>()
-    /// Of the items that have theirs elsewhere, in the same order.
+    /// The answers that are not inline, in the order of their items.
     private var others: Deque<(version: Version, answer: BriefAnswer)> = Deque()
 
     var count: Int { items.count }
@@ -54,7 +54,7 @@ struct RememberedRequests: ~Copyable {
         return Self.whole(item, item.answer == Item.elsewhere ? others.popLast()?.answer : nil)
     }
 
-    /// Has the oldest and the place of the next one fetched from memory.
+    /// Prefetches the oldest item and the memory for the next one.
     @inline(__always)
     func prefetchEnds() {
         items.prefetch(0)

@@ -4,16 +4,16 @@ import TorcWire
 
 /// What is left of request ids that a shard no longer remembers: for each origin the highest forgotten id, its *mark*.
 ///
-/// Invariant: where an id was forgotten, its origin has a mark at or above it, or its write is not later than `unmarked`.
+/// Invariant: if an id was forgotten, its origin has a mark at or above it, or its write is not later than `unmarked`.
 /// An origin numbers its requests upwards. So an id beyond the mark of its origin was never forgotten.
 struct RequestMarks {
     /// The origin of each of `marks`, in an array of its own: a search reads nothing else.
     private var origins: [UInt64] = []
     private var marks: [RememberedRequest] = []
-    /// The latest version of a mark that was dropped for want of room.
+    /// The latest version of a mark that was evicted.
     private var lost: Version
-    /// The same for marks that an earlier program wrote. It did not say whether it dropped any: it may have where there are as many
-    /// marks as there is room for.
+    /// The same for marks stored by an earlier release, which did not record evictions. It applies only while the marks are at
+    /// their limit.
     private let lostWhereFull: Version
 
     init(unmarked: Version = .zero, whereFull: Version = .zero) {
@@ -57,7 +57,7 @@ struct RequestMarks {
         return marks.remove(at: oldest)
     }
 
-    /// Writes beyond `version` never happened, so their marks go. The ids that such a mark stood for have none from now on.
+    /// Removes the marks of truncated writes. The ids that those marks covered become unmarked.
     mutating func undo(after version: Version) {
         let kept = marks.filter { $0.version <= version }
         guard kept.count < marks.count else { return }

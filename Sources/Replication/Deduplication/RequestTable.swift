@@ -5,25 +5,25 @@ import TorcWire
 /// The recent request ids of a shard with their answers, so that a write takes effect at most once.
 ///
 /// Invariants:
-/// - an answer is kept for as long as the write may be sent again by whoever asked for it;
-/// - of an id that is not here it is known whether it may have been forgotten. If not, the write was never done, and is done now.
+/// - an answer is kept for as long as its write may be resent;
+/// - for a missing id, the table knows whether it may have been forgotten. If not, the write never ran, and may run now.
 ///
 /// An id enters with its write's log entry, and leaves with it when that is undone. Otherwise it is forgotten
-/// - when it has been here for `age`, longer than any coordinator goes on trying, and is not among the latest
+/// - when it has been here for `age`, longer than any coordinator retries, and is not among the latest
 ///   `Limits.requestIDsPerSlotMin`;
 /// - or when there are more than `Limits.requestIDsPerSlotMax`.
 ///
 /// Age goes by this node's monotonic clock, so members may remember different ids.
 ///
-/// Of forgotten ids the highest of each origin stays, its mark (`RequestMarks`). A client numbers its writes upwards, so one at or
-/// below its mark may have been done, even if the client says that it never sent it before. A coordinator numbers the writes of all
-/// its clients, and these may overtake each other: its mark tells only of writes that it sends again.
+/// The highest forgotten id of each origin stays as its mark (`RequestMarks`). A client numbers its writes upwards, so a write at
+/// or below its mark may have run, even if the client says that it is new. A coordinator numbers the writes of all its clients,
+/// which may overtake each other, so its mark applies only to resent writes.
 package final class RequestTable {
     /// A coordinator gives an ordinary request up within two seconds. A later resend is judged by the marks.
     package static let age = Duration.seconds(10)
 
     private var requests = RememberedRequests()
-    /// At least the highest number of each origin in `requests`: most requests are new, and are seen to be so without a search.
+    /// An upper bound of each origin's numbers in `requests`. It shows without a search that most requests are new.
     private var highest = OriginNumbers()
     /// The requests up to `indexed`, by id. It is brought up to date only when an id is looked for.
     private var byID: [RequestID: RememberedRequest] = [:]
@@ -37,7 +37,7 @@ package final class RequestTable {
     private var aging = Version.zero
     private var agesAt = Instant.zero
 
-    /// - Parameter unmarked: nil where an earlier program wrote the table: it had marks of clients only.
+    /// - Parameter unmarked: nil for a table stored by an earlier release, which kept marks only for clients.
     package init(
         forgotten: Version = .zero, unmarked: UnmarkedRequests? = UnmarkedRequests(clients: .zero, coordinators: .zero)
     ) {
@@ -60,7 +60,7 @@ package final class RequestTable {
     /// All that the store keeps for the next start: marks and remembered requests, versions ascending.
     package var kept: [RememberedRequest] { (clients.all + coordinators.all).sorted { $0.version < $1.version } + remembered }
 
-    /// Whether a request that was remembered still is, or is a mark.
+    /// Whether the request is still stored, in full or as a mark.
     package func keeps(_ request: RequestID, of version: Version) -> Bool {
         !request.isOwn && (version > forgotten || marks(for: request)[request.origin]?.version == version)
     }
@@ -95,14 +95,14 @@ package final class RequestTable {
     }
 
     /// - Parameters:
-    ///   - request: one up to `forgotten`, from a copy or from the disk, is taken as a mark.
-    ///   - drop: is given each request that need no longer be stored.
+    ///   - request: becomes a mark if its version is at most `forgotten`, as happens in a copy or at a start.
+    ///   - drop: called with each request that need no longer be stored.
     func remember(_ request: RememberedRequest, now: Instant, _ drop: (RememberedRequest) -> Void) {
         guard !request.request.isOwn else { return }
         guard request.version > forgotten else { return mark(request, drop) }
         if let latest = requests.latestVersion, latest >= request.version { return }
         highest.note(request.request)
-        // First, so that the new one finds a free place: most shards have just as many as their ring of memory holds.
+        // Evict before appending: in most shards the ring buffer is exactly full, and would otherwise grow.
         if now >= agesAt { growOlder(now) }
         while mustForget { forgetOldest(drop) }
         requests.append(request)
@@ -114,7 +114,7 @@ package final class RequestTable {
         agesAt = now + Self.age
     }
 
-    /// Whether one more is too many.
+    /// Whether the oldest request must go before another is added.
     private var mustForget: Bool {
         guard requests.count >= Limits.requestIDsPerSlotMin else { return false }
         return requests.count >= Limits.requestIDsPerSlotMax || requests.oldestVersion <= aged
@@ -132,9 +132,9 @@ package final class RequestTable {
         if let old { drop(old) }
     }
 
-    // MARK: Fetching from memory, each step after the one before (`Replicator.forEachAhead`)
+    // MARK: Prefetching (`Replicator.forEachAhead`)
 
-    /// - Parameter table: where one begins.
+    /// - Parameter table: the address of a `RequestTable`.
     @inline(__always)
     static func prefetch(_ table: UnsafeRawPointer) {
         Unmanaged<RequestTable>.fromOpaque(table)._withUnsafeGuaranteedRef {
@@ -142,7 +142,7 @@ package final class RequestTable {
         }
     }
 
-    /// Takes back what was remembered of writes beyond `version`.
+    /// Removes the requests of writes beyond `version`.
     package func undo(after version: Version) {
         while let latest = requests.latestVersion, latest > version {
             guard let last = requests.removeLast() else { return }
@@ -153,7 +153,7 @@ package final class RequestTable {
         coordinators.undo(after: version)
     }
 
-    /// What it was before anything beyond `version`, for a copy.
+    /// The table as of `version`, for a copy.
     package func tail(through version: Version) -> CopyTail {
         let isMarked = (clients.all + coordinators.all).allSatisfy { $0.version <= version }
         return CopyTail(

@@ -3,16 +3,15 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Compares the digests of a shard's members at one position: the leader puts its own into the stream, right behind
-/// the commit position that it is of, and each member says what its own is there.
+/// Compares the digests of a shard's members at one position. The leader sends its digest right after that commit position in the
+/// stream, and each member replies with its own.
 ///
-/// A member that is outvoted, even the leader, is repaired from one of the others. Where no digest has
-/// a majority the shard stops (`Integrity+Dispute`), and all count anew what they hold: a copy that rotted finds that
-/// out by itself.
+/// An outvoted member, even the leader, is repaired from another. If no digest has a majority, the shard stops and all members
+/// scrub it, so that a corrupt copy detects itself.
 final class AntiEntropy: ReplicationPart {
     // MARK: At the leader
 
-    /// Behind the stream of the turn.
+    /// Must follow the turn's stream.
     func emitVouch(of replica: Replica, _ leadership: Leadership) {
         guard replica.owesVouch else { return }
         replica.owesVouch = false
@@ -84,7 +83,7 @@ final class AntiEntropy: ReplicationPart {
         else { return }
         let own = replica.digestReport
         if replicator.isReader {
-            // The leader may be the one that has rotted: it is told by the others, and asks again.
+            // The leader's copy may be the corrupt one. The members then outvote it, so wait for a second mismatch.
             guard own != vouch, replica.isDisputed else {
                 integrity.mark(replica, isDisputed: own != vouch)
                 return own != vouch ? scrubber.prioritize(replica) : ()
@@ -102,8 +101,8 @@ final class AntiEntropy: ReplicationPart {
         scrubber.prioritize(replica)
     }
 
-    /// A majority has another digest than this copy had when it was asked. Where it has been repaired since, or was found
-    /// equal, that is over: to mend a sound copy could only bring rot from another one into it.
+    /// This copy was outvoted. The order is ignored if the copy has since been repaired or found equal: repairing an intact copy
+    /// could only import corruption.
     func onMend(_ shard: ShardID, epoch: Epoch, from member: Member) {
         let replica = replica(shard)
         guard replica.epoch == epoch, replica.configuration?.primary == member, member != me, replica.isComplete,
@@ -115,10 +114,9 @@ final class AntiEntropy: ReplicationPart {
 
 /// Stops a shard whose copies differ while no digest has a majority, so that the right copy cannot be told.
 ///
-/// Invariant: from when its leader knows that until a majority has the same digest again, it takes no write and answers
-/// no read at `quorum` or `all`; both are refused at once, with the reason. Its log goes on to be followed. A member
-/// that was told of another digest than its own remembers that, over a restart as well, so that a leader that takes
-/// over stops as well.
+/// Invariant: from when the leader detects the dispute until a majority agrees again, writes and reads at `quorum` or `all` are
+/// refused at once, with the reason. Members keep following the log. A member that has seen a differing digest records that
+/// durably, so the shard stays stopped after a failover.
 ///
 /// The dispute ends when a member's scrub finds its own copy corrupt, when an absent member returns, or when an operator picks a
 /// copy (`takeCopy`).

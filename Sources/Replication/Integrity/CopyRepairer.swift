@@ -4,14 +4,15 @@ import TorcWire
 
 /// Repairs a corrupt copy in place, from another member.
 ///
-/// The copy walks through its table as a comparison does (`Copier+Compare`) and makes each piece what the source
-/// has there. The source's piece is of a position *a*; this copy is at *c*. Invariant: an entry is taken over, or
-/// removed, only where *a* ≤ *c* and no write of this log in (*a*, *c*] touches its key. Then what the source had
-/// at *a* is exactly what belongs here at *c*: nothing newer is overwritten and nothing deleted comes back. Where a
-/// write of this log does touch the key, the log says what belongs there: it is sound where the table is not.
+/// The repair walks the table as a comparison does (`Copier+Compare`), and makes each chunk equal to the source's. Say the
+/// source's chunk is at position *a*, and this copy at *c*.
 ///
-/// What was kept of the tally is what should be, so it does not follow the mending; only at the end it becomes what
-/// was counted, which differs where an entry had been overwritten after it had rotted.
+/// Invariant: an entry is replaced or removed only if *a* ≤ *c* and no write in (*a*, *c*] touches its key. The source's entry at
+/// *a* is then correct at *c*, so nothing newer is overwritten and nothing deleted returns. If a write does touch the key, the
+/// entry comes from the log, which is intact.
+///
+/// The shard's tally describes the correct table, so repairs do not update it. At the end it is replaced by the recount, which
+/// differs if a corrupt entry had been overwritten.
 final class CopyRepairer: ReplicationPart {
     func stepMend(_ replica: Replica) {
         guard replica.isCorrupt else { return }
@@ -57,7 +58,7 @@ final class CopyRepairer: ReplicationPart {
         replica.scrub?.number = number
     }
 
-    /// - Returns: whether the answer was to a question of a mend.
+    /// - Returns: true if the answer belongs to a repair.
     func onMendSupply(_ supply: Supply, from member: Member) -> Bool {
         let replica = replica(supply.shard)
         guard let scrub = replica.scrub, scrub.source == member, scrub.number == supply.number,
@@ -74,7 +75,7 @@ final class CopyRepairer: ReplicationPart {
             onDifference(difference, for: replica)
         case .later: break
         case .refused, .copyNeeded, .chunk, .log, .difference:
-            // Another may help, a little later.
+            // The next step tries another source.
             replica.scrub = nil
         }
         return true

@@ -2,14 +2,14 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What the members of a shard say that their copies add up to at one position.
+/// The digests that a shard's members report at one position.
 final class DigestVotes {
-    /// The leader's own.
+    /// The leader's digest.
     let own: Vouch
     let since: Instant
-    /// To whom it was sent.
+    /// The members that were asked.
     let asked: [Member]
-    /// Who has heard that its copy is the wrong one.
+    /// The members that have been told to repair their copies.
     var told: [Member] = []
     private(set) var others: [(member: Member, digest: UInt64)] = []
 
@@ -27,7 +27,7 @@ final class DigestVotes {
         others.append((member, digest))
     }
 
-    /// Nil: it has not said anything yet.
+    /// Nil if the member has not answered yet.
     func digest(of member: Member) -> UInt64? { others.first { $0.member == member }?.digest }
 
     var isAnsweredByAll: Bool { others.count >= asked.count }

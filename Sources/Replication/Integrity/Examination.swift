@@ -1,6 +1,6 @@
 import TorcModel
 
-/// What is under way to find out whether a shard's table is what was written to it, and to mend it.
+/// A shard's state while its table is being scrubbed or repaired.
 final class Examination: SparseState {
     var scrub: Scrub?
     var mendSource: Member?
@@ -10,7 +10,7 @@ final class Examination: SparseState {
 }
 
 extension Replica {
-    /// A walk through the table that counts anew what it holds, or mends it.
+    /// The scrub or repair in progress.
     var scrub: Scrub? {
         get { examination?.scrub }
         set {
@@ -19,7 +19,7 @@ extension Replica {
         }
     }
 
-    /// From whom alone the table is to be repaired, where an operator said so.
+    /// The only member to repair from, if the operator has chosen one.
     var mendSource: Member? {
         get { examination?.mendSource }
         set { Examination.change(&examination, isNeeded: newValue != nil) { $0.mendSource = newValue } }

@@ -19,9 +19,9 @@ package final class Integrity: ReplicationPart {
         notice(.contradiction("slot \(replica.shard) \(what); it answers nothing until it is mended from another member"))
         mark(replica, isCorrupt: true, isDisputed: replica.isDisputed, source: nil)
         replica.leadership?.becameCorrupt = true
-        // They compared the copy as it was before.
+        // The votes describe the copy before it was found corrupt.
         replica.votes = nil
-        // Waiting reads may have seen what was never written: they are read anew (`answerReads`).
+        // Waiting reads may have seen corrupt data, and must run again.
         delegate?.onConfirmationsChanged()
         replica.scrub = nil
         scrubber.deprioritize(replica.shard)
@@ -29,7 +29,7 @@ package final class Integrity: ReplicationPart {
         if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
 
-    /// The copy is replaced as a whole, or gone.
+    /// Called when the copy is replaced or dropped.
     func forgetScrub(of replica: Replica) {
         replica.scrub = nil
         mark(replica, isCorrupt: false, isDisputed: false, source: nil)
@@ -48,12 +48,11 @@ package final class Integrity: ReplicationPart {
         replicator.saveRecord(of: replica)
     }
 
-    /// As `mark`, where only that changes.
     func mark(_ replica: Replica, isDisputed: Bool) {
         mark(replica, isCorrupt: replica.isCorrupt, isDisputed: isDisputed, source: replica.mendSource)
     }
 
-    /// Why the shard serves nothing, in words for an operator; nil: it serves.
+    /// Explains to the operator why the shard is stopped; nil if it is not.
     package func stopReason(_ replica: Replica) -> String? {
         guard replica.isCorrupt || replica.isDisputed else { return nil }
         return replica.isCorrupt ? corruptionReason(replica) : antiEntropy.stopWords(replica)
@@ -70,7 +69,7 @@ package final class Integrity: ReplicationPart {
 
     // MARK: The operator's choice
 
-    /// The copy of `source` is taken for the right one: every other member makes its own equal to it.
+    /// Treats the copy of `source` as correct. Every other member repairs its own from it.
     func takeCopy(of source: Member, for replica: Replica) {
         guard replica.isMember(me), replica.isMember(source), replica.isHeld else { return }
         mark(replica, isCorrupt: false, isDisputed: false, source: nil)
@@ -101,7 +100,7 @@ package final class Integrity: ReplicationPart {
         replica.tally = tally
     }
 
-    /// What is in the table, every entry read again.
+    /// Recomputes the tally by reading every entry.
     func counted(_ replica: Replica) -> Tally {
         var tally = Tally(of: replica.slot)
         replicator.walk(replica, after: nil, through: nil) { tally.add($0.entry, key: $0.key) }

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// A large entry whose value is being looked at again, a piece at a time.
+/// Recomputes the digest of a large value in steps.
 struct LargeCount {
     /// A tenth of a millisecond.
     private static let bytesPerStep = 1 << 20
@@ -15,7 +15,7 @@ struct LargeCount {
         self.entry = entry
     }
 
-    /// Looks at the next piece; returns how many bytes that is, 0 when it is done.
+    /// Hashes the next part of the value. Returns its size, or 0 at the end.
     mutating func step() -> Int {
         let piece = offset..<min(offset + Self.bytesPerStep, entry.value.count)
         entry.value.withUnsafeBytes { running.add(UnsafeRawBufferPointer(rebasing: $0[piece])) }
@@ -23,7 +23,7 @@ struct LargeCount {
         return piece.count
     }
 
-    /// The entry, with the digest that its value has. To be asked for when all is done.
+    /// The entry with its recomputed digest. Valid once `step` has returned 0.
     var counted: Entry {
         Entry(
             value: entry.value, version: entry.version, timestamp: entry.timestamp, expiry: entry.expiry, digest: running.digest)

@@ -2,36 +2,36 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// A walk through the table of a shard, in key order, that counts anew what it holds: what the disk has, not what was
-/// once written to it. With a source it also makes every entry what the source has (a *mend*).
+/// A walk through a shard's table in key order that recomputes the tally from the stored entries. With a source it is a repair,
+/// and also makes each entry equal to the source's.
 ///
-///     counting ──▶ as it was kept: sound
+///     counting ──▶ the tallies match: intact
 ///        │ otherwise
 ///        ▼
-///     mending from another member ──▶ sound
+///     repairing from another member ──▶ intact
 ///
 /// Invariant: `tally` is that of the entries up to `cursor`, as the table is now.
 struct Scrub {
-    /// Everything up to this key has been counted; nil: nothing has.
+    /// The last key counted; nil at the start.
     var cursor: [UInt8]?
     var tally: Tally
-    /// The entry behind the cursor, where it is too large to be looked at in one go.
+    /// The entry after the cursor, if it is too large to hash in one step.
     var counting: LargeCount?
 
-    // Mending
-    /// Nil: it only counts.
+    // MARK: Repair
+    /// Nil for a plain scrub.
     var source: Member?
     var session: UInt64 = 0
-    /// The number of the question whose answer is awaited; 0: it is to be asked again.
+    /// The number of the outstanding fetch; 0 if it must be sent again.
     var number: UInt64 = 0
     var lastHeard = Instant.zero
-    /// The keys of the entries that were named in the question: the table goes on to change meanwhile.
+    /// The keys of the entries named in that fetch. They are kept because the table may change meanwhile.
     var asked: [[UInt8]] = []
-    /// Entries that were not as they should be.
+    /// The number of entries repaired.
     var mended: UInt64 = 0
 
-    /// Looks at the next piece of the large entry that is being counted.
-    /// - Returns: how many bytes that was; nil: none is being counted.
+    /// Hashes the next part of the large entry.
+    /// - Returns: the number of bytes; nil if there is no such entry.
     mutating func goOnCounting() -> Int? {
         guard var large = counting else { return nil }
         let bytes = large.step()
@@ -54,7 +54,7 @@ struct Scrub {
     mutating func replace(_ old: Entry?, by new: Entry?, key: [UInt8]) {
         let isAhead = cursor.map { $0.lexicographicallyPrecedes(key) } ?? true
         if isAhead {
-            // Up to the large entry that is being counted all has been, and what is written now is as it was written.
+            // Everything before the large entry has been counted, and a newly written entry needs no check.
             guard let large = counting, !large.key.lexicographicallyPrecedes(key) else { return }
             cursor = key
             if large.key == key { counting = nil }

@@ -8,7 +8,7 @@ import TorcWire
 /// Every write updates its shard's tally. The scrub reads all entries again and recomputes the tally. If the two differ, the table
 /// has changed without a write, and the copy is corrupt. A round visits each shard once; urgent shards go first.
 final class Scrubber: ReplicationPart {
-    /// What it costs to look for the next entry, in bytes of entries read.
+    /// The cost of a seek, in equivalent bytes read.
     private static let seekCost = 1_024
     /// A late tick earns credit for at most this long. Catching up in full would make its turn too long.
     private static let creditSpanMax: Duration = .milliseconds(100)

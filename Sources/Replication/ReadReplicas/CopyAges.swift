@@ -1,17 +1,16 @@
 import TorcBase
 import TorcModel
 
-/// How old the copies of a read replica may be.
+/// Upper bounds on the staleness of a read replica's copies.
 ///
-/// Invariant: the copy of a shard shows all that was committed, and that clients had heard of, when `latest` says. So what is read
-/// in it is at most as old as the time since.
+/// Invariant: a shard's copy includes every write that was committed and acknowledged to a client by the time in `latest`.
 struct CopyAges {
-    /// How often the others are asked.
+    /// How often the leaders are asked.
     private static let questionInterval = Duration.milliseconds(500)
 
     private var latest = [Instant](repeating: .zero, count: ShardID.count)
-    /// When the read replica began to follow the shard's stream: an answer to a question from before says nothing of what was missed
-    /// until then.
+    /// When the read replica began to follow each stream. The answer to an earlier question does not cover what it missed until
+    /// then.
     private var followedSince = [Instant](repeating: .zero, count: ShardID.count)
     private var nextQuestionAt = Instant.zero
 
@@ -24,18 +23,18 @@ struct CopyAges {
 
     mutating func follow(_ shard: ShardID, since now: Instant) { followedSince[shard.index] = now }
 
-    /// The copy has all that there was then.
+    /// The copy includes everything that was committed at `askedAt`.
     mutating func freshen(_ shard: ShardID, askedAt: Instant) {
         guard askedAt > followedSince[shard.index] else { return }
         latest[shard.index] = max(latest[shard.index], askedAt)
     }
 
-    /// Nil: nothing is known of it yet.
+    /// Nil if the age is not known yet.
     func age(of shard: ShardID, now: Instant) -> Duration? {
         latest[shard.index] == .zero ? nil : now.since(latest[shard.index])
     }
 
-    /// That of the oldest copy; nil: of one nothing is known yet.
+    /// The age of the oldest copy; nil if any age is unknown.
     func oldest(of shards: ShardSet, now: Instant) -> Duration? {
         var oldest = Duration.zero
         for shard in shards {

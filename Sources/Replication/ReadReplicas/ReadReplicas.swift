@@ -22,7 +22,7 @@ package final class ReadReplicas: ReplicationPart {
     /// How long a question waits for confirmations. After that, the answer omits the unconfirmed shards.
     private static let confirmationTimeout: Duration = .milliseconds(100)
 
-    /// Nil: this is no read replica.
+    /// Nil unless this node is a read replica.
     private var copyAges: CopyAges?
     /// The latest unanswered question of each read replica.
     private var questions: [Question] = []
@@ -63,7 +63,7 @@ package final class ReadReplicas: ReplicationPart {
         }
     }
 
-    /// Whether the read replica has, with the streams of this turn, all that is committed. What it has not been told leaves with them.
+    /// Whether the read replica will have all commits after this turn's streams. Schedules any commit notice that it lacks.
     private func follows(_ reader: Member, _ replica: Replica, _ round: UInt64) -> Bool {
         guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed,
             let flow = leadership.flow(to: reader), flow.isDeclared, flow.sent != nil,
@@ -82,10 +82,10 @@ package final class ReadReplicas: ReplicationPart {
         return lag <= lagMax
     }
 
-    /// How far a read replica may be behind in that shard; nil: that is not known yet, or this is none.
+    /// How far this read replica may be behind in the shard; nil if that is unknown, or this is no read replica.
     package func lag(of shard: ShardID) -> Duration? { copyAges?.age(of: shard, now: now) }
 
-    /// The same of the shard in which it is most behind.
+    /// The largest lag of any shard.
     package var lag: Duration? { copyAges?.oldest(of: replicator.configurations.shards, now: now) }
 
     package var lagWarnings: [String] {
@@ -93,7 +93,7 @@ package final class ReadReplicas: ReplicationPart {
         return ["\(lagWords(lag, lagMax)): it asks others for what is read here at one"]
     }
 
-    /// Why the copy of that shard is not shown, where that is its age; nil: it is another reason.
+    /// Explains that the copy is too stale to be read; nil if staleness is not the problem.
     package func lagReason(in shard: ShardID) -> String? {
         guard let lagMax = settings.readerLagMax, replica(shard).isTrusted else { return nil }
         guard let lag = lag(of: shard) else { return "this reader does not know yet how old its copy is" }

@@ -2,49 +2,49 @@ import TorcBase
 
 /// Lets changes begin several at a time, with a pause in between.
 ///
-/// Those of one batch go through the same turns, messages and syncs, which cost more than the changes themselves; and in
-/// the pause the clients have the processor.
+/// The changes of a batch share turns, messages and syncs, which cost more than the changes themselves. The pause leaves the
+/// processor to the clients.
 struct Batches {
     private let size: Int
     private let rateMax: Int
     private let span: Duration
-    /// No batch begins before.
+    /// The earliest time for the next batch.
     private(set) var nextAt = Instant.zero
     /// How many changes may still begin in this batch.
     private(set) var left = 0
-    /// The most that have waited at a time since the queue was last empty.
+    /// The peak length of the queue since it was last empty.
     private var mostWaiting = 0
 
     /// - Parameters:
-    ///   - size: changes of a batch, at the most.
-    ///   - rate: changes a second, in the long run, at the most; 0: no limit.
-    ///   - span: over what time all that wait are spread, where that is no more than `rate` a second and no less
-    ///     than an eighth of it; zero: they are not.
+    ///   - size: the most changes in a batch.
+    ///   - rate: the most changes a second on average; 0 for no limit.
+    ///   - span: the time over which to spread the waiting changes, at between an eighth of `rate` and `rate`; zero for no
+    ///     spreading.
     init(size: Int, rate: Int, span: Duration = .zero) {
         self.size = max(size, 1)
         self.span = span
         rateMax = rate
     }
 
-    /// Changes a second at present; 0: no limit.
+    /// The current rate in changes a second; 0 for no limit.
     private var rate: Int { rate(for: mostWaiting) }
 
-    /// - Parameter count: how many wait at once.
+    /// - Parameter count: the number of waiting changes.
     private func rate(for count: Int) -> Int {
         guard span > .zero else { return rateMax }
         return min(rateMax, max(count * 1_000_000 / Int(span.wholeMicroseconds), rateMax / 8, 1))
     }
 
-    /// How long it takes at least until so many that wait at once have begun.
+    /// The minimum time to start `count` waiting changes.
     func time(for count: Int) -> Duration {
         let rate = rate(for: count)
         return rate > 0 ? .milliseconds(count * 1_000 / rate) : .zero
     }
 
-    /// Begins a batch, if it is time and most of the one before is through.
+    /// Starts a batch if it is due and at most half a batch is unfinished.
     /// - Parameters:
-    ///   - underWay: changes that have begun and are not through.
-    ///   - waiting: changes that could begin.
+    ///   - underWay: the number of unfinished changes.
+    ///   - waiting: the number of changes that could start.
     mutating func begin(now: Instant, underWay: Int, waiting: Int) {
         mostWaiting = waiting > 0 ? max(mostWaiting, waiting) : 0
         guard now >= nextAt, waiting > 0, underWay <= size / 2 else { return }
@@ -55,13 +55,13 @@ struct Batches {
     /// Whether nothing waits and no batch is open.
     var isIdle: Bool { mostWaiting == 0 && left == 0 }
 
-    /// Whether a change may begin; then it has.
+    /// Counts one change against the batch. Returns false if the batch is used up.
     mutating func admit() -> Bool {
         guard left > 0 else { return false }
         left -= 1
         return true
     }
 
-    /// A batch begins within a turn.
+    /// All changes of a batch start in the same turn.
     mutating func endTurn() { left = 0 }
 }

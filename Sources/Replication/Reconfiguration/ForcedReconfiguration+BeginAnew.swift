@@ -1,24 +1,23 @@
 import TorcModel
 import TorcWire
 
-/// Shards of which no complete copy is left: the lost members alone had all with which their epoch began.
+/// Recovers a shard that has no complete copy left: only the lost members had the base of its epoch.
 ///
-/// On an operator's word one of the copies that are left, however much of it is missing, counts as complete from then
-/// on: at a position beyond everything that any node names, so that the order of the shard goes on and never back. All
-/// else is as in any repair: the members that are left get themselves what that copy has, and decide together.
+/// On the operator's order, one remaining copy counts as complete, however much it lacks. Its position is beyond any that a node
+/// has reported, so versions never go backwards. The rest is an ordinary forced reconfiguration: the remaining members fetch that
+/// copy and decide together.
 ///
 /// Invariants:
-/// - it is done for a shard that lost its majority, of which this copy is not complete, and for no other;
-/// - the copy counts once that is durable; the configuration that follows names it (`Repair.source`) for ever;
-/// - of no request that is sent again is it believed that it was not done; what was forgotten of each client, as far
-///   as this copy knows, stays so.
+/// - This happens only if the shard has lost its majority and this copy is incomplete.
+/// - The copy counts once that is durable. The next configuration records it permanently (`Repair.source`).
+/// - No resent request is assumed not to have run. The clients' marks that this copy knows are kept.
 extension ForcedReconfiguration {
     func beginAnew(_ replica: Replica, at position: Version) {
         guard let configuration = replica.configuration, hasLostMajority(configuration), !replica.isHeld,
             position >= configuration.base
         else { return }
         copier.endPull(of: replica)
-        // What is only in the log may have been acknowledged.
+        // Pending entries may have been acknowledged to clients.
         replicator.advanceCommit(of: replica, to: replica.log.position)
         for entry in replica.log.entries(after: replica.log.start) {
             store.removeLogEntry(entry.version, of: replica.shard)
@@ -46,7 +45,7 @@ extension ForcedReconfiguration {
         attend(replica)
     }
 
-    /// No member is left, so nobody can contradict: not even this node was one.
+    /// All members are lost and this node was not one of them, so no vote is needed.
     func decideAlone(_ replica: Replica, _ configuration: Configuration) {
         guard replica.repairSource == me, let value = repairs.successor(of: configuration, base: replica.log.position)
         else { return }

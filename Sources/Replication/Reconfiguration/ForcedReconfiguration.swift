@@ -6,29 +6,27 @@ import TorcWire
 
 /// REPAIR: reports the shards that have lost their majority for good, and carries out the operator's orders (`Repairs`).
 package final class ForcedReconfiguration: ReplicationPart {
-    /// Until then who has forgotten an operator's word is told again (`OperatorsWord`).
+    /// Until this time, the orders are repeated to every node that connects.
     private var repeatsRepairsUntil = Instant.zero
 
-    /// How long the operator's word holds, and how much longer for each shard that it is about: a busy machine begins some hundred anew
-    /// in a second.
+    /// How long an order is valid, plus an allowance for each shard: a busy machine recovers a few hundred shards a second.
     private static let patience = Duration.seconds(30)
     private static let patienceForSlot = Duration.milliseconds(20)
-    /// So long who has forgotten the word is told again.
     private static let repetitionMax = Duration.seconds(10)
 
     var repairs: Repairs { Repairs(me: me, isLost: replicator.isLost) }
 
     package func hasLostMajority(_ configuration: Configuration) -> Bool { repairs.isNeeded(by: configuration) }
 
-    // MARK: The operator's word
+    // MARK: The operator's orders
 
-    /// What this node says before a repair: of every shard that cannot go on by itself.
+    /// This node's copies of all shards that cannot recover by themselves.
     package func repairReport() -> RepairReport {
         RepairReport(digests: replicator.configurationDigests(), copies: replicator.configuredReplicas.compactMap(reportedCopy))
     }
 
     private func reportedCopy(of replica: Replica) -> SlotCopy? {
-        // A read replica is never a member, not for a shard that has no other copy either.
+        // A read replica never becomes a member, even if it has the only copy.
         guard !replicator.isReader, let configuration = replica.configuration, replica.holding != .nothing || replica.isMember(me)
         else {
             return nil
@@ -55,7 +53,7 @@ package final class ForcedReconfiguration: ReplicationPart {
         }
     }
 
-    /// An operator says how these shards go on.
+    /// Carries out the operator's orders.
     package func onRepair(_ orders: [RepairOrder]) {
         guard !replicator.isReader else { return }
         let end = now + Self.patience + Self.patienceForSlot * orders.count
@@ -66,12 +64,12 @@ package final class ForcedReconfiguration: ReplicationPart {
             case .take:
                 if let source = order.source { integrity.takeCopy(of: source, for: replica) }
             case .goOn, .beginAnew:
-                // One that other nodes repeat does not last longer for that.
+                // A repetition by another node does not extend the order.
                 guard order != replica.repairOrder || now >= replica.repairUntil else { continue }
                 replica.repairUntil = end
                 replica.repairOrder = order
                 repeatsRepairsUntil = now + Self.repetitionMax
-                // A later word without a source does not take back what an earlier one has made of the copies.
+                // A later order without a source does not undo an earlier order's choice of copy.
                 replica.repairSource = order.kind == .beginAnew ? order.source : replica.repairSource
                 replica.pullSource = order.source
                 if order.kind == .beginAnew, order.source == me { beginAnew(replica, at: order.position) }
@@ -80,8 +78,8 @@ package final class ForcedReconfiguration: ReplicationPart {
         }
     }
 
-    /// A node that was killed soon after the operator's word has forgotten it, or never heard it. Only for the first while, so that nodes
-    /// do not keep it alive among themselves.
+    /// A node that was killed around the time of an order has forgotten or missed it. Orders are repeated only briefly, so that
+    /// nodes do not keep them alive among themselves.
     func repeatOrders(to node: NodeID) {
         guard now < repeatsRepairsUntil else { return }
         let orders = replicator.configuredReplicas.compactMap { replica in
@@ -91,16 +89,15 @@ package final class ForcedReconfiguration: ReplicationPart {
         if !orders.isEmpty { send(.repair(orders), to: node) }
     }
 
-    /// Whether the operator has given that word, to this start of the node or before: it stands in what was accepted.
+    /// Whether the operator has ordered it. An accepted value proves an order from before a restart.
     func mayRepair(_ replica: Replica) -> Bool { now < replica.repairUntil || hasAcceptedRepair(replica) }
 
     private func hasAcceptedRepair(_ replica: Replica) -> Bool {
         replica.acceptor.accepted?.value.repair != nil && !has(.abandonAcceptedRepairs)
     }
 
-    /// The first of those that are left proposes; where nobody is, whose copy it begins with decides. Who has accepted a
-    /// repair carries it on when the operator's word is over: it may have been decided, and forgotten by all who were
-    /// told.
+    /// The first remaining member proposes. If none remains, the node with the chosen copy decides. A member that has accepted
+    /// continues after the order expires: the value may have been decided, and then forgotten by all nodes that were told.
     func step(_ replica: Replica) {
         guard mayRepair(replica), let configuration = replica.configuration else { return }
         // An order for all shards holds for minutes. Those that are repaired, or wait for their turn, must not cost every tick.

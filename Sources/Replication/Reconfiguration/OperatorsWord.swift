@@ -2,10 +2,9 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What an operator's commands have said of a shard that has lost members, and what came of it.
+/// The operator's order for a shard that has lost its majority, and its effects.
 final class OperatorsWord: SparseState {
     var repairUntil = Instant.zero
-    /// As it was given last.
     var order: RepairOrder?
     var repairSource: Member?
     var pullSource: Member?
@@ -15,31 +14,31 @@ final class OperatorsWord: SparseState {
 }
 
 extension Replica {
-    /// Until when an operator's word holds that this shard goes on without its lost members.
+    /// When the order to continue without the lost members expires.
     var repairUntil: Instant {
         get { operatorsWord?.repairUntil ?? .zero }
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != .zero) { $0.repairUntil = newValue } }
     }
 
-    /// What nodes are told that have forgotten the operator's word.
+    /// The latest order, kept so that it can be repeated to other nodes.
     var repairOrder: RepairOrder? {
         get { operatorsWord?.order }
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != nil) { $0.order = newValue } }
     }
 
-    /// Whose copy, though it was not complete, the shard begins anew with in the epoch after the present one.
+    /// The member whose incomplete copy the next epoch starts from.
     var repairSource: Member? {
         get { operatorsWord?.repairSource }
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != nil) { $0.repairSource = newValue } }
     }
 
-    /// Who has what is lacked here, as an operator's command found out.
+    /// The member to fetch missing data from, according to the order.
     var pullSource: Member? {
         get { operatorsWord?.pullSource }
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != nil) { $0.pullSource = newValue } }
     }
 
-    /// Where the copy here was made to count as complete, on an operator's word, and in which epoch.
+    /// The epoch and position at which the order made this copy count as complete.
     package internal(set) var begunAnew: (epoch: Epoch, position: Version)? {
         get { operatorsWord?.begunAnew }
         set { OperatorsWord.change(&operatorsWord, isNeeded: newValue != nil) { $0.begunAnew = newValue } }

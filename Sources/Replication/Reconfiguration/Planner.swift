@@ -1,40 +1,40 @@
 import TorcModel
 
-/// Brings the members of a shard, step by step, to those that the ring wishes for (`Targets`).
+/// Plans the steps that take a shard from its current members to its `Targets`.
 ///
 /// Invariants:
-/// - a step takes one member in, puts one out, or both at once. Only a single member takes in all that are wanted and there, since
-///   of two both are needed;
-/// - nobody is taken in, or leads, who does not have the shard's data;
-/// - once a step is decided a majority of its members can open the shard: else it might stay closed for ever, where the disk of one
-///   that is away is lost.
+/// - A step adds one member, removes one, or does both. Only a sole member adds all available targets at once, since a shard of
+///   two tolerates no failure.
+/// - A node joins or leads only if it has the shard's data.
+/// - After a step, a majority of the new members can open the shard. Otherwise losing an absent member's disk could close it
+///   forever.
 ///
-/// It knows nothing of connections and logs: it is told how each member stands.
+/// The caller supplies each member's state, so the planner needs no connections or logs.
 struct Planner {
-    /// How a node stands to a shard, as the shard's leader sees it.
+    /// A node's state in a shard, as the leader sees it.
     struct Standing: OptionSet {
         let rawValue: UInt8
-        /// It was heard of late.
+        /// It was heard from recently.
         static let isAlive = Standing(rawValue: 1)
-        /// It is to get a copy, and may become a member once it has one.
+        /// It can receive a copy, and then become a member.
         static let mayCome = Standing(rawValue: 2)
-        /// It has a copy, so little behind that it will have the rest at once.
+        /// Its copy is nearly up to date.
         static let isReady = Standing(rawValue: 4)
-        /// The same, and it is not about to stop.
+        /// It is ready, and is not stopping.
         static let mayLead = Standing(rawValue: 8)
-        /// It has all that the leader has.
+        /// It has the leader's whole log.
         static let hasEverything = Standing(rawValue: 16)
     }
 
     /// The shard's leader.
     let me: Member
-    /// Whether it is about to stop, or cannot serve the shard.
+    /// Whether the leader is stopping, or cannot serve the shard.
     let isStopping: Bool
-    /// The shard's targets, first the one that should lead.
+    /// The shard's targets, the preferred leader first.
     let wanted: [Member]
 
-    /// The members that shall follow, the leader first; nil while no change is wanted or possible.
-    /// - Parameter standing: of any node but this one.
+    /// The next members, the leader first; nil if no change is needed or possible.
+    /// - Parameter standing: returns the state of any other node.
     func successors(of present: [Member], _ standing: (Member) -> Standing) -> [Member]? {
         guard !wanted.isEmpty, present != wanted || isStopping else { return nil }
         var next = changed(present, standing)
@@ -56,7 +56,7 @@ struct Planner {
         let surplus = present.filter { !wanted.contains($0) }
         let firstToGo = surplus.last { $0 != me && !standing($0).contains(.isAlive) }
         if let learner = ready.first {
-            // The same node on another disk takes its own place: a configuration names a node once.
+            // A node with a new disk replaces its old member, since a configuration names each node once.
             if let old = present.first(where: { $0.node == learner.node }) {
                 return present.map { $0 == old ? learner : $0 }
             }
@@ -68,8 +68,8 @@ struct Planner {
         return present
     }
 
-    /// Whether `next` can follow `present` now, where everything is committed: who comes and who shall lead has everything, and so
-    /// has a majority. Of the others those may lag that are away, or any if the members stay as they are.
+    /// Whether `next` can be proposed now, given that the whole log is committed. New members, the next leader and a majority
+    /// must have all of it. Any other member may lag only if it is down, or if the members do not change.
     func mayFollow(_ next: [Member], _ present: [Member], _ standing: (Member) -> Standing) -> Bool {
         var complete = 0
         for member in next {

@@ -1,17 +1,17 @@
 import TorcBase
 import TorcModel
 
-/// Who leads a large shard while a copy of it is repaired. A corrupt leader serves nothing, and a mend reads all of the shard: so it
-/// hands over first, as one that stops does.
+/// Moves the leadership of a large shard away from a corrupt copy. A corrupt leader serves nothing and a repair reads the whole
+/// shard, so the leader first transfers the shard, as it would before a stop.
 ///
-/// Invariant: the lead does not go round. Only who became corrupt while it led gives way, and a leader that may stay gives the lead
-/// to a member only once that has shown the same digest in this epoch, which a corrupt one does not.
+/// Invariant: leadership does not circulate. Only a leader that became corrupt while leading yields. A leader that could stay
+/// transfers only to a member that has reported the same digest in this epoch, which a corrupt member does not do.
 extension Reconfigurer {
     private static let largePiecesMin = 64
 
     private func isLarge(_ replica: Replica) -> Bool { replica.bytes >= Self.largePiecesMin * settings.chunkBytesMax }
 
-    /// Not where it is open whose copy is right, or an operator has said so: the others are no better off then.
+    /// False during a dispute or after the operator has chosen a copy, since the other members are no better off then.
     func givesWay(in replica: Replica) -> Bool {
         replica.isCorrupt && replica.leadership?.becameCorrupt == true && !replica.isDisputed && replica.mendSource == nil
             && isLarge(replica)
@@ -25,7 +25,7 @@ extension Reconfigurer {
         return replica.votes.map { $0.digest(of: member) != $0.digest } ?? true
     }
 
-    /// Has digests compared soon where the one who should lead waits for that.
+    /// Brings the next comparison of digests forward if the preferred leader is waiting for it.
     func hurryVouch(of replica: Replica, _ leadership: Leadership) {
         guard isLarge(replica), let first = replicator.targets[replica.slot].first, leadership.isDeclared(first),
             awaitsDigest(of: first, in: replica)

@@ -37,8 +37,8 @@ package final class Reconfigurer: ReplicationPart {
     func endTurn() { batches.endTurn() }
     func onConfirmation() { for shard in unconfirmed.take() { attend(replica(shard)) } }
 
-    /// Looks at a few shards that this node leads, all of them within `sweepInterval`: whether somebody is
-    /// alive and ready changes with time, without any event.
+    /// Checks a few shards in each tick, and all within `sweepInterval`. Whether a member is alive and ready can change without
+    /// an event.
     func sweep() {
         let ticks = max(1, Int(settings.sweepInterval.wholeMicroseconds / 50_000))
         for shard in sweepRound.next(ShardID.count / ticks + 1, of: replicator.configurations.shards) {
@@ -110,10 +110,10 @@ package final class Reconfigurer: ReplicationPart {
         guard next.count >= present.count || present.allSatisfy({ next.contains($0) || replicator.areTargetsCurrent($0) }) else {
             return
         }
-        // The next leader would have to run it from the start.
+        // The next leader would have to restart a long command.
         if !replicator.isStopping, delegate?.delaysTransfer(of: replica) == true { return }
         guard now >= leadership.nextPlanAt else { return watch(replica) }
-        // Looked at again when a place becomes free: thousands that wait must not cost every tick.
+        // `scheduleWaiting` steps the shard again. Thousands may be waiting, too many to step in every tick.
         guard batches.admit() else { return waiting.insert(replica.shard) }
         closingCount += 1
         leadership.phase = .closing(next: next, since: now)
@@ -129,7 +129,7 @@ package final class Reconfigurer: ReplicationPart {
 
     private func standing(of member: Member, in replica: Replica, _ leadership: Leadership) -> Planner.Standing {
         guard isAlive(member) else { return [] }
-        // Who has just left the ring may still answer.
+        // A node that has just left the ring may still answer.
         guard !replicator.isLost(member) else { return .isAlive }
         var standing: Planner.Standing = capacity.hasRoom(member) ? [.isAlive, .mayCome] : .isAlive
         guard let flow = leadership.flow(to: member), flow.isDeclared else { return standing }
@@ -140,16 +140,16 @@ package final class Reconfigurer: ReplicationPart {
                 standing.insert(.mayLead)
             }
         } else {
-            // Nothing else tells when it has caught up.
+            // No event reports that it has caught up.
             watch(replica)
         }
         return standing
     }
 
-    /// Whose copy lacks fewer writes has them before clients notice that the shard is closed.
+    /// A member that lacks fewer writes catches up before clients notice that the shard is closed.
     private static let lagMax = 64
 
-    /// Under thousands of writes a second more than `lagMax` are always on their way: then it counts how old the first of them is.
+    /// At thousands of writes a second, more than `lagMax` are always in flight. The age of the oldest one then decides.
     private func isClose(_ position: Version, in replica: Replica) -> Bool {
         let lag = replica.log.count(after: position)
         guard position < replica.log.commit, lag >= Self.lagMax else { return true }
@@ -181,8 +181,8 @@ package final class Reconfigurer: ReplicationPart {
         return planner(for: replica).mayFollow(next, present) { standing(of: $0, in: replica, leadership) }
     }
 
-    /// Fewer members bear fewer losses, so where a shard shrinks those that stay must have been heard from since:
-    /// one whose machine is gone is only missed after a while. `plan` has asked them for a word.
+    /// Fewer members tolerate fewer failures, and a dead machine is noticed only after a delay. So before a shard shrinks, the
+    /// remaining members must have been heard from since it closed. `plan` has asked them.
     private func haveSpoken(_ members: [Member], since: Instant) -> Bool {
         members.allSatisfy { $0 == me || !isAlive($0) || replicator.knownPeer($0.node).lastWord > since }
     }
@@ -192,7 +192,7 @@ package final class Reconfigurer: ReplicationPart {
     // A node that stops transfers its leaderships in batches, without a pause. A shard is closed for as long as its batch takes, so
     // batches are large only while no client is waiting.
 
-    /// After so long without a write or a read nobody is held up.
+    /// After this long without a read or write, the node counts as unused.
     private static let quiet = Duration.seconds(1)
 
     package func onStopping() {
@@ -204,13 +204,13 @@ package final class Reconfigurer: ReplicationPart {
         transferLeaderships()
     }
 
-    /// In every tick. Writes make batches, reads at `quorum` and above rounds of confirmations.
+    /// Called in every tick. Writes show as batches, and reads at `quorum` or `all` as rounds of confirmations.
     func noteUse() { use.note(store.durable &+ confirmations.roundsForReads, now: now) }
 
-    /// Whether a shard is on its way to another leader.
+    /// Whether any shard is closing, or waiting to close.
     package var isTransferring: Bool { closingCount > 0 || !waiting.isEmpty }
 
-    /// Looks at all that this node still leads: somebody may be ready for it now.
+    /// Retries every shard that this node still leads, since a successor may be ready now.
     package func transferLeaderships() {
         for replica in replicator.configuredReplicas where replica.leadership != nil { waiting.insert(replica.shard) }
     }

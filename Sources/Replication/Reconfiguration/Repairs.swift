@@ -1,38 +1,36 @@
 import TorcBase
 import TorcModel
 
-/// How a shard goes on that has lost its majority for ever.
+/// The rules of a forced reconfiguration, which recovers a shard that has permanently lost its majority.
 ///
-/// A member is *lost* when the ring has put its disk out (`gone`), or knows its node with another disk. A shard that
-/// has lost a majority of its members can decide nothing by itself. On an operator's word, and never without, the
-/// next configuration may be decided by *all members that are left*, in the same instance of Paxos as any other
-/// successor of that epoch, with the same promises, which seal.
+/// A member is *lost* when the ring has removed its disk (`gone`), or knows its node with another disk. A shard without a
+/// majority can decide nothing by itself. Only on the operator's order may *all remaining members* decide the next configuration.
+/// They use the same instance of Paxos as for any other successor of the epoch, and their promises seal as usual.
 ///
 /// Invariants:
-/// - any two of these quorums that share a member agree, as in Paxos: two operators at once make one chain. And a
-///   majority of which one member is left agrees with them as well: what it may have decided binds in its base;
-/// - the base is the highest position among all that are left, or one that covers all that was ever committed in
-///   the epoch: of committed writes nothing is lost but what only lost members had;
-/// - an acceptor itself holds all members that are given up for lost: no node that is in the ring is outvoted;
-/// - the epoch is `epochStep` beyond, and depends on who is left: whatever lost members decided or will decide
-///   among themselves comes before it in the shard's order of configurations, and whoever hears of it goes on with
-///   it, and discards what it has beyond its base.
+/// - Two such quorums that share a member agree, so concurrent operators produce one chain. So does a majority that includes a
+///   remaining member: the base of a value that it may have decided is kept.
+/// - The base is the highest position of the remaining members, or covers all that was committed in the epoch. A committed write
+///   is lost only if no remaining member had it.
+/// - An acceptor checks for itself that the members given up are lost, so no node of the ring is outvoted.
+/// - The epoch jumps by at least `epochStep`, and depends on the remaining members. It therefore supersedes whatever the lost
+///   members decide among themselves. A node that learns of it adopts it, and discards its entries beyond the base.
 struct Repairs {
-    /// Lost members that do not know that they are would have to change hands as often to catch up.
+    /// Lost members that keep running would need this many reconfigurations to catch up.
     private static let epochStep: Epoch = 1 << 15
 
     let me: Member
-    /// Whether the ring holds that member for lost.
+    /// Whether the ring considers the member lost.
     let isLost: (Member) -> Bool
 
     func lostMembers(of configuration: Configuration) -> [Member] { configuration.members.filter(isLost) }
 
     func isNeeded(by configuration: Configuration) -> Bool { isNeeded(by: configuration.members) }
 
-    /// Whether fewer than a majority of these are left.
+    /// Whether fewer than a majority of `members` remain.
     func isNeeded(by members: [Member]) -> Bool { members.count { !isLost($0) } <= members.count / 2 }
 
-    /// Whether this member may accept `value` as what follows `configuration`, by a repair or as always.
+    /// Whether this member may accept `value`, forced or not, as the successor of `configuration`.
     func mayFollow(_ value: Configuration, _ configuration: Configuration) -> Bool {
         guard let repair = value.repair else { return value.epoch == configuration.epoch + 1 }
         return repair.after == configuration.epoch && value.epoch > configuration.epoch
@@ -41,12 +39,12 @@ struct Repairs {
             && value.members.allSatisfy { configuration.members.contains($0) && !repair.lost.contains($0) }
     }
 
-    /// What a repair proposes. One that some member has accepted binds as any value does. Of another value
-    /// only the base does: it may have been decided, but by members of which most are lost now.
+    /// The value to propose. An accepted forced value is proposed again. Of an accepted ordinary value only the base is kept: it
+    /// may have been decided, but most of its members are lost.
     /// - Parameters:
-    ///   - bound: what was accepted.
-    ///   - source: whose copy the shard begins anew with; nil: there is a complete one.
-    /// - Returns: nil where there is no epoch left.
+    ///   - bound: the value accepted under the highest ballot.
+    ///   - source: the member whose incomplete copy the shard starts from; nil if a complete copy exists.
+    /// - Returns: nil if the epochs are used up.
     func successor(
         of configuration: Configuration, by proposal: Proposal, bound: Configuration?, furthest: Version, source: Member?
     ) -> Configuration? {
@@ -55,7 +53,7 @@ struct Repairs {
             of: configuration, proposal.members, base: bound?.base ?? furthest, lost: proposal.lost, source: source)
     }
 
-    /// What this node alone decides, where no member is left, not even itself.
+    /// The value that this node decides alone when no member remains.
     func successor(of configuration: Configuration, base: Version) -> Configuration? {
         successor(of: configuration, [me], base: base, lost: configuration.members, source: me)
     }
@@ -69,8 +67,8 @@ struct Repairs {
             epoch: epoch, members: members, base: base, repair: Repair(after: configuration.epoch, lost: lost, source: source))
     }
 
-    /// Different for different members: operators on two sides of a cut who give up each other's nodes make two
-    /// chains, of which one goes on when they meet.
+    /// The epoch depends on the members. If operators on both sides of a partition give up each other's nodes, they create two
+    /// chains, and the higher one wins when the partition heals.
     private static func epoch(after epoch: Epoch, decidedBy members: [Member]) -> Epoch {
         var writer = ByteWriter()
         writer.write(members.sorted())

@@ -6,12 +6,12 @@ import TorcWire
 /// What the leader of a shard keeps while it leads.
 package final class Leadership {
     ///     opening ──▶ open ──▶ closing ──▶ (a new epoch)
-    ///                   ▲─────────┘ the change did not come about
+    ///                   ▲─────────┘ the change timed out
     package enum Phase: Equatable, Sendable {
         /// Until a majority of the epoch's members is complete nothing is served.
         case opening
         case open
-        /// A change of members or leader is wanted: new writes wait, those under way finish.
+        /// A change of members or leader is planned. New writes wait while pending ones finish.
         case closing(next: [Member], since: Instant)
     }
 
@@ -25,18 +25,17 @@ package final class Leadership {
     var stable = Version.zero
     var sparse: SparseLeadershipState?
     package internal(set) var earlyWindow: EarlyWindow = EarlyWindow()
-    /// What the leader's own copy added up to when it opened, before any write of its epoch: other copies that stand
-    /// there must add up to the same.
+    /// The leader's digest when it opened, before any write of its epoch. Other copies at that position must match it.
     var opened: Vouch?
-    /// Whether a copy that was to be given up was found to differ from this one.
+    /// Whether a surplus copy has differed from this one.
     var hasDoubted = false
-    /// Whether the copy here was found wrong while it led.
+    /// Whether this copy was found corrupt during this leadership.
     var becameCorrupt = false
     /// Whether the ballot that belongs to the leader of the epoch has been used.
     var hasProposed = false
     let budget: EpochBudget
 
-    /// Keeps this as its leadership.
+    /// The owner.
     package unowned let replica: Replica
 
     init(of replica: Replica, flows: [Flow], ticketCount: UInt64) {
@@ -48,12 +47,12 @@ package final class Leadership {
     package var isOpening: Bool { if case .opening = phase { true } else { false } }
     package var isClosing: Bool { if case .closing = phase { true } else { false } }
 
-    /// Whether that member said on this connection that it is complete and unsealed.
+    /// Whether the member has declared itself complete and unsealed on this connection.
     func isDeclared(_ member: Member) -> Bool { flow(to: member)?.isDeclared ?? false }
 
     /// Whether something may be committed or answered, now that the leader has more of its log durably.
     func mayCommit(beyond commit: Version) -> Bool {
-        // Where there are learners only, nobody else has a say.
+        // Learners have no vote, so a leader without other members commits alone.
         !flows.contains(where: \.isMember) || waiting.hasOthers || flows.contains { $0.acknowledged > commit }
             || phase != .open
     }
@@ -63,9 +62,9 @@ package final class Leadership {
 
     func flow(to member: Member) -> Flow? { flows.first { $0.member == member } }
 
-    // MARK: Fetching from memory, each step after the one before (`Replicator.forEachAhead`)
+    // MARK: Prefetching (`Replicator.forEachAhead`)
 
-    /// - Parameter leadership: where one begins.
+    /// - Parameter leadership: the address of a `Leadership`.
     @inline(__always)
     static func prefetch(_ leadership: UnsafeRawPointer) {
         Unmanaged<Leadership>.fromOpaque(leadership)._withUnsafeGuaranteedRef {

@@ -1,9 +1,9 @@
 import CTorcProcessor
 import TorcBase
 
-/// What is fetched of a shard, each step after the one before (`Replicator.forEachAhead`).
+/// The stages of prefetching a replica (`Replicator.forEachAhead`).
 extension Replica {
-    /// Of its lines in the processor's cache those that messages of peers touch.
+    /// The number of its cache lines that a peer's message touches.
     static let linesOfMessages = 4
 
     @inline(__always)

@@ -44,7 +44,7 @@ extension Replica {
         isHeldDurably = true
     }
 
-    /// Keeps of what was restored the data alone, as a part of a copy: whose it is, and what it vouches for, is unknown.
+    /// Keeps only the restored data, as a partial copy, since its owner and its guarantees are unknown.
     func disown() {
         configuration = nil
         previousMembers = []
@@ -59,8 +59,7 @@ extension Replica {
         mendSource = nil
     }
 
-    /// What a store that holds these values has of `shard`, but for the log. For who looks at a disk from
-    /// outside; nil: it has nothing, or it cannot be read.
+    /// Decodes a stored replica without its log, for tools that inspect a disk. Nil if the record is missing or unreadable.
     package static func asStored(_ shard: ShardID, record: [UInt8]?, progress: [UInt8]?) -> Replica? {
         let replica = Replica(shard: shard)
         do {
@@ -72,7 +71,7 @@ extension Replica {
         return record == nil ? nil : replica
     }
 
-    /// How far the table is, and what it counts.
+    /// The table's commit position and tally, and the bounds of the forgotten requests.
     func encodeProgress(to writer: inout ByteWriter) {
         writer.write(log.commit)
         tally.write(to: &writer)
@@ -88,18 +87,16 @@ extension Replica {
         log = ShardLog(at: try reader.read())
         tally = try Tally(of: shard.slot, from: &reader)
         let forgotten: Version = try reader.read()
-        // Records of earlier programs end here.
+        // Records of earlier releases end here.
         forgetRequests(through: forgotten, unmarked: reader.isAtEnd ? nil : try reader.read())
         if !reader.isAtEnd { tally.spaces = try reader.read() }
     }
 
-    /// Takes log entries as they were on disk, ascending; those up to the table's state serve others that
-    /// lag behind.
+    /// Restores the stored log entries, in ascending order. Applied entries are kept for members that lag.
     func restoreLog(_ entries: [LogEntry]) {
         let applied = log.commit
         guard let first = entries.first, let last = entries.last, last.version >= applied else { return }
-        // The version before the first entry is known only within an epoch; else the entries that are
-        // applied already help nobody.
+        // If the version before the first entry is unknown, the applied entries cannot be supplied, and are skipped.
         let start: Version
         if first.version.sequence > 1 {
             start = Version(rawValue: first.version.rawValue - 1)

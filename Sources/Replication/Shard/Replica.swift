@@ -10,27 +10,26 @@ import TorcWire
 ///   leaders up to epoch h gave it, and contain everything up to the base of h.
 /// - The node is *complete* when that holds for the epoch of `configuration`, durably. Only then does it
 ///   acknowledge, confirm, promise, accept, or supply others.
-/// - `acceptor` and `proposer` are about the successor of `configuration` and fall away with it.
+/// - `acceptor` and `proposer` concern the successor of `configuration`, and are reset when it is decided.
 package final class Replica {
     /// How much of the shard's data is here.
     package enum Holding: UInt8, Sendable {
         // The numbers are on disk: do not change them.
         case nothing = 0
-        /// A copy is under way: good for nothing until it is done.
+        /// A copy is in progress, and is unusable until it finishes.
         case partial = 1
         case whole = 2
     }
 
-    // What requests touch: in the order of their places in memory, whose beginning is fetched ahead
-    // (`Replicator.prefetch`).
-    /// The sums over all shards of the node, which hear of every change here that they count.
+    // The fields that requests touch come first, because the start of the object is prefetched (`Replicator.prefetch`).
+    /// The node's totals, which the observers below keep up to date.
     private let node: SlotCensus
     package internal(set) var log = ShardLog()
-    /// What the table holds, and with `holding` whole all of it: exactly what the writes up to `log.commit` made.
+    /// The table's counts and digest. If `holding` is whole, they reflect exactly the writes up to `log.commit`.
     package internal(set) var tally: Tally {
         didSet { node.note(oldValue, tally, of: shard.slot, isLed: leadership != nil) }
     }
-    /// There while this node is the leader of `configuration` and has been since it was decided.
+    /// Set while this node leads `configuration`, and has done so since it was decided.
     package internal(set) var leadership: Leadership? {
         get { currentLeadership }
         set {
@@ -41,7 +40,7 @@ package final class Replica {
         }
     }
     private var currentLeadership: Leadership?
-    /// Of `configuration`; 0: there is none. Kept beside it, since to look into an optional struct copies it.
+    /// The epoch of `configuration`, or 0. It is cached because reading a field of an optional struct copies the struct.
     package private(set) var epoch: Epoch = 0
     package internal(set) var heldEpoch: Epoch = 0 { didSet { unsettle() } }
     package let shard: ShardID
@@ -54,10 +53,10 @@ package final class Replica {
             unsettle()
         }
     }
-    /// Whether `holding` and `heldEpoch` are on disk, or follow from what is there: where the configuration was accepted
-    /// here, durably, it is not forgotten, and all up to its base is there.
+    /// Whether `holding` and `heldEpoch` are on disk, or follow from a durable acceptance of the configuration, which implies the
+    /// log up to its base.
     var isHeldDurably = false { didSet { unsettle() } }
-    /// The table holds something that was not written so: good for nothing but to be repaired. The log is sound.
+    /// The table differs from what was written, and is unusable until it is repaired. The log is intact.
     package internal(set) var isCorrupt = false { didSet { unsettle() } }
     /// Its digest differs from another member's, and no majority has said yet which of them is right.
     package internal(set) var isDisputed = false { didSet { unsettle() } }
@@ -69,20 +68,20 @@ package final class Replica {
             unsettle()
         }
     }
-    /// The leader's stream went on beyond the end of the log here: what lies between is missing, and has to be fetched.
+    /// The leader's stream has skipped past the end of this log, so the missing entries must be fetched.
     var hasGap = false { didSet { unsettle() } }
     var owesVouch = false
     /// Whether it waits in `ExpiryRound`.
     package var isExpiring = false
     var isProgressDirty = false
     var isRecordDirty = false
-    /// Changes whenever the log is cut, so that what was said of the log before does not count after.
+    /// Changes whenever the log is truncated or replaced, which invalidates pending notices of durability.
     package internal(set) var generation: UInt32 = 0
-    /// Nil: none was remembered yet, as with most shards.
+    /// Nil until a request is remembered.
     package internal(set) var requests: RequestTable?
     var sparse: SparseReplicaState?
 
-    /// The latest decided configuration known; nil: none yet.
+    /// The latest decided configuration that this node knows.
     package internal(set) var configuration: Configuration? {
         didSet {
             epoch = configuration?.epoch ?? 0
@@ -91,22 +90,22 @@ package final class Replica {
         }
     }
 
-    // What is seldom looked at.
-    /// Who held the shard before: where a new member may find what it lacks.
+    // Rarely used fields.
+    /// The previous epoch's members, from which a new member may fetch data.
     var previousMembers: [Member] = []
     package internal(set) var bases = BaseHistory()
 
-    /// How far this member once held the shard in the present epoch: what it may have acknowledged or
-    /// promised. A copy that does not reach it does not make the member complete again.
+    /// The highest position that this member may have acknowledged or promised in the current epoch. A new copy must reach it
+    /// before the member is complete again.
     var floor = Version.zero
 
-    /// The epoch in which the leader asked for a learner here.
+    /// The epoch in which the leader invited this node as a learner.
     var invitedEpoch: Epoch = 0 { didSet { unsettle() } }
-    /// No entry of the table expires before; at first nothing is known.
+    /// A lower bound of the expiry times in the table; zero while unknown.
     package var soonestExpiry = Timestamp(milliseconds: 0) { didSet { node.expiries.setSoonest(soonestExpiry, in: shard.slot) } }
     /// When the leader compares its digest with those of the other members next.
     var nextVouchAt = Instant.zero
-    /// What they said of it the last time.
+    /// The members' answers in the latest comparison.
     var votes: DigestVotes?
 
     /// - Parameter node: the census of the node that the shard is counted in.
@@ -116,7 +115,7 @@ package final class Replica {
         tally = Tally(of: shard.slot)
     }
 
-    /// Whether the shard is at rest, and whose it is, is to be looked at again.
+    /// Invalidates what the census has cached about this shard's state.
     package func unsettle() {
         node.unsettled.insert(shard)
         node.steady.remove(shard)
@@ -128,7 +127,7 @@ package final class Replica {
         unsettle()
     }
 
-    /// Where `leadership` begins, for `Replica.expectParts`.
+    /// The address of `leadership`, for prefetching.
     @inline(__always)
     var leadershipAddress: UnsafeRawPointer? { ObjectPlaces.place(in: &currentLeadership) }
 
@@ -139,12 +138,11 @@ package final class Replica {
     /// The version that the leader gives its next entry; nil if the epoch has none left.
     package var nextVersion: Version? { log.position.next(in: epoch) }
 
-    /// Of `configuration`.
     package var memberCount: Int { Int(memberCountByte) }
     package var keys: UInt64 { tally.keys }
     package var bytes: UInt64 { tally.bytes }
 
-    /// Whether this node has a part in deciding what follows its configuration.
+    /// Whether this node is taking part in a reconfiguration of the shard.
     package var isChangingHands: Bool { proposer.proposal != nil || isSealed || leadership.map { $0.phase != .open } == true }
 
     /// Held as of the present epoch, though perhaps not yet durably.
@@ -152,7 +150,7 @@ package final class Replica {
 
     package var isComplete: Bool { isHeld && isHeldDurably }
 
-    /// Complete, and not known to hold anything wrong.
+    /// Complete, and not known to be corrupt.
     package var isTrusted: Bool { isComplete && !isCorrupt }
 
     package func isMember(_ member: Member) -> Bool { configuration?.members.contains(member) ?? false }

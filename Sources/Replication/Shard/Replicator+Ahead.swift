@@ -1,15 +1,15 @@
 import TorcBase
 import TorcModel
 
-/// A message of a peer speaks of many shards, as do the requests of a client, and what is known of each of them lies anywhere
-/// in memory, mostly in none of the processor's caches. So it is fetched for several shards at once: each step fetches, for all
-/// of them, what the step before has brought the address of. Nothing here changes anything.
+/// A batch of messages or requests touches many shards, whose state is mostly not in the processor's caches. So it is prefetched
+/// for several shards at once, in stages: each stage follows the pointers that the previous one has loaded. Nothing here changes
+/// state.
 extension Replicator {
-    /// As many as a processor fetches at a time, and somewhat more.
+    /// A little more than the number of loads that a processor has in flight.
     package static let aheadMax = 16
 
-    /// Calls `take` with each of `messages`, in their order.
-    /// - Parameter isBrief: it looks at no more than what is known of the shard's members.
+    /// Calls `body` with each message, in order.
+    /// - Parameter isBrief: true if `body` reads only the shard's leadership and flows.
     func forEachAhead<Message: ShardMessage>(_ messages: [Message], isBrief: Bool = false, _ body: (Message) -> Void) {
         for start in stride(from: 0, to: messages.count, by: Self.aheadMax) {
             let some = messages[start..<min(start + Self.aheadMax, messages.count)]
@@ -51,7 +51,7 @@ extension Replicator {
         }
     }
 
-    /// Fetches the replicas of the shards that `messages` speak of, those that are there.
+    /// Prefetches the existing replicas of the messages' shards.
     private func withReplicas<Messages: Collection>(
         of messages: Messages, _ body: (Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) -> Void
     ) where Messages.Element: ShardMessage {
@@ -69,7 +69,7 @@ extension Replicator {
         }
     }
 
-    /// - Parameter places: of `replicasByShard`.
+    /// - Parameter places: the addresses in `replicasByShard`.
     @inline(__always)
     private static func prefetchReplica(of shard: ShardID, in places: ObjectPlaces, lines: Int) -> UnsafeRawPointer? {
         guard let replica = places[shard.index] else { return nil }
@@ -77,7 +77,7 @@ extension Replicator {
         return replica
     }
 
-    /// How far its log is, no more.
+    /// Prefetches only the log's positions.
     func prefetchLog(of shard: ShardID) {
         replicasByShard.withObjectPlaces { _ = Self.prefetchReplica(of: shard, in: $0, lines: 1) }
     }
@@ -93,7 +93,7 @@ extension Replicator {
         for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchTheirEnds() } }
     }
 
-    /// What the table has of the first keys of an entry that is about to be applied.
+    /// Prefetches the records of the first keys of an entry that is about to be applied.
     func prefetchKeys(of entry: LogEntry, in shard: ShardID) {
         withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.aheadMax) { views in
             var count: Int = 0
@@ -107,7 +107,7 @@ extension Replicator {
         }
     }
 
-    /// The same of the first key of each of several entries, as many connections bring them for one database.
+    /// Prefetches the record of each entry's first key, for many small writes to one shard.
     func prefetchFirstKeys(ofEntries indices: Range<Int>, in replica: Replica) {
         withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.aheadMax) { views in
             var count: Int = 0
@@ -121,7 +121,7 @@ extension Replicator {
         }
     }
 
-    /// What the table has of the keys that the next commit of each shard will change.
+    /// Prefetches the record that each shard's next commit will change.
     private func prefetchEntries(_ replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
         withUnsafeTemporaryAllocation(of: RequestView.self, capacity: replicas.count) { views in
             var count = 0

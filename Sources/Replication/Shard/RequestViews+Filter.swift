@@ -1,7 +1,7 @@
 import TorcModel
 
 extension UnsafeBufferPointer<RequestView> {
-    /// Shows those that match, if there are any, one behind the other.
+    /// Calls `body` with a buffer of the matching requests, if there are any.
     package func filtered(_ matches: (RequestView) -> Bool, _ body: (UnsafeBufferPointer<RequestView>) -> Void) {
         withUnsafeTemporaryAllocation(of: RequestView.self, capacity: count) { found in
             var count = 0

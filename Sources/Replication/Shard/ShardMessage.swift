@@ -1,7 +1,7 @@
 import TorcModel
 import TorcWire
 
-/// What a message of a peer or a request of a client says of one shard.
+/// An item that concerns one shard, whose state can be prefetched.
 protocol ShardMessage {
     var shard: ShardID { get }
     /// Whether it brings a request that will be remembered.

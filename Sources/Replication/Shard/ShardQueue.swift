@@ -1,9 +1,9 @@
 import TorcModel
 
-/// Shards in the order in which they came, each at most once.
+/// A FIFO queue of shards without duplicates.
 struct ShardQueue {
     private var shards: [ShardID] = []
-    /// Where the first is in `shards`; those before it are gone.
+    /// The index of the head in `shards`.
     private var begin = 0
     private var members = ShardSet()
 

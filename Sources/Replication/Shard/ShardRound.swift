@@ -1,8 +1,8 @@
 import TorcModel
 
-/// Goes round all shards or slots, some at a time.
+/// Cycles through all shards or slots, a few at a time.
 package struct ShardRound {
-    /// The index of the shard that came last.
+    /// The index of the last shard visited.
     private var cursor = 0
 
     package init() {}

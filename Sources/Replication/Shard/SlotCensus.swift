@@ -1,16 +1,16 @@
 import TorcModel
 import TorcStore
 
-/// Sums over all shards of a node, and sets of shards in a certain state. Every change of a shard brings them up to date, so that
-/// nobody has to look at 16,384 shards to know.
+/// Totals over a node's shards, and the sets of shards in certain states. Every change updates them, so no query has to scan
+/// 16,384 shards.
 ///
-/// Invariants, which the simulator checks by counting anew:
+/// Invariants, which the simulator checks by recounting:
 /// - `counts` are the sums over all replicas of the node;
 /// - a shard that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its leader has fallen silent;
 /// - a shard in `steady` is led steadily (`Admission.isLedSteadily`).
 package final class SlotCensus {
     package struct Counts: Equatable, Sendable {
-        /// Shards of which there is data here, whole or in part.
+        /// The shards with a whole or partial copy here.
         package var held = 0
         /// Shards that this node leads, and those of them that are open.
         package var led = 0
@@ -19,11 +19,11 @@ package final class SlotCensus {
         package var toReopen = 0
         package var keys: UInt64 = 0
         package var keysLed: UInt64 = 0
-        /// Of keys and values.
+        /// The size of keys and values.
         package var bytes: UInt64 = 0
         package var bytesLed: UInt64 = 0
 
-        /// How many shards, at the most, this node may have to open.
+        /// An upper bound of the shards that this node has yet to open.
         var mayOpen: Int { led - open + toReopen }
 
         static func &+= (one: inout Counts, other: Counts) {
@@ -46,7 +46,7 @@ package final class SlotCensus {
     /// Shards whose tally `needsUpkeep`.
     package private(set) var housekept: SlotSet = SlotSet()
 
-    /// What shards took of `maxmemory` when this node began to lead them, summed since its start.
+    /// The memory that shards counted against `maxmemory` when this node began to lead them, summed since its start.
     package private(set) var bytesTakenOver: UInt64 = 0
 
     package var expiries = SlotExpiries()
@@ -96,7 +96,7 @@ package final class SlotCensus {
 }
 
 extension Replica {
-    /// What this shard adds to its node's census, counted anew.
+    /// This shard's contribution to the census.
     var census: SlotCensus.Counts {
         SlotCensus.Counts(
             held: holding == .nothing ? 0 : 1, led: leadership == nil ? 0 : 1, open: leadership?.phase == .open ? 1 : 0,

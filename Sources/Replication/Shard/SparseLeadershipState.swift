@@ -1,7 +1,7 @@
 import TorcBase
 import TorcWire
 
-/// What a leadership keeps while its shard, or a copy of it, comes or goes.
+/// The state that a leadership needs only around reconfigurations.
 final class SparseLeadershipState: SparseState {
     var handOver: (kind: HandOverTimes.Kind, since: Instant)?
     var heardSealed: Instant?
@@ -15,13 +15,13 @@ final class SparseLeadershipState: SparseState {
 
 extension Leadership {
 
-    /// Until it opens: how the shard came here, and since when nobody could use it, as far as this node knows.
+    /// How this node got the shard, and since when it has been closed. Cleared when the shard opens.
     var handOver: (kind: HandOverTimes.Kind, since: Instant)? {
         get { sparse?.handOver }
         set { SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.handOver = newValue } }
     }
 
-    /// Since when another node is known to try for a new epoch.
+    /// When the leader first heard that a member is sealed.
     var heardSealed: Instant? {
         get { sparse?.heardSealed }
         set {
@@ -35,8 +35,7 @@ extension Leadership {
         set { SparseLeadershipState.change(&sparse, isNeeded: newValue != .zero) { $0.nextPlanAt = newValue } }
     }
 
-    /// What the leader's own copy added up to when the digests of the members were seen to be equal: other copies that
-    /// stand there must add up to the same.
+    /// The leader's digest when all members' digests were found equal. Other copies at that position must match it.
     var proven: Vouch? {
         get { sparse?.proven }
         set { SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.proven = newValue } }

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// What few of a node's shards have at a time.
+/// The state that only a few of a node's shards need at a time.
 final class SparseReplicaState: SparseState {
     var succession: Succession?
     var examination: Examination?
@@ -39,7 +39,7 @@ extension Replica {
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.operatorsWord = newValue } }
     }
 
-    /// When a copy that nobody needs any more asks its shard's leader next whether it may go.
+    /// When a surplus copy next asks the leader whether it may be dropped.
     var nextDropQueryAt: Instant {
         get { sparse?.nextDropQueryAt ?? .zero }
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != .zero) { $0.nextDropQueryAt = newValue } }
@@ -54,7 +54,7 @@ extension Replica {
         }
     }
 
-    /// Until when the log is kept for somebody outside of the ring who takes a copy, as long as the backlog has room.
+    /// Until when the log is kept for a copy outside the shard's members, unless the backlog is full.
     package var keptUntil: Instant {
         get { sparse?.keptUntil ?? .zero }
         set {
@@ -66,7 +66,7 @@ extension Replica {
     /// Whether the log may be needed although all members have what is in it.
     package func keepsLog(at now: Instant) -> Bool { sparse.map { now < $0.pinnedUntil || now < $0.keptUntil } ?? false }
 
-    /// An epoch that this node may have led before it started: it had accepted to, and may have heard of the decision.
+    /// An epoch that this node may have led before its restart: it had accepted the value, and may have learned of the decision.
     var ledBefore: Epoch {
         get { sparse?.ledBefore ?? 0 }
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != 0) { $0.ledBefore = newValue } }

@@ -6,7 +6,7 @@ import TorcWire
 /// Creates the shards of a new ring, or restores them from the store at a start.
 package final class Bootstrap: ReplicationPart {
     /// Makes this the first node of a new ring: it leads every shard, at epoch 1.
-    /// - Parameter shards: fewer than all only where a test wants a small ring.
+    /// - Parameter shards: tests pass a subset to get a small ring.
     package func found(_ shards: some Sequence<ShardID> = ShardID.all) {
         let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero)
         for replica in shards.map(replica) {
@@ -38,12 +38,11 @@ package final class Bootstrap: ReplicationPart {
         replica.heldEpoch = configuration.epoch
     }
 
-    /// Takes up what the store remembers.
+    /// Loads the shards from the store.
     package func restore() throws(StoreError) { try restore(asLeftovers: false) }
 
-    /// Takes up what another disk has left here, or an earlier state of one: data to be compared with the copies of others, and
-    /// nothing else. What it had promised, accepted or been decided is not this disk's word, and may not even be of this ring's
-    /// past, where its node went on alone.
+    /// Loads the data of another disk, or of an old copy of this one, only as a starting point for comparisons. Its promises,
+    /// acceptances and decisions are dropped: they are not this member's, and may not be this ring's if their node ran on alone.
     package func restoreLeftovers() throws(StoreError) { try restore(asLeftovers: true) }
 
     private func restore(asLeftovers areLeftovers: Bool) throws(StoreError) {
@@ -105,9 +104,9 @@ package final class Bootstrap: ReplicationPart {
         }
     }
 
-    /// A copy that was found wrong counts itself anew. If it is as it should be, because it was repaired already, it is only in
-    /// doubt, and is compared: to mend it once more could bring rot into it, from a copy that has rotted since. Not so
-    /// where an operator has said whose copy is right.
+    /// Recounts a copy that is marked corrupt. If the tally matches, the repair had finished, and the copy is only marked
+    /// disputed: a second repair could import corruption from another copy. This does not apply if the operator has chosen the
+    /// source.
     private func restoreDoubts(_ replica: Replica) {
         if replica.isCorrupt, replica.mendSource == nil, integrity.counted(replica) == replica.tally {
             integrity.mark(replica, isCorrupt: false, isDisputed: true, source: nil)
@@ -115,7 +114,7 @@ package final class Bootstrap: ReplicationPart {
         if replica.isDisputed { scrubber.prioritize(replica) }
     }
 
-    /// What a restart does wrong.
+    /// The mutants of a restart.
     @inline(__always)
     private func restoreDefectively(_ replica: Replica, _ configuration: Configuration) {
         if has(.forgetPromises) { replica.forgetSuccession() }

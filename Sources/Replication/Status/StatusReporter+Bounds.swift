@@ -1,7 +1,7 @@
 import TorcBase
 
 extension StatusReporter {
-    /// Every queue that has a limit, the fullest of its kind.
+    /// Every bounded queue. For queues that each shard has, the fullest one.
     package var bounds: [Bound] {
         let replicas = Array(replicator.configuredReplicas)
         func fullest(_ count: (Replica) -> Int) -> Int { replicas.map(count).max() ?? 0 }
@@ -18,7 +18,7 @@ extension StatusReporter {
             Bound(
                 what: "fetches that wait", count: supplier.waitingCount, max: settings.waitingFetchesMax),
             Bound(what: "backlog bytes", count: replicator.backlog.bytes, max: settings.backlogBytesMax),
-            // The counts are kept beside what they count: they must agree.
+            // Cached counts must match a recount.
             Bound(
                 what: "miscounted copies", count: abs(replicas.count { $0.pull != nil } - copier.active.count), max: 0),
             Bound(

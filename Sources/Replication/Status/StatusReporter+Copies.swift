@@ -3,27 +3,27 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// What this node's copies are, for others who ask.
+/// Reports on this node's copies.
 extension StatusReporter {
-    /// How much those of `slots` hold of which there is a complete copy here.
+    /// The sizes of those `slots` of which this node has a trusted copy.
     package func sizes(of slots: [Slot]) -> [SlotSize] {
         slots.map(replicator.replica).filter(\.isTrusted).map { SlotSize(slot: $0.slot, keys: $0.keys, bytes: $0.bytes) }
     }
 
-    /// Who holds each slot, as far as it is known here.
+    /// All configurations that this node knows.
     package var slotConfigurations: [ShardConfiguration] { replicator.configuredReplicas.compactMap(\.shardConfiguration) }
 
-    /// How long a node takes at least to begin copies of so many slots.
+    /// The minimum time for a learner to start copies of `count` slots.
     package func learningTime(of count: Int) -> Duration { copier.learningTime(of: count) }
 
-    /// Slots of which there is data here, or should be.
+    /// The slots in which this node has data or is a member.
     package var copiedSlots: SlotSet {
         replicator.configuredReplicas.reduce(into: SlotSet()) {
             if $1.holding != .nothing || $1.isMember(me) { $0.insert($1.slot) }
         }
     }
 
-    /// Who has these slots now, those with most of them first.
+    /// Groups the slots by their current members, the largest group first.
     package func whereabouts(of slots: SlotSet) -> [DepartureProof.Group] {
         struct Fate: Hashable {
             let members: [Member]
@@ -39,7 +39,7 @@ extension StatusReporter {
             .sorted { ($1.slots.count, $0.slots[0]) < ($0.slots.count, $1.slots[0]) }
     }
 
-    /// A line for each group, but for those with the fewest slots where there are many.
+    /// A line for each of the largest groups, and one for the rest.
     package func lines(of proof: DepartureProof) -> [String] {
         let linesMax = 20
         let lines = proof.groups.prefix(linesMax).map { group in
@@ -57,13 +57,13 @@ extension StatusReporter {
     /// Committed writes that are kept for members that lack them.
     package var backlogBytes: Int { replicator.backlog.bytes }
 
-    /// Says what sync has brought, once it is through.
+    /// Logs what catch-up has transferred, once it is idle.
     func reportSync() {
         guard copier.isIdle, let summary = sync.takeWords() else { return }
         notice(.info("sync: \(summary)"))
     }
 
-    /// The first slot that this node knows to be led by that one.
+    /// The first slot that `node` is known to lead.
     package func slotLed(by node: NodeID) -> Slot? { slotOfEachLeader.first { replica($0.shard).primary?.node == node } }
 
     /// The slots to ask, so that every leader known here answers once.

@@ -1,11 +1,11 @@
 import TorcModel
 
-/// Why a shard is not yet as it should be: for everything that is pending here, what it is and whom it waits for.
+/// Explains what is pending in a shard, and what it waits for.
 ///
-/// Invariant: whatever has not made progress for a while has a reason that names the nodes that have to do something,
-/// or the operator. The simulator holds every node to it (`StuckWatch`).
+/// Invariant: anything that has stalled has a reason that names the nodes, or the operator, that must act. The simulator checks
+/// this (`StuckWatch`).
 extension StatusReporter {
-    /// What waits here of that shard, and for whom; nil: nothing does.
+    /// The shard's pending step and what it waits for; nil if nothing is pending.
     package func waiting(for replica: Replica) -> (what: String, why: String)? {
         guard let configuration = replica.configuration else { return nil }
         if let pull = replica.pull { return ("copy", "data from \(pull.source.node)") }
@@ -63,7 +63,6 @@ extension StatusReporter {
         return left.isEmpty ? "\(me.node) to decide" : "\(names(left)) to agree on going on without \(lost)"
     }
 
-    /// In the words of who has to do something.
     private func dropReason(_ replica: Replica, _ configuration: Configuration) -> String {
         let primary = configuration.primary.node
         guard let delay = replica.dropDelay else {

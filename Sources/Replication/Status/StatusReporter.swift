@@ -4,7 +4,7 @@ import TorcWire
 /// Tells operators what this node holds, what is pending and why.
 package final class StatusReporter: ReplicationPart {
 
-    /// Shards that may wait for something are those that changed of late, and those of leaders that are silent.
+    /// Only unsettled shards and those of suspected leaders can have anything pending.
     package func beginStatusWalk() -> StatusWalk {
         var restless = replicator.census.unsettled
         for primary in replicator.configurations.led.primaries where failover.suspects(primary) {
@@ -13,7 +13,7 @@ package final class StatusReporter: ReplicationPart {
         return StatusWalk(restless.slots)
     }
 
-    /// Looks at the next shards of the walk, at most so many.
+    /// Examines up to `slotsMax` more slots.
     package func goOn(with walk: inout StatusWalk, slotsMax: Int) {
         for _ in 0..<slotsMax {
             guard let shard = walk.next() else { return }
@@ -31,13 +31,13 @@ package final class StatusReporter: ReplicationPart {
             waiting: waiting(walk.waiting))
     }
 
-    /// Notes where a shard has come to rest.
+    /// Marks the shard as settled if it is at rest.
     func noteRest(of replica: Replica) {
         guard replicator.census.unsettled.contains(replica.shard), isAtRest(replica) else { return }
         replicator.census.unsettled.remove(replica.shard)
     }
 
-    /// Whether this node holds, completely, every one of `shards` that it should hold: then it is ready.
+    /// Whether this node has complete copies of all its targets among `shards`, and so is ready.
     package func holdsItsTargets(of shards: some Sequence<ShardID>) -> Bool {
         shards.allSatisfy { shard in
             guard replicator.configurations.shards.contains(shard) else { return false }
@@ -48,8 +48,7 @@ package final class StatusReporter: ReplicationPart {
         }
     }
 
-    /// Whether shards that this node leads, or led before it started, are still to be opened and can be now:
-    /// a majority of their members is there.
+    /// Whether a shard that this node leads, or led before its restart, has yet to open although a majority is reachable.
     package var isOpening: Bool {
         guard replicator.census.counts.mayOpen > 0 else { return false }
         return replicator.census.unsettled.contains { shard in
@@ -59,7 +58,7 @@ package final class StatusReporter: ReplicationPart {
         }
     }
 
-    /// Shards of which this node holds data, or else is a member: 0 once it has left.
+    /// The number of shards with data here or, if there are none, with this node as a member. 0 once it has left.
     package var slotsHeld: Int {
         replicator.census.counts.held > 0
             ? replicator.census.counts.held : replicator.configuredReplicas.count { $0.isMember(me) }
@@ -68,7 +67,7 @@ package final class StatusReporter: ReplicationPart {
     /// Shards that this node leads.
     package var slotsLed: Int { replicator.census.counts.led }
 
-    /// What has not happened yet and why, the same things counted together.
+    /// Lists what is pending, grouped by step and reason.
     private func waiting(_ slots: [String: [String: [Slot]]]) -> [NodeStatus.Waiting] {
         var waiting = slots.keys.sorted().flatMap { what in
             (slots[what] ?? [:]).sorted { $0.key < $1.key }.map { why, slots in
@@ -82,7 +81,7 @@ package final class StatusReporter: ReplicationPart {
         return waiting
     }
 
-    /// Whether nothing waits here for that shard, but for word of its leader: as with nearly all shards nearly always.
+    /// Whether nothing is pending in the shard, apart from a possible failover. This is the usual state.
     func isAtRest(_ replica: Replica) -> Bool {
         guard let configuration = replica.configuration, replica.pull == nil, !replica.isCorrupt, !replica.hasGap,
             replica.acceptor.parked == nil, !replica.isSealed, !replica.mustReopen
@@ -97,14 +96,14 @@ package final class StatusReporter: ReplicationPart {
         return leadership.phase == .open && leadership.heardSealed == nil && replicator.targets.first(of: replica.slot) == me
     }
 
-    /// How many, and the first few of them.
+    /// The number of slots, and the first few.
     func describe(_ slots: [Slot]) -> String {
         let first = slots.prefix(3).map(\.description).joined(separator: ", ")
         if slots.count == 1 { return "1 slot (\(first))" }
         return "\(slots.count) slots (\(first)\(slots.count > 3 ? ", …" : ""))"
     }
 
-    /// Shards of which no majority will ever be there again.
+    /// The number of shards that have permanently lost their majority.
     package var slotsWithoutMajority: Int {
         replicator.configurations.slotCounts.reduce(0) { $0 + (forced.repairs.isNeeded(by: $1.key) ? $1.value : 0) }
     }
@@ -114,7 +113,7 @@ package final class StatusReporter: ReplicationPart {
             .map { SlotEpoch(slot: $0.shard.slot, epoch: $0.epoch) }
     }
 
-    /// Why a majority of the shard does not answer, as far as it is known here; nil: it is not.
+    /// Why a majority of the shard does not answer; nil if this node knows no reason.
     package func absence(in shard: ShardID) -> String? {
         guard let configuration = replicator.configuration(of: shard.slot) else {
             return "who has slot \(shard) is not known here yet"
@@ -140,7 +139,7 @@ package final class StatusReporter: ReplicationPart {
         members.map(\.node.text).joined(separator: ", ")
     }
 
-    /// Says so if a shard's leader is silent while this node hears a majority of its members; nil: that is not the case.
+    /// A message if the shard's leader is silent although a majority of its members is alive; otherwise nil.
     package func silentPrimaryWords(in shard: ShardID) -> String? {
         guard let configuration = replicator.configuration(of: shard.slot), !isAlive(configuration.primary),
             configuration.members.count(where: isAlive) >= configuration.majority

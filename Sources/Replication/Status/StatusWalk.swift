@@ -1,9 +1,8 @@
 import TorcModel
 
-/// A look at all slots that may wait for something, some in each turn: to say for each of thousands why takes longer than
-/// a client should wait.
+/// Collects what is pending, a few slots in each turn. Explaining thousands of slots at once would stall the clients.
 package struct StatusWalk {
-    /// By what waits and by what it waits for.
+    /// The slots, by pending step and then by reason.
     private(set) var waiting: [String: [String: [Slot]]] = [:]
     private var rest: SlotSet.Iterator
     package private(set) var isOver = false

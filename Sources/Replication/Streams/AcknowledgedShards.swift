@@ -1,7 +1,6 @@
 import TorcModel
 
-/// Shards that this node leads, and of which members have acknowledged something in this turn: each once, in the order in which
-/// that was heard first.
+/// The shards for which this leader has received acknowledgements in this turn, in order of arrival and without duplicates.
 struct AcknowledgedShards {
 
     private var items: [ShardID] = []

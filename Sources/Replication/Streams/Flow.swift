@@ -3,29 +3,29 @@ import TorcWire
 
 /// The stream of a shard from its leader to one member or learner.
 package final class Flow {
-    // What each write looks at comes first: it lies in as few lines of the processor's cache as may be.
-    /// The node of that member, whoever answers there at present.
+    // The fields that every write reads come first, so that they share cache lines.
+    /// The member's node, which may now be running with another disk.
     package let peer: PeerConnection
     package let member: Member
-    /// The last version sent on this connection; nil: nothing can be sent yet.
+    /// The last version sent on this connection; nil until the stream can start.
     package var sent: Version?
-    /// What it has durably, as it said on this connection.
+    /// The durable position that it has acknowledged on this connection.
     package var acknowledged = Version.zero
-    /// What it was last told to be committed.
+    /// The last commit position sent.
     var commitSent = Version.zero
-    /// What it was last told that everybody has.
+    /// The last stable position sent: every member has the log up to there.
     var stableSent = Version.zero
     /// Whether it declared itself complete and unsealed on this connection.
     package var isDeclared = false
-    /// Whether it is one of the members; else a learner.
+    /// False for a learner.
     package let isMember: Bool
-    /// Whether it is to stay a learner.
+    /// True for a read replica, which stays a learner.
     package let isReader: Bool
-    /// Under which ballot of this leader it has accepted the next configuration, as it said on this connection.
+    /// The ballot of this leader that it has accepted on this connection.
     var accepted: Ballot?
-    /// Whether it has spoken of a later epoch on this connection.
+    /// Whether it has named a later epoch on this connection.
     var isAhead = false
-    /// Whether `isDeclared` is known from its acceptance, and its own word is still under way.
+    /// True if `isDeclared` was inferred from its acceptance, and its declaration has yet to arrive.
     var isAssumed = false
     /// Whether it was ever complete in this epoch: that is durable and outlives connections.
     package var wasComplete = false
@@ -39,7 +39,7 @@ package final class Flow {
         self.isReader = isReader
     }
 
-    /// What a broken connection leaves: nothing said on it counts any more.
+    /// Forgets everything that was exchanged on a broken connection.
     func reset() {
         sent = nil
         acknowledged = .zero
@@ -52,14 +52,14 @@ package final class Flow {
         stableSent = .zero
     }
 
-    /// Who is complete knows without a word of the leader that all up to the base is committed.
-    /// - Parameter isAllForgotten: else it is to hear which log entries nobody needs any more.
+    /// A complete member already knows that everything up to the base is committed.
+    /// - Parameter isAllForgotten: false if the member must still be told which entries it can trim.
     func knows(base: Version, isAllForgotten: Bool) {
         commitSent = base
         stableSent = isAllForgotten ? base : .zero
     }
 
-    /// `append` is sent, and with it all up to `position`.
+    /// Records that `append` was sent, which takes the stream to `position`.
     func note(_ append: Append, through position: Version) {
         sent = position
         commitSent = append.commit

@@ -4,40 +4,39 @@ import TorcWire
 
 /// Another node as replication sees it: its connection, and when it was last heard.
 package final class PeerConnection {
-    /// Who answers at the other end of the present or last connection.
+    /// The member at the other end of the current or latest connection.
     package internal(set) var member: Member?
-    /// Of `Peers`.
+    /// Its index in `Peers`.
     var index = 0
-    /// Numbers the connection; 0: there is none.
+    /// The number of the connection; 0 if there is none.
     package internal(set) var session: UInt64 = 0
-    /// From when on its silence counts: when it was last heard, or when this process went on after a pause, in which it could not
-    /// have heard anybody.
+    /// The start of its silence: when it was last heard, or when this process resumed after a pause.
     var lastHeard: Instant
-    /// When it said something last.
+    /// When it last sent anything.
     private(set) var lastWord: Instant
     /// Since when its connection is broken and could not be opened again.
     var refusedSince: Instant?
-    /// Whether it is about to stop, as it said on this connection.
+    /// Whether it has announced on this connection that it is stopping.
     var isStopping = false
-    /// Whether it is a read replica, by the ring records known here: it is asked for no confirmation.
+    /// Whether the ring records list it as a read replica, which is never asked for confirmations.
     package internal(set) var isReader = false
     package internal(set) var isGateway: Bool = false
 
-    /// The last round of confirmations that it is to be asked for.
+    /// The latest round of confirmations that includes it.
     var wantedRound: UInt64 = 0
     // Confirmations for reads, on this connection
     var requestedRound: UInt64 = 0
     package internal(set) var confirmedRound: UInt64 = 0
     var lease: Lease = Lease()
-    /// Kept as a lease is, but nothing is promised: it only says how lately the peer has confirmed (`EarlyAnswers`).
+    /// Tracks how recently the peer has confirmed, like a lease but without a promise (`Confirmations.isInContact`).
     var contact: Lease = Lease()
 
-    /// Groups of shards whose epochs there are others than here, and of which it has not been told.
+    /// The groups of shards whose digests differ from the peer's, and that have yet to be sent.
     var unlikeGroups: [Int] = []
     /// True if its next digests predate the founding plan that it was sent: it derives the configurations itself.
     package var skipsNextDigests: Bool = false
 
-    // What goes out together, on this connection
+    // Output buffered for this connection
     var appends: [Append] = []
     var appendBytes = 0
     var settled: [ShardPosition] = []
@@ -79,8 +78,8 @@ package final class PeerConnection {
         lastWord = lastHeard
     }
 
-    /// Since when it is out of reach; nil: it is not.
-    /// - Parameter patience: how long it may say nothing.
+    /// Since when the peer has been unreachable; nil if it is reachable.
+    /// - Parameter patience: how long it may be silent.
     func lostSince(now: Instant, patience: Duration) -> Instant? {
         if !isConnected, let refusedSince { return refusedSince }
         let deadline = lastHeard + patience

@@ -3,20 +3,20 @@ import TorcModel
 
 /// The other nodes, as replication sees them: each has one connection or none.
 ///
-/// Invariant: no two connections have the same number, so what belongs to an earlier one is told from what is of the present one.
+/// Invariant: connection numbers are never reused, so state from an earlier connection is recognized as stale.
 package struct Peers {
     private var table = NodeTable<PeerConnection>()
-    /// By place. A node of the ring keeps its place for ever; a gateway's goes to the next gateway.
+    /// A node of the ring keeps its index forever. A gateway's index is reused for the next gateway.
     private var connections: [PeerConnection] = []
     private var freePlaces: [Int] = []
     /// The nodes of the ring, in no order to rely on. Gateways are in none of the lists and counts of nodes.
     package private(set) var all: [PeerConnection] = []
     /// Sorted. All are connected.
     private(set) var gateways: [NodeID] = []
-    /// In a fixed order, for every decision that walks over them.
+    /// Sorted, to keep decisions deterministic.
     private(set) var order: [NodeID] = []
     package private(set) var connectedCount = 0
-    /// Those of them that may be asked for a confirmation.
+    /// The number of connected peers that can confirm reads.
     private(set) var confirmingCount = 0
     private var lastSession: UInt64 = 0
 
@@ -26,14 +26,14 @@ package struct Peers {
 
     package subscript(node: NodeID) -> PeerConnection? { table[node] }
 
-    /// Who asked over the connection of that number; nil: it has ended, or that was this node.
+    /// The peer that sent a request; nil if its connection has closed, or the request is local.
     package subscript(origin: Origin) -> PeerConnection? {
         let index = Int(origin.session & (1 << Self.placeBits - 1))
         guard origin != .coordinator, connections[index].session == origin.session else { return nil }
         return connections[index]
     }
 
-    /// Of a connection's number: the place of its peer, below the count of connections.
+    /// The low bits of a connection's number hold the peer's index. The high bits count connections.
     private static let placeBits: UInt64 = 16
 
     mutating func add(_ peer: PeerConnection, as node: NodeID) {
@@ -45,7 +45,6 @@ package struct Peers {
         order.sort()
     }
 
-    /// There is a connection to `member` now.
     mutating func connect(_ peer: PeerConnection, to member: Member, now: Instant) {
         lastSession += 1
         connectedCount += 1
@@ -77,14 +76,13 @@ package struct Peers {
         confirmingCount -= peer.isReader ? 0 : 1
     }
 
-    /// Who of them is a read replica has changed.
     mutating func setReadReplicas(_ readers: [Member]) {
         for peer in all { peer.isReader = peer.member.map(readers.contains) ?? false }
         confirmingCount = all.count { $0.isConnected && !$0.isReader }
     }
 }
 
-/// Where the answer to a request goes. Every write keeps one until it is answered: so it is one word.
+/// Where the answer to a request goes. Every waiting write stores one, so it is a single word.
 package struct Origin: Equatable, Sendable {
     /// The coordinator of this node.
     package static let coordinator = Origin(session: 0)

@@ -3,7 +3,7 @@ import TorcWire
 
 /// A member or learner that follows the stream of a shard's leader.
 extension Replicator {
-    /// - Parameter led: the shards that it leads: most of what is known of a shard need not be fetched from memory for that.
+    /// - Parameter led: the shards that `member` leads. Testing this set avoids a cache miss on the shard's configuration.
     @inline(__always)
     func onAppend(_ append: Append, from member: Member, leading led: ShardSet) {
         let replica = replica(append.shard)
@@ -32,14 +32,14 @@ extension Replicator {
         if append.stable > replica.log.start { trim(replica, through: append.stable) }
     }
 
-    /// Every member has the log up to there, and it is committed: the entries need not be kept. Where the epochs differ nothing is
-    /// said: the stream itself leads to that (`onAppend`).
+    /// Every member has the log up to this position and it is committed, so it can be trimmed. Differing epochs are left to
+    /// `onAppend` to reconcile.
     func onSettled(_ settled: ShardPosition, from member: Member, leading led: ShardSet) {
         let replica = replica(settled.shard)
         guard replica.epoch == settled.epoch, replica.isHeld, !replica.isSealed || has(.followWhileSealed),
             led.contains(settled.shard)
         else { return }
-        // Read replicas are not waited for: what was trimmed before they came has to be fetched.
+        // The leader does not wait for read replicas, so they may have to fetch entries that it has trimmed.
         guard settled.position <= replica.log.position else {
             replica.hasGap = true
             return attend(replica)
@@ -60,7 +60,7 @@ extension Replicator {
         return false
     }
 
-    /// Tells the leader where this member stands.
+    /// Reports this member's state and position to the leader.
     func declare(_ replica: Replica) {
         guard let primary = replica.configuration?.primary, primary != me else { return }
         readReplicas.onFollow(replica.shard)
@@ -108,8 +108,7 @@ extension Replicator {
         peer.acknowledgements.removeAll(keepingCapacity: true)
     }
 
-    /// Acknowledgements and news of commits wait for the end of a turn. They leave now, so that they arrive before `message`, which
-    /// may say something later of the same shard.
+    /// Sends the buffered acknowledgements and commit notices now, because `message` may carry newer state of the same shard.
     func speakOfSlots(to peer: PeerConnection, before message: PeerMessage) {
         switch message {
         case .append, .settled, .request, .response, .requests, .responses: break

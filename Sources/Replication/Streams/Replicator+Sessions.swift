@@ -5,7 +5,7 @@ import TorcWire
 
 /// Connections to other nodes, and what is exchanged when one opens.
 extension Replicator {
-    /// A connection to `member` is ready for messages. One that was open before is closed by that.
+    /// A connection to `member` is ready for messages. It replaces any earlier one.
     package func onSessionOpened(with member: Member, now: Instant) {
         advanceTime(to: now)
         if peers[member.node]?.isConnected == true { onSessionClosed(with: member.node, now: now) }
@@ -25,7 +25,7 @@ extension Replicator {
         }
     }
 
-    /// The connection to `node` broke. Whether the node is gone is another question: `onRefused`.
+    /// The connection to `node` broke. That alone does not mean that the node is gone: see `onRefused`.
     package func onSessionClosed(with node: NodeID, now: Instant) {
         advanceTime(to: now)
         guard let peer = peers[node], peer.isConnected else { return }
@@ -45,7 +45,7 @@ extension Replicator {
         }
     }
 
-    /// The node cannot be reached: nobody accepts a connection there.
+    /// An attempt to connect to the node has failed.
     package func onRefused(_ node: NodeID, now: Instant) {
         advanceTime(to: now)
         let peer = knownPeer(node)
@@ -54,13 +54,13 @@ extension Replicator {
         failover.onRefused()
     }
 
-    /// The number of the open connection to `node`; nil: there is none.
+    /// The number of the open connection to `node`, if there is one.
     package func session(with node: NodeID) -> UInt64? {
         guard let peer = peers[node], peer.isConnected else { return nil }
         return peer.session
     }
 
-    /// How long the other end of the open connection to `node` has said nothing; nil: there is none.
+    /// How long `node` has been silent; nil if it is not connected.
     package func silence(of node: NodeID) -> Duration? {
         peers[node].flatMap { $0.isConnected ? now.since($0.lastWord) : nil }
     }
@@ -71,7 +71,7 @@ extension Replicator {
         return peer.isConnected && peer.member == member
     }
 
-    /// The connection to who leads the shard; nil: there is none, or this node does.
+    /// The connection to the shard's leader; nil if there is none, or this node leads.
     package func connectionToLeader(of replica: Replica) -> PeerConnection? {
         guard let primary = replica.primary, let peer = peers[primary.node], peer.isConnected, peer.member == primary
         else { return nil }
@@ -120,7 +120,7 @@ extension Replicator {
         handle(message, from: node, member: member)
     }
 
-    /// Something that is no message was heard on the connection to `node`.
+    /// Traffic other than a message has arrived from `node`.
     package func onSignOfLife(from node: NodeID, now: Instant) {
         advanceTime(to: now)
         guard let peer = peers[node], peer.isConnected else { return }

@@ -4,14 +4,14 @@ import TorcWire
 
 /// The streams of writes from leaders to their members and learners.
 ///
-/// A write goes into the streams as it is entered in the log (`stream`). Members hear that it is committed when all of them have
-/// it, and forget its log entry with that (`tellWhatIsSettled`). So most writes take two messages to each member. Members that are
-/// behind, or wait for one that does not answer, are sent what they lack when a turn ends (`emitStreams`).
+/// A write enters the streams when it is appended (`stream`). Once all members have it, they get a commit notice and trim the
+/// entry (`tellWhatIsSettled`). So most writes take two messages to each member. Members that lag, or that wait for a silent
+/// member, get what they lack at the end of a turn (`emitStreams`).
 ///
-/// All that a turn has for a peer, of whatever shards, is one message. News of commits travels with the next such message, or by
-/// itself after a moment (`Outgoing`).
+/// A turn's appends for one peer form one message, across all shards. Commit notices ride on the next such message, or are sent
+/// alone after 2 ms (`Outgoing`).
 extension Replicator {
-    /// To be called with each write that this leader has entered in the log.
+    /// Streams an entry that this leader has just appended.
     /// - Parameter previous: the position before it.
     func stream(_ entry: LogEntry, after previous: Version, of replica: Replica, _ leadership: Leadership) {
         guard !leadership.flows.isEmpty else { return }
@@ -20,7 +20,7 @@ extension Replicator {
             stable: leadership.stable)
         for flow in leadership.flows {
             guard flow.sent == previous, flow.peer.isConnected else {
-                // A read replica that has no place in the stream yet gets one when it is complete.
+                // A read replica joins the stream only once it is complete.
                 if !flow.isReader || flow.sent != nil { untold.insert(replica.shard) }
                 continue
             }
@@ -29,7 +29,7 @@ extension Replicator {
         }
     }
 
-    /// Tells members of a commit where all have the write; where not, the end of the turn does.
+    /// Queues a commit notice if all members have the write. Otherwise `emitStreams` sends the commit position.
     func tellWhatIsSettled(of replica: Replica, _ leadership: Leadership) {
         let commit = replica.log.commit
         guard stablePosition(of: replica, leadership) == commit else { return untold.insert(replica.shard) }
@@ -43,7 +43,7 @@ extension Replicator {
         trim(replica, through: commit)
     }
 
-    /// What every member and every learner on the stream has durably; read replicas are waited for by nobody.
+    /// The position that every member and every streaming learner has durably. Read replicas do not count.
     private func stablePosition(of replica: Replica, _ leadership: Leadership) -> Version {
         var stable = min(replica.log.commit, replica.log.durable)
         for flow in leadership.flows where flow.isMember || (flow.sent != nil && !flow.isReader) {
@@ -54,7 +54,7 @@ extension Replicator {
 
     // MARK: At the end of the turn
 
-    /// What members of shards that something happened to have not been sent yet.
+    /// Sends the members of the marked shards whatever they lack.
     func emitStreams() {
         if untold.isAnyDue {
             for shard in untold.takeDue() {
@@ -71,9 +71,9 @@ extension Replicator {
     }
 
     private func emit(to flow: Flow, of replica: Replica, stable: Version) {
-        // Where something can be sent, the member has said so on the present connection.
+        // `sent` is set only once the member has reported its position on this connection.
         guard let sent = flow.sent, flow.peer.isConnected else { return }
-        // What has been trimmed meanwhile leaves a gap that the member sees, never one that it does not.
+        // If entries were trimmed meanwhile, the member sees the gap.
         var previous = max(sent, replica.log.start)
         if previous >= replica.log.position, flow.commitSent == replica.log.commit, flow.stableSent >= stable { return }
         var rest = replica.log.entries(after: previous)
@@ -88,7 +88,7 @@ extension Replicator {
         } while !rest.isEmpty
     }
 
-    /// Sends what was gathered of all streams.
+    /// Sends the buffered appends.
     private func sendStreams() {
         if outgoing.isSettledDue(now: now) { sendSettled() }
         guard !outgoing.streaming.isEmpty else { return }
@@ -103,7 +103,7 @@ extension Replicator {
         outgoing.endStreaming()
     }
 
-    /// Also the news of commits, which could wait.
+    /// Also sends the commit notices that are not due yet.
     func sendStreamsWhole() {
         sendStreams()
         sendSettled()
@@ -121,7 +121,7 @@ extension Replicator {
         peer.settled.removeAll(keepingCapacity: true)
     }
 
-    /// Mostly one message has room for all. None leaves earlier in the turn, since what has been decided in it goes out
+    /// Usually everything fits into one message. A full one is not sent earlier in the turn, because the turn's decisions must go
     /// first.
     private func sendAppends(of peer: PeerConnection, to node: NodeID) {
         guard peer.appendBytes > settings.appendBytesMax else { return send(.append(peer.appends), to: node) }
@@ -140,17 +140,17 @@ extension Replicator {
 
     package var roundTimes: DurationHistogram { rounds.histogram }
 
-    /// Writes leave for other nodes.
+    /// Starts timing the last of these writes.
     private func timeRound(of appends: [Append]) {
         guard let append = appends.last(where: { $0.entry != nil }), let entry = append.entry else { return }
         rounds.begin(ShardWrite(shard: append.shard, version: entry.version), at: now)
     }
 
-    /// Every turn in which one is being timed.
+    /// Called in every turn while a write is being timed.
     func endRoundIfCommitted() {
         guard let write = rounds.subject else { return }
         let replica = replica(write.shard)
-        // Where another one leads now it is not known when.
+        // After a change of leader, the time of the commit is unknown.
         guard replica.epoch == write.version.epoch, replica.leadership != nil else { return rounds.drop() }
         if replica.log.commit >= write.version { rounds.end(at: now) }
     }

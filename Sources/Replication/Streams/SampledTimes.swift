@@ -1,10 +1,10 @@
 import TorcBase
 
-/// Times some of the things of a kind that begin in one turn and end in a later one: one at a time, and the next begins after the
-/// next tick. So the others cost nothing, however many there are. Times are those of turns.
+/// Samples the duration of operations that span turns: one at a time, and at most one for each tick. Unsampled operations cost
+/// nothing. The resolution is one turn.
 package struct SampledTimes<Subject> {
     package private(set) var histogram = DurationHistogram()
-    /// Whether the next that begins is wanted.
+    /// Whether the next operation should be sampled.
     package private(set) var isDue = false
     /// What is being timed.
     package private(set) var subject: Subject?
@@ -26,7 +26,7 @@ package struct SampledTimes<Subject> {
         histogram.note(now.since(since))
     }
 
-    /// It came to nothing that says how long such a thing takes.
+    /// Discards the current sample.
     mutating func drop() { subject = nil }
 }
 

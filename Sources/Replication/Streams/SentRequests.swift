@@ -2,12 +2,12 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Requests that a turn brings for one node, which may be this one. Those that have no answer keep it, so that what is sent again
-/// need not have been copied.
+/// The requests of one turn for one node, which may be this one. Unanswered requests retain it, so they can be resent without
+/// having been copied.
 package final class SentRequests {
     package var run: RequestRun
     package let node: NodeID
-    /// Of all of them: they came in one turn.
+    /// Shared by all the requests, since they arrived in one turn.
     package let deadline: Instant
 
     package init(_ run: RequestRun, to node: NodeID, deadline: Instant) {

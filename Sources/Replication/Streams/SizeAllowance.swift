@@ -17,7 +17,7 @@ package struct SizeAllowance {
     package var span: Duration { grants.first?.span ?? .zero }
 
     /// A transfer of `bytes` has begun, or is still going on.
-    /// - Parameter timeout: that of a request.
+    /// - Parameter timeout: the timeout of a request.
     mutating func note(bytes: Int, now: Instant, timeout: Duration) {
         guard bytes >= Self.bytesMin else { return }
         let span: Duration = min(.microseconds(bytes / 1_024 * Self.microsecondsPerKiB), Self.spanMax)

@@ -1,14 +1,14 @@
 import TorcModel
 
-/// Shards that this node leads and whose members have yet to hear something: new log entries, or how far the log is committed.
+/// The shards whose members have yet to get new entries or a commit position from this leader.
 struct UntoldShards {
-    /// To be told at the end of the turn.
+    /// Due at the end of the turn.
     private var now = ShardSet()
-    /// Shards with a commit that members hear of later: with the next write, when all complete members have what is committed, or
-    /// in the next tick, whatever comes first.
+    /// The shards whose commit notice can wait: for the next write, for all complete members to have the entries, or for the next
+    /// tick, whichever comes first.
     private var later = ShardSet()
 
-    /// Whether members are to hear something in this turn.
+    /// Whether anything must be sent in this turn.
     var isAnyDue: Bool { !now.isEmpty }
     mutating func insert(_ shard: ShardID) { now.insert(shard) }
     mutating func takeDue() -> ShardSet { now.take() }
