@@ -85,7 +85,7 @@ package final class Replicator {
 
     var agenda: ShardAgenda
     var acknowledged = AcknowledgedShards()
-    var untold = UntoldShards()
+    var streamAgenda = StreamAgenda()
     var unsaved = UnsavedShards()
     var unsent: UnsentWrites = UnsentWrites()
 
@@ -195,7 +195,7 @@ package final class Replicator {
 
     package func send(_ message: PeerMessage, to node: NodeID) {
         if node == me.node { return ownMessages.append(message) }
-        if outgoing.mustSpeakOfSlots, let peer = peers[node] { speakOfSlots(to: peer, before: message) }
+        if outgoing.hasBufferedNotices, let peer = peers[node] { flushNotices(to: peer, before: message) }
         transmit(message, to: node)
     }
 
@@ -238,7 +238,7 @@ package final class Replicator {
     package func unsentBytes(to node: NodeID) -> Int { outbox.unsentBytes(to: node) }
     var hasLeftRing: Bool { isLost(me) }
     func isConfigured(_ shard: ShardID) -> Bool { configurations.shards.contains(shard) }
-    func hurryStream(of replica: Replica) { untold.insert(replica.shard) }
+    func hurryStream(of replica: Replica) { streamAgenda.insert(replica.shard) }
 
     func review(_ shards: ShardSet) { agenda.review(shards) }
     func whenDurable(_ effect: Deferred) { batch.wait(effect) }

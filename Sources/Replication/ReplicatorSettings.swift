@@ -41,7 +41,7 @@ package struct ReplicatorSettings: Sendable {
     /// The most shards reviewed in one turn after the ring or a connection has changed.
     package var reviewsPerTurnMax = 64
     /// The most groups of 256 configurations sent to lagging nodes in one turn.
-    package var groupsToldPerTurnMax = 8
+    package var groupsSentPerTurnMax = 8
     /// The most surplus copies that ask in one tick whether they may be dropped.
     package var dropQueriesPerTickMax = 128
     /// How long a proposal waits for a majority. Later rounds wait longer.

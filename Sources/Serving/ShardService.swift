@@ -97,7 +97,7 @@ package final class ShardService {
     /// What STATUS shows of this node.
     package func status() -> NodeStatus {
         var walk: StatusWalk = replicator.reporter.beginStatusWalk()
-        replicator.reporter.goOn(with: &walk, slotsMax: Slot.count)
+        replicator.reporter.advance(&walk, slotsMax: Slot.count)
         return status(after: walk)
     }
 

@@ -93,7 +93,7 @@ extension RingNode {
         guard phase != .over else { return }
         phase = .over
         exitCode = code
-        replicator.epochs.reportHandOvers(quietFor: .zero)
+        replicator.epochs.reportReconfigurations(quietFor: .zero)
         replicator.endTurnEarly()
         host.nodeEnded(code: code)
     }

@@ -32,7 +32,7 @@ extension Coordinator {
         {
             reason = "the disk of \(replicator.me.node) did not sync in \(seconds) s"
         }
-        if let silence = replicator.reporter.silentPrimaryWords(in: request.slot.shard) { reason = "\(silence) in \(seconds) s" }
+        if let silence = replicator.reporter.silentLeaderReason(in: request.slot.shard) { reason = "\(silence) in \(seconds) s" }
         if let absence = replicator.reporter.absence(in: request.slot.shard) {
             reason = isHopeless(request) ? absence : "\(reason): \(absence)"
         }

@@ -55,27 +55,27 @@ package final class Capacity: ReplicationPart {
     package var shortageWarnings: [String] { shortages[me.node].map { [describe($0)] } ?? [] }
 
     /// The reachable nodes that have reported a shortage.
-    package var nodesWithoutRoom: some Collection<NodeID> { shortages.keys }
+    package var nodesOutOfSpace: some Collection<NodeID> { shortages.keys }
 
     // MARK: Copies
 
     /// Whether this node may start or continue to copy the shard's table. A member that already has data may do so until its disk
     /// is completely full: it lacks little, and the others depend on it.
-    func hasRoomForTable(of replica: Replica) -> Bool {
+    func hasSpaceForTable(of replica: Replica) -> Bool {
         guard !shortages.isEmpty, let shortage = shortages[me.node] else { return true }
         return shortage != .endOfDisk && replica.isMember(me) && replica.holding != .nothing
     }
 
     /// Postpones the copy until there is space.
-    func putOff(_ replica: Replica) {
+    func postpone(_ replica: Replica) {
         postponed.insert(replica.shard)
         copier.endPull(of: replica)
     }
 
     /// Whether `member` has space to join more shards.
-    func hasRoom(_ member: Member) -> Bool { shortages.isEmpty || shortages[member.node] == nil }
+    func hasSpace(_ member: Member) -> Bool { shortages.isEmpty || shortages[member.node] == nil }
 
-    func isPutOff(_ shard: ShardID) -> Bool { postponed.contains(shard) }
+    func isPostponed(_ shard: ShardID) -> Bool { postponed.contains(shard) }
 
     func onSessionOpened(with node: NodeID) { if let shortage = shortages[me.node] { send(.shortage(shortage), to: node) } }
 
@@ -85,5 +85,5 @@ package final class Capacity: ReplicationPart {
         return firstShortage(in: replica, where: forbids).map { describe($1, of: $0) }
     }
 
-    package func haveAllRoom(_ replica: Replica) -> Bool { firstShortage(in: replica) { _ in true } == nil }
+    package func allMembersHaveSpace(_ replica: Replica) -> Bool { firstShortage(in: replica) { _ in true } == nil }
 }

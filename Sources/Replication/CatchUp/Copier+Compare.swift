@@ -11,14 +11,14 @@ import TorcWire
 /// Invariants:
 /// - up to the cursor (`Pull.Phase.copying`), the table plus the log beyond `start` equals the source's table, and the tally
 ///   covers those entries;
-/// - the copy is whole only when its digest is what the source kept at the same position (`isProven`).
+/// - the copy is whole only when its digest is what the source kept at the same position (`matchesSourceDigest`).
 ///
 /// A comparison that is interrupted, by a restart or by the loss of its source, leaves the table closer to the source's. The next
 /// one starts from the first key, and finds the copied ranges equal.
 extension Copier {
     /// Requests the chunk after the key `after`.
-    func fetchPiece(of replica: Replica, after: [UInt8]?, from source: Member) {
-        guard capacity.hasRoomForTable(of: replica) else { return capacity.putOff(replica) }
+    func fetchChunk(of replica: Replica, after: [UInt8]?, from source: Member) {
+        guard capacity.hasSpaceForTable(of: replica) else { return capacity.postpone(replica) }
         if after == nil { replica.pull?.isEmptyAhead = false }
         if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
         // Read ahead for the following chunks.
@@ -42,7 +42,7 @@ extension Copier {
         fetch(.difference(range, names: names), of: replica, from: pull.source)
     }
 
-    /// Makes the table equal to the source's, from `after` to the end of `piece`.
+    /// Makes the table equal to the source's, from `after` to the end of `chunk`.
     func apply(_ piece: Difference, after: [UInt8]?, to replica: Replica, _ pull: Pull) {
         if piece.entries.isEmpty, piece.lacking?.isEmpty == true, let compared = pull.compared,
             compared.covered == KeyRange(after: after, through: piece.through)
@@ -60,7 +60,7 @@ extension Copier {
             index += 1
             if sent.contains(item.key) {
                 replaced[item.key] = item.entry
-            } else if goes, !keepsDefectively(isListed: lacking != nil) {
+            } else if goes, !mutantKeepsEntry(isListed: lacking != nil) {
                 replicator.change(item.key, from: item.entry, to: nil, in: replica)
             } else {
                 replica.tally.add(item.entry, key: item.key)
@@ -77,7 +77,7 @@ extension Copier {
 
     /// A copy's digest must equal the one that the source has maintained, write by write, at the same position. This keeps a
     /// corrupt entry at the source from spreading.
-    func isProven(_ replica: Replica, commit: Version, digest: UInt64?, _ pull: Pull) -> Bool {
+    func matchesSourceDigest(_ replica: Replica, commit: Version, digest: UInt64?, _ pull: Pull) -> Bool {
         guard case .replaying = pull.phase, let digest, replica.log.commit == commit else { return true }
         sync.counters.copiesTaken += 1
         guard replica.tally.digest != digest else { return true }
@@ -90,7 +90,7 @@ extension Copier {
         return false
     }
 
-    private func keepsDefectively(isListed: Bool) -> Bool {
+    private func mutantKeepsEntry(isListed: Bool) -> Bool {
         has(.keepWhatThePrimaryLacks) || isListed && has(.compareWithoutDeletions)
     }
 }

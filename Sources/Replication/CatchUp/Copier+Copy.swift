@@ -3,7 +3,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Applies the pieces of a table, and the log that is written between them.
+/// Applies the chunks of a table, and the log that is written between them.
 extension Copier {
     /// A chunk of a plain copy: all of the source's entries after the cursor, up to `through`.
     func onChunk(_ run: EntryRun, through: [UInt8]?, applied: Version, tail: CopyTail?, for replica: Replica, _ pull: Pull) {
@@ -29,7 +29,7 @@ extension Copier {
     private typealias Cursor = (after: [UInt8]?, start: Version)
 
     /// The last key copied, and the source's commit position from which the log is needed. The first chunk starts the copy.
-    /// - Parameter applied: the source's commit position when it made the piece.
+    /// - Parameter applied: the source's commit position when it made the chunk.
     private func cursor(of replica: Replica, at applied: Version, _ pull: Pull) -> Cursor? {
         guard case .copying(let after, let started) = pull.phase else { return nil }
         guard applied.epoch <= replica.epoch, applied >= started ?? applied else {
@@ -45,7 +45,7 @@ extension Copier {
     ) {
         replicator.markProgress(of: replica)
         if let tail {
-            takeRequests(tail, into: replica)
+            replaceRequests(tail, into: replica)
             replica.pull?.phase = .replaying(start: cursor.start)
             // The table is copied. What the source wrote meanwhile follows as log.
             fetch(.log(heldEpoch: replica.epoch, position: cursor.start), of: replica, from: pull.source)
@@ -54,18 +54,18 @@ extension Copier {
             if applied.rawValue - cursor.start.rawValue > unfollowedWritesMax, !replica.isHeld {
                 fetch(.log(heldEpoch: replica.epoch, position: cursor.start), of: replica, from: pull.source)
             } else {
-                fetchPiece(of: replica, after: through, from: pull.source)
+                fetchChunk(of: replica, after: through, from: pull.source)
             }
         } else {
             failPull(of: replica)
         }
     }
 
-    /// About one piece. Fewer writes are not worth a fetch of their own.
+    /// About one chunk. Fewer writes are not worth a fetch of their own.
     private var unfollowedWritesMax: Int { settings.chunkBytesMax / 1_024 }
 
-    /// Applies committed log entries to the keys that have been copied so far. Later pieces include these writes for the other keys,
-    /// and the last piece has the request ids, so neither side needs to keep the entries.
+    /// Applies committed log entries to the keys that have been copied so far. Later chunks include these writes for the other keys,
+    /// and the last chunk has the request ids, so neither side needs to keep the entries.
     func follow(_ entries: [LogEntry], after previous: Version, commit: Version, whileCopying replica: Replica, _ pull: Pull) {
         guard case .copying(let after?, let start?) = pull.phase, previous == start, !replica.isHeld else {
             return failPull(of: replica)
@@ -82,20 +82,20 @@ extension Copier {
         replica.generation &+= 1
         replica.pull?.phase = .copying(after: after, start: reached)
         replicator.markProgress(of: replica)
-        guard reached > start, reached < commit else { return fetchPiece(of: replica, after: after, from: pull.source) }
+        guard reached > start, reached < commit else { return fetchChunk(of: replica, after: after, from: pull.source) }
         fetch(.log(heldEpoch: replica.epoch, position: reached), of: replica, from: pull.source)
     }
 
     /// Appends entries whose keys come after all keys of the table.
     private func fill(_ replica: Replica, with run: EntryRun) {
         var tally = replica.tally
-        var rotten: [KeyedEntry] = []
+        var corrupt: [KeyedEntry] = []
         run.forEach { view in
             if let digest = view.digest {
                 // Recompute the digest, so that an entry that is corrupt at the source does not pass as intact.
                 let item = KeyedEntry(key: Array(view.key), entry: view.entry.recounted)
                 tally.add(item.entry, key: item.key)
-                if item.entry.digest != digest { rotten.append(item) }
+                if item.entry.digest != digest { corrupt.append(item) }
             } else {
                 tally.add(view)
             }
@@ -103,7 +103,7 @@ extension Copier {
         }
         replica.tally = tally
         store.putAll(run, in: replica.slot)
-        for item in rotten { store.put(item.entry, key: item.key, in: replica.slot) }
+        for item in corrupt { store.put(item.entry, key: item.key, in: replica.slot) }
         replicator.noteChange()
         sync.counters.entriesTaken += UInt64(run.count)
         sync.counters.bytesTaken += UInt64(run.payloadBytes)
@@ -130,7 +130,7 @@ extension Copier {
         replicator.saveRecord(of: replica)
     }
 
-    private func takeRequests(_ tail: CopyTail, into replica: Replica) {
+    private func replaceRequests(_ tail: CopyTail, into replica: Replica) {
         for old in replica.requests?.kept ?? [] {
             store.setMeta(.request(replica.shard, old.version), to: nil)
         }

@@ -85,8 +85,8 @@ package final class Copier: ReplicationPart {
 
     private func startPull(of replica: Replica) {
         // A whole copy may lack only the log, which needs no space, unless an earlier attempt has shown otherwise.
-        let mayLackLogOnly = replica.holding == .whole && !capacity.isPutOff(replica.shard)
-        guard mayLackLogOnly || capacity.hasRoomForTable(of: replica) else { return capacity.putOff(replica) }
+        let mayLackLogOnly = replica.holding == .whole && !capacity.isPostponed(replica.shard)
+        guard mayLackLogOnly || capacity.hasSpaceForTable(of: replica) else { return capacity.postpone(replica) }
         // A member's copy makes writes safe. A learner's does not yet, so it can wait.
         if replica.isMember(me) {
             guard !isFull else { return waitingAsMember.insert(replica.shard, copies: replicator.livingCopies(of: replica)) }
@@ -132,7 +132,7 @@ package final class Copier: ReplicationPart {
 
     private func fetchTable(of replica: Replica, from source: Member) {
         replica.pull?.phase = .copying(after: nil, start: nil)
-        fetchPiece(of: replica, after: nil, from: source)
+        fetchChunk(of: replica, after: nil, from: source)
     }
 
     func endPull(of replica: Replica) { if removePull(of: replica) { attend(replica) } }
@@ -159,7 +159,7 @@ package final class Copier: ReplicationPart {
         guard supply.epoch == replica.epoch else { return failPull(of: replica) }
         pull.lastHeard = now
         replica.pull = pull
-        if supply.content.replacesTable, keepsWhatItAccepted(replica) { return failPull(of: replica) }
+        if supply.content.replacesTable, mustKeepTable(replica) { return failPull(of: replica) }
         if mayPark, park(supply, for: replica, pull) { return }
         switch supply.content {
         case .later: break
@@ -176,7 +176,7 @@ package final class Copier: ReplicationPart {
 
     /// An acceptance guarantees the data up to its base, so no copy may replace that data. A parked later ballot lifts this rule:
     /// if it has another value, the earlier one was never decided.
-    private func keepsWhatItAccepted(_ replica: Replica) -> Bool {
+    private func mustKeepTable(_ replica: Replica) -> Bool {
         replica.isHeld && replica.acceptor.accepted != nil && replica.acceptor.parked == nil
     }
 
@@ -201,7 +201,7 @@ package final class Copier: ReplicationPart {
         // A copy that is behind what this member acknowledged or promised in the epoch must not count.
         guard replica.log.position >= replica.floor else { return failPull(of: replica) }
         replicator.advanceCommit(of: replica, to: commit, isSettled: false)
-        guard isProven(replica, commit: commit, digest: digest, pull) else { return failPull(of: replica) }
+        guard matchesSourceDigest(replica, commit: commit, digest: digest, pull) else { return failPull(of: replica) }
         replica.holding = .whole
         replica.heldEpoch = replica.epoch
         replica.hasGap = false
@@ -266,7 +266,7 @@ extension Copier {
     }
 
     /// Once a turn.
-    func takeParked() {
+    func resumeParked() {
         while let index = parked.firstIndex(where: { now >= $0.until || !waitsForStore($0.supply) }) {
             let (supply, source, _): (Supply, Member, Instant) = parked.remove(at: index)
             onSupply(supply, from: source, mayPark: false)

@@ -5,14 +5,14 @@ import TorcWire
 
 /// Serves the fetches of nodes that copy or compare a shard, without starving clients.
 ///
-/// Pieces of tables wait in a queue, the shards with the fewest copies first. A turn sends as much as the rate allows, but no more than
-/// `supplyBytesPerTurnMax` and one piece, and nothing to a peer that has not taken what it was sent. Logs skip the queue: they are
+/// Chunks of tables wait in a queue, the shards with the fewest copies first. A turn sends as much as the rate allows, but no more than
+/// `supplyBytesPerTurnMax` and one chunk, and nothing to a peer that has not taken what it was sent. Logs skip the queue: they are
 /// short, and they are all that their receiver lacks.
 package final class Supplier: ReplicationPart {
     /// How often a waiting receiver is told to keep waiting.
-    private var tellInterval: Duration { settings.pullTimeout * 3 / 10 }
+    private var notifyInterval: Duration { settings.pullTimeout * 3 / 10 }
 
-    /// The least that a piece counts against a turn's budget: an empty shard takes time too.
+    /// The least that a chunk counts against a turn's budget: an empty shard takes time too.
     private static let supplyBytesMin = 32 * 1024
 
     private struct WaitingFetch {
@@ -66,7 +66,7 @@ package final class Supplier: ReplicationPart {
     }
 
     /// The number of complete copies of the shard, as the fetch's priority. Nil if the receiver's connection is backed up, or the
-    /// piece is still being read from disk.
+    /// chunk is still being read from disk.
     private func priority(of waiting: WaitingFetch) -> Int? {
         guard replicator.unsentBytes(to: waiting.member.node) < settings.supplyUnsentBytesMax else { return nil }
         if let key = waiting.fetch.want.cursor, !store.prepareChunk(of: waiting.fetch.shard.slot, after: key) { return nil }
@@ -76,8 +76,8 @@ package final class Supplier: ReplicationPart {
     }
 
     /// Keeps waiting receivers from timing out, and pins the log that they will need.
-    func tellWaiting() {
-        let due: [Int] = waiting.indices.filter { now.since(waiting[$0].notifiedAt) >= tellInterval }
+    func notifyWaiting() {
+        let due: [Int] = waiting.indices.filter { now.since(waiting[$0].notifiedAt) >= notifyInterval }
         for index in due { waiting[index].notifiedAt = now }
         for item in due.map({ waiting[$0] }) {
             pinLog(of: replica(item.fetch.shard), for: item.member)

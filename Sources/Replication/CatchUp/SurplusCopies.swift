@@ -16,7 +16,7 @@ package final class SurplusCopies: ReplicationPart {
     private var surplus = ShardQueue()
 
     func step(_ replica: Replica) {
-        guard isSuperfluous(replica) else { return }
+        guard isSurplus(replica) else { return }
         askToDrop(replica)
         surplus.append(replica.shard)
     }
@@ -28,18 +28,18 @@ package final class SurplusCopies: ReplicationPart {
     /// An invitation lapses when the targets no longer include this node, because a leader that invited it on stale targets sends
     /// no cancellation. Asking is always safe: the leader refuses to drop a copy that it needs. Just after a start, the targets
     /// are still unknown.
-    func isSuperfluous(_ replica: Replica) -> Bool {
+    func isSurplus(_ replica: Replica) -> Bool {
         replica.holding != .nothing && !replica.isMember(me) && !replicator.isReader
             && (replica.invitedEpoch != replica.epoch
                 || !replicator.targets.members.isEmpty && !replicator.targets[replica.slot].contains(me))
     }
 
     private func askToDrop(_ replica: Replica) {
-        guard now >= replica.nextDropQueryAt, let primary = replica.configuration?.primary else { return }
+        guard now >= replica.nextDropQueryAt, let leader = replica.configuration?.primary else { return }
         replica.nextDropQueryAt = now + settings.dropQueryInterval
-        let isSound = replica.isHeld && replica.pull == nil && !replica.isCorrupt
+        let isIntact = replica.isHeld && replica.pull == nil && !replica.isCorrupt
         let item = SlotEpoch(slot: replica.slot, epoch: replica.epoch)
-        send(.dropQuery(DropQuery(item, copy: isSound ? replica.digestReport : nil)), to: primary.node)
+        send(.dropQuery(DropQuery(item, copy: isIntact ? replica.digestReport : nil)), to: leader.node)
     }
 
     /// Once a tick, repeats the drop queries that are due, up to a limit.
@@ -52,11 +52,11 @@ package final class SurplusCopies: ReplicationPart {
     }
 
     /// All surplus copies on this node. Their shards are never at rest.
-    package var superfluousCopies: [Replica] { replicator.census.unsettled.map(replica).filter(isSuperfluous) }
+    package var surplusReplicas: [Replica] { replicator.census.unsettled.map(replica).filter(isSurplus) }
 
     /// Makes all drop queries due now, without waiting for `dropQueryInterval`.
     package func hurryDrops() {
-        for replica in superfluousCopies {
+        for replica in surplusReplicas {
             replica.nextDropQueryAt = .zero
             surplus.append(replica.shard)
         }
@@ -64,7 +64,7 @@ package final class SurplusCopies: ReplicationPart {
 
     func onDropGranted(_ item: SlotEpoch, from member: Member) {
         let replica = replica(item.shard)
-        guard replica.epoch == item.epoch, replica.configuration?.primary == member, isSuperfluous(replica)
+        guard replica.epoch == item.epoch, replica.configuration?.primary == member, isSurplus(replica)
         else { return }
         sync.counters.copiesDropped += 1
         sync.counters.keysDropped += replica.keys
@@ -75,7 +75,7 @@ package final class SurplusCopies: ReplicationPart {
 
     func onDropDelayed(_ delay: DropDelay, from member: Member) {
         let replica = replica(delay.item.shard)
-        guard replica.epoch == delay.item.epoch, replica.configuration?.primary == member, isSuperfluous(replica)
+        guard replica.epoch == delay.item.epoch, replica.configuration?.primary == member, isSurplus(replica)
         else { return }
         if delay.obstacle == .unlike, replica.dropDelay?.obstacle != .unlike {
             notice(
@@ -109,13 +109,13 @@ package final class SurplusCopies: ReplicationPart {
             return (.changing, [me.node])
         }
         // A target that is out of space is not invited, but may have a good copy from earlier.
-        let isToCome = replicator.targets.wantCopy(of: replica.slot, at: member) && !capacity.hasRoom(member)
-        guard leadership.flow(to: member) == nil, !isToCome else { return (.wanted, [me.node]) }
+        let isFutureMember = replicator.targets.wantCopy(of: replica.slot, at: member) && !capacity.hasSpace(member)
+        guard leadership.flow(to: member) == nil, !isFutureMember else { return (.wanted, [me.node]) }
         let members = leadership.flows.filter { configuration.members.contains($0.member) }
         let incomplete = members.filter { !$0.wasComplete }
         guard incomplete.isEmpty else { return (.incomplete, incomplete.map(\.member.node)) }
         if has(.dropWithoutComparing) { return nil }
-        if let copy = query.copy, isUnlike(copy, replica, leadership) { return (.unlike, [me.node]) }
+        if let copy = query.copy, differs(copy, replica, leadership) { return (.unlike, [me.node]) }
         return obstacleToProof(replica, leadership, configuration)
     }
 
@@ -137,19 +137,19 @@ package final class SurplusCopies: ReplicationPart {
         }
         let isNew = silent.contains { votes?.asked.contains($0) != true && leadership.isDeclared($0) }
         if isNew || votes.map({ now.since($0.since) > settings.pullTimeout }) ?? true {
-            replica.owesVouch = true
+            replica.isDigestCheckDue = true
             replicator.hurryStream(of: replica)
         }
         return differing.isEmpty ? (.uncompared, silent.map(\.node)) : (.differing, differing.map(\.node))
     }
 
     /// Whether the surplus copy's digest differs from the leader's at the same position.
-    private func isUnlike(_ copy: Vouch, _ replica: Replica, _ leadership: Leadership) -> Bool {
+    private func differs(_ copy: Vouch, _ replica: Replica, _ leadership: Leadership) -> Bool {
         guard !replica.isCorrupt else { return false }
         let known: [Vouch?] = [leadership.opened, leadership.proven ?? replica.votes?.own, replica.digestReport]
         guard known.contains(where: { $0?.position == copy.position && $0?.digest != copy.digest }) else { return false }
-        if !leadership.hasDoubted {
-            leadership.hasDoubted = true
+        if !leadership.sawDifferingCopy {
+            leadership.sawDifferingCopy = true
             scrubber.prioritize(replica)
         }
         return true

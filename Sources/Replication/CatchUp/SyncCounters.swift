@@ -13,7 +13,7 @@ package struct SyncCounters: Equatable, Sendable {
     package var keysDropped: UInt64 = 0
     package var bytesDropped: UInt64 = 0
     /// Corrupt entries that were repaired.
-    package var entriesMended: UInt64 = 0
+    package var entriesRepaired: UInt64 = 0
 
     package init() {}
 }

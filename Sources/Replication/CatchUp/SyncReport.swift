@@ -8,7 +8,7 @@ package final class SyncReport {
     package var provenDrops = ShardSet()
 
     /// Summarizes the transfers since the last call; nil if no shard was copied.
-    func takeWords() -> String? {
+    func takeSummary() -> String? {
         guard counters.copiesTaken > reported.copiesTaken else { return nil }
         defer { reported = counters }
         let copies = counters.copiesTaken - reported.copiesTaken

@@ -28,8 +28,8 @@ struct TokenBucket {
         let gained = TokenBucket.tokens(in: min(now.since(filledAt), .seconds(3_600)), at: rate)
         tokens = min(tokensMax, tokens + gained)
         // A fraction of a token carries over to the next call.
-        let (product, isTooMuch) = gained.multipliedReportingOverflow(by: 1_000_000)
-        filledAt = isTooMuch ? now : filledAt + .microseconds(product / rate)
+        let (product, overflows) = gained.multipliedReportingOverflow(by: 1_000_000)
+        filledAt = overflows ? now : filledAt + .microseconds(product / rate)
         return tokens
     }
 
@@ -39,7 +39,7 @@ struct TokenBucket {
     }
 
     private static func tokens(in span: Duration, at rate: Int) -> Int {
-        let (product, isTooMuch) = Int(span.wholeMicroseconds).multipliedReportingOverflow(by: rate)
-        return max(isTooMuch ? Int.max / 2_000_000 : product / 1_000_000, 0)
+        let (product, overflows) = Int(span.wholeMicroseconds).multipliedReportingOverflow(by: rate)
+        return max(overflows ? Int.max / 2_000_000 : product / 1_000_000, 0)
     }
 }

@@ -10,7 +10,7 @@ package struct ConfigurationIndex {
     private var lists = MemberLists()
     /// The shards whose configuration is known. Soon after a start, that is all of them.
     package private(set) var shards = ShardSet()
-    package private(set) var led = LeadIndex()
+    package private(set) var led = LeaderIndex()
     /// By shard. A walk over these touches far less memory than one over the replicas.
     private var epochs: [Epoch] = [Epoch](repeating: 0, count: ShardID.count)
     package private(set) var highestEpoch: Epoch = 0

@@ -12,7 +12,7 @@ package final class ConfigurationSpreader: ReplicationPart {
     /// The shards that this node began to lead in this turn, by another node's decision.
     private var newlyLed: ShardSet = ShardSet()
     private var undeclared: ShardSet = ShardSet()
-    /// The peers that lack configurations (`PeerConnection.unlikeGroups`).
+    /// The peers that lack configurations (`PeerConnection.differingGroups`).
     private var lagging: [PeerConnection] = []
     private var nextDigestAt: Instant
 
@@ -49,17 +49,17 @@ package final class ConfigurationSpreader: ReplicationPart {
         guard !peer.skipsNextDigests else { return peer.skipsNextDigests = false }
         let own = replicator.configurationDigests()
         guard digests.count == own.count else { return }
-        let isListed: Bool = !peer.unlikeGroups.isEmpty
-        peer.unlikeGroups = own.indices.filter { own[$0] != digests[$0] }
-        if !isListed, !peer.unlikeGroups.isEmpty { lagging.append(peer) }
+        let isListed: Bool = !peer.differingGroups.isEmpty
+        peer.differingGroups = own.indices.filter { own[$0] != digests[$0] }
+        if !isListed, !peer.differingGroups.isEmpty { lagging.append(peer) }
     }
 
     /// Once a turn. A joining node lacks all groups, and sending 16,384 configurations at once would stall the clients.
-    func tellOfConfigurations() {
+    func sendMissedGroups() {
         var sent: Int = 0
-        while let peer = lagging.first, sent < settings.groupsToldPerTurnMax {
-            let group: Int? = peer.unlikeGroups.popLast()
-            if peer.unlikeGroups.isEmpty { lagging.removeFirst() }
+        while let peer = lagging.first, sent < settings.groupsSentPerTurnMax {
+            let group: Int? = peer.differingGroups.popLast()
+            if peer.differingGroups.isEmpty { lagging.removeFirst() }
             guard let group, let node = peer.member?.node else { continue }
             sendGroup(group, to: node)
             sent += 1

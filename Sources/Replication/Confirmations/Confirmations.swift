@@ -43,7 +43,7 @@ package final class Confirmations: ReplicationPart {
     package func noteRestart(at time: Instant) { inheritedUntil = time + settings.leaseTime }
 
     /// Asks the node in the next round, even if it has granted a lease.
-    package func wantAnswer(from node: NodeID) { readRounds.wantWord(of: node) }
+    package func wantAnswer(from node: NodeID) { readRounds.wantSignOfLife(of: node) }
 
     func wantForReadReplica() {
         readRounds.beginQuestion()

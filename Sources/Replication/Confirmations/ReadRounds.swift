@@ -40,7 +40,7 @@ struct ReadRounds {
         wanted.append(peer)
     }
 
-    mutating func wantWord(of node: NodeID) { unheard.insert(node) }
+    mutating func wantSignOfLife(of node: NodeID) { unheard.insert(node) }
 
     /// Sorted, to keep decisions deterministic.
     mutating func takeUnheard() -> [NodeID] {

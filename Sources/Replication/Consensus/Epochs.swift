@@ -8,7 +8,7 @@ import TorcWire
 ///
 /// Invariant: a leader serves only once a majority of its epoch is complete.
 package final class Epochs: ReplicationPart {
-    package private(set) var handOverTimes = HandOverTimes()
+    package private(set) var reconfigurationTimes = ReconfigurationTimes()
 
     /// `configuration` was decided. Decisions arrive in any order and any number of times.
     package func adopt(_ configuration: Configuration, of replica: Replica) {
@@ -20,7 +20,7 @@ package final class Epochs: ReplicationPart {
         let closedSince = stepDown(replica)
         replicator.rememberPending(of: replica)
         replica.previousMembers = replica.configuration?.members ?? []
-        if let primary = replica.configuration?.primary { failover.noteProgress(from: primary) }
+        if let leader = replica.configuration?.primary { failover.noteProgress(from: leader) }
         replicator.setConfiguration(configuration, of: replica)
         replica.bases.add(configuration.base, of: configuration.epoch, after: configuration.predecessor)
         replica.forgetSuccession()
@@ -30,7 +30,7 @@ package final class Epochs: ReplicationPart {
         replica.nextDropQueryAt = isSurplus ? now + settings.dropQueryInterval : .zero
         replica.dropDelay = nil
         replica.mustReopen = false
-        replica.repairSource = nil
+        replica.recoverySource = nil
         replica.pullSource = nil
         failover.stopAwaiting(replica.shard)
         replica.hasGap = false
@@ -39,9 +39,9 @@ package final class Epochs: ReplicationPart {
         if replica.isHeld, !isRemembered { replicator.deferHeld(replica) }
         if configuration.primary == me {
             lead(replica, configuration)
-            if configuration.epoch > 1 { replica.leadership?.handOver = closedSince.map { (.kept, $0) } ?? (.taken, now) }
+            if configuration.epoch > 1 { replica.leadership?.reconfiguration = closedSince.map { (.kept, $0) } ?? (.taken, now) }
         } else if let closedSince {
-            handOverTimes.add(.given, since: closedSince, now: now)
+            reconfigurationTimes.add(.given, since: closedSince, now: now)
         }
         if isRemembered, replica.isComplete {
             if replica.leadership != nil { openIfPossible(replica) } else { spreader.declare(replica.shard) }
@@ -90,8 +90,8 @@ package final class Epochs: ReplicationPart {
         // A former member will soon ask whether the members' digests agree. Otherwise compare later, so as not to slow down a
         // failover of many shards.
         let isLeft = !replica.previousMembers.allSatisfy(configuration.members.contains)
-        replica.nextVouchAt = now + (isLeft ? settings.dropQueryInterval / 2 : settings.antiEntropyInterval)
-        if replica.isDisputed { replica.nextVouchAt = now }
+        replica.nextDigestCheckAt = now + (isLeft ? settings.dropQueryInterval / 2 : settings.antiEntropyInterval)
+        if replica.isDisputed { replica.nextDigestCheckAt = now }
         spreader.introduce(replica.shard)
     }
 
@@ -149,8 +149,8 @@ package final class Epochs: ReplicationPart {
         guard complete.count + 1 >= configuration.majority else { return }
         replicator.check(replica.log.position == configuration.base, "a leader opens at the base of its epoch")
         leadership.phase = .open
-        if let (kind, since) = leadership.handOver { handOverTimes.add(kind, since: since, now: now) }
-        leadership.handOver = nil
+        if let (kind, since) = leadership.reconfiguration { reconfigurationTimes.add(kind, since: since, now: now) }
+        leadership.reconfiguration = nil
         leadership.opened = replica.digestReport
         replicator.hurryStream(of: replica)
         delegate?.onResume(of: replica)
@@ -158,8 +158,8 @@ package final class Epochs: ReplicationPart {
     }
 
     /// Logs how long shards were closed, once none has been reconfigured for `span`.
-    package func reportHandOvers(quietFor span: Duration) {
-        if let summary = handOverTimes.takeWords(now: now, quietFor: span) { notice(.info("hand-over: \(summary)")) }
+    package func reportReconfigurations(quietFor span: Duration) {
+        if let summary = reconfigurationTimes.takeSummary(now: now, quietFor: span) { notice(.info("hand-over: \(summary)")) }
     }
 
     /// A gateway uses a configuration only to route requests.

@@ -35,35 +35,35 @@ package final class Failover: ReplicationPart {
         isCheckDue = false
         guard isDue || isAnyLost || !suspicions.isEmpty else { return }
         var lost: Set<Member> = []
-        for primary in replicator.configurations.led.primaries where primary != me {
-            guard let since = lostSince(primary) else { continue }
-            if takeOver(from: primary, since: since) { lost.insert(primary) }
+        for leader in replicator.configurations.led.leaders where leader != me {
+            guard let since = lostSince(leader) else { continue }
+            if failOver(from: leader, since: since) { lost.insert(leader) }
         }
         suspicions = suspicions.filter { lost.contains($0.key) || lostSince($0.key) != nil }
         for suspect in lost.sorted() { poll(about: suspect) }
     }
 
     /// - Returns: true if the leader has a shard that this node could fail over.
-    private func takeOver(from primary: Member, since: Instant) -> Bool {
+    private func failOver(from leader: Member, since: Instant) -> Bool {
         var later: [Replica] = []
         var last: [Replica] = []
         var isAny = false
-        for shard in replicator.configurations.led.shards(of: primary) {
+        for shard in replicator.configurations.led.shards(of: leader) {
             let replica = replica(shard)
             guard !replica.isSealed, replica.proposer.proposal == nil, replica.isComplete, replica.isMember(me) else { continue }
-            if !isAny, !suspects(primary) { suspicions[primary] = LeaderSuspicion(since: since) }
+            if !isAny, !suspects(leader) { suspicions[leader] = LeaderSuspicion(since: since) }
             isAny = true
             // Shards with waiting requests go first, then those with data, then empty ones.
             if awaited.contains(shard) {
-                failOverIfAgreed(replica, from: primary)
+                failOverIfAgreed(replica, from: leader)
             } else if replica.keys > 0 || replica.log.count > 0 {
                 later.append(replica)
             } else {
                 last.append(replica)
             }
         }
-        for replica in later { failOverIfAgreed(replica, from: primary) }
-        if paxos.waiting.isEmpty { for replica in last { failOverIfAgreed(replica, from: primary) } }
+        for replica in later { failOverIfAgreed(replica, from: leader) }
+        if paxos.waiting.isEmpty { for replica in last { failOverIfAgreed(replica, from: leader) } }
         return isAny
     }
 
@@ -102,28 +102,28 @@ package final class Failover: ReplicationPart {
         if !heard { isCheckDue = true }
     }
 
-    func failOverIfAgreed(_ replica: Replica, from primary: Member) {
-        guard let configuration = replica.configuration, let suspicion = suspicions[primary], now >= replica.proposer.nextAt,
-            suspicion.allowsTakeover(of: configuration, by: me, now: now, settings, isAlive: isAlive)
+    func failOverIfAgreed(_ replica: Replica, from leader: Member) {
+        guard let configuration = replica.configuration, let suspicion = suspicions[leader], now >= replica.proposer.nextAt,
+            suspicion.allowsFailover(of: configuration, by: me, now: now, settings, isAlive: isAlive)
         else { return }
         paxos.propose(successors(of: configuration), for: replica)
     }
 
     /// The same members with a living leader first.
     func successors(of configuration: Configuration) -> [Member] {
-        let primary: Member
+        let leader: Member
         if replicator.isStopping, configuration.primary == me {
-            primary = configuration.members.first { $0 != me && isAlive($0) } ?? me
+            leader = configuration.members.first { $0 != me && isAlive($0) } ?? me
         } else {
             // The proposer is complete. Of the other members, only the leader is likely to be.
-            primary = isAlive(configuration.primary) ? configuration.primary : me
+            leader = isAlive(configuration.primary) ? configuration.primary : me
         }
-        return [primary] + configuration.members.filter { $0 != primary }
+        return [leader] + configuration.members.filter { $0 != leader }
     }
 
     /// A local request is waiting for `shard` to have a reachable leader.
     package func awaitLeader(of shard: ShardID) {
-        guard let primary = replica(shard).primary, primary != me, !awaited.contains(shard) else { return }
+        guard let leader = replica(shard).primary, leader != me, !awaited.contains(shard) else { return }
         awaited.insert(shard)
         guard let successor = firstFollower(of: replica(shard)), successor != me else { return }
         unsentAwaited[successor.node, default: []].append(shard)

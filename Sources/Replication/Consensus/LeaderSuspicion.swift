@@ -14,7 +14,7 @@ struct LeaderSuspicion {
     var agreed: [NodeID: Instant] = [:]
 
     /// Whether `me` may propose itself as the next leader.
-    func allowsTakeover(
+    func allowsFailover(
         of configuration: Configuration, by me: Member, now: Instant, _ settings: ReplicatorSettings, isAlive: (Member) -> Bool
     ) -> Bool {
         let followers = configuration.members.dropFirst()

@@ -68,7 +68,7 @@ package final class Paxos: ReplicationPart {
         activeCount += 1
         watch(replica)
         let value = Configuration(epoch: replica.epoch + 1, members: members, base: replica.log.position)
-        let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byPrimary: me, now: now)
+        let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byLeader: me, now: now)
         let accept = Accept(shard: replica.shard, epoch: replica.epoch, ballot: ballot, value: value, holder: me)
         onAccept(accept, from: me.node)
         sendToOthers(.accept(accept), of: replica)
@@ -107,8 +107,8 @@ package final class Paxos: ReplicationPart {
         guard let configuration = replica.configuration, let proposal = replica.proposer.proposal else { return nil }
         let bound = has(.ignoreAcceptedValues) ? nil : promises.bound
         guard proposal.lost.isEmpty else {
-            let repaired = forced.repairs.successor(
-                of: configuration, by: proposal, bound: bound, furthest: base, source: replica.repairSource)
+            let repaired = forced.rules.successor(
+                of: configuration, by: proposal, bound: bound, furthest: base, source: replica.recoverySource)
             if repaired == nil { notice(.error("epoch \(configuration.epoch) is too high for another repair")) }
             return repaired
         }
@@ -154,7 +154,7 @@ package final class Paxos: ReplicationPart {
             return spreader.reconcile(replica, epoch: prepare.epoch, with: node)
         }
         guard replica.isComplete, replica.isMember(me), prepare.ballot.round < Ballot.roundMax else { return }
-        if let primary = replica.configuration?.primary { failover.noteProgress(from: primary) }
+        if let leader = replica.configuration?.primary { failover.noteProgress(from: leader) }
         guard !hasRejected(prepare.ballot, of: replica, from: node) else { return }
         seal(replica, for: prepare.ballot)
         let promise = Promise(
@@ -179,7 +179,7 @@ package final class Paxos: ReplicationPart {
         replicator.check(replica.acceptor.objection(to: ballot) == nil, "promises never go down")
         replica.acceptor.promise(ballot)
         replicator.saveRecord(of: replica)
-        replica.proposer.giveWay(to: ballot, now: now, settings, using: &replicator.random)
+        replica.proposer.backOff(to: ballot, now: now, settings, using: &replicator.random)
         guard !wasSealed else { return }
         replica.acceptor.leasedUntil = confirmations.endOfLeases(on: replica)
         watch(replica)
@@ -192,7 +192,7 @@ package final class Paxos: ReplicationPart {
             return spreader.reconcile(replica, epoch: accept.epoch, with: node)
         }
         guard let configuration = replica.configuration, replica.isMember(me),
-            forced.repairs.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
+            forced.rules.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
             !hasRejected(accept.ballot, of: replica, from: node)
         else { return }
         // A member may accept only if it durably holds the shard up to the base.

@@ -18,7 +18,7 @@ struct Promises {
     }
 
     /// The members that have promised.
-    var givers: [Member] { given.map(\.member) }
+    var promisers: [Member] { given.map(\.member) }
 
     mutating func add(_ promise: Promise, of member: Member) {
         if let index = members.firstIndex(of: member) { promises[index] = promise }

@@ -40,7 +40,7 @@ struct Proposer {
 
     /// Starts with the accept phase. The epoch's leader owns the lowest ballot, so no value can have been accepted under a lower
     /// one.
-    mutating func begin(_ value: Configuration, quorum: Quorum, byPrimary me: Member, now: Instant) -> Ballot {
+    mutating func begin(_ value: Configuration, quorum: Quorum, byLeader me: Member, now: Instant) -> Ballot {
         let ballot = Ballot(round: 0, proposer: me)
         proposal = Proposal(
             ballot: ballot, members: value.members, quorum: quorum, since: now, phase: .accepting(value: value, by: []))
@@ -54,8 +54,8 @@ struct Proposer {
         guard let proposal, proposal.ballot == promise.ballot, case .preparing(var promises) = proposal.phase else { return nil }
         promises.add(promise, of: member)
         self.proposal?.phase = .preparing(promises)
-        let givers = promises.givers
-        return givers.contains(proposal.ballot.proposer) && proposal.quorum.isReached(by: givers) ? promises : nil
+        let promisers = promises.promisers
+        return promisers.contains(proposal.ballot.proposer) && proposal.quorum.isReached(by: promisers) ? promises : nil
     }
 
     /// Starts the accept phase.
@@ -89,7 +89,7 @@ struct Proposer {
     }
 
     /// Gives the proposer of `ballot` time to finish.
-    mutating func giveWay(to ballot: Ballot, now: Instant, _ settings: ReplicatorSettings, using random: inout Random) {
+    mutating func backOff(to ballot: Ballot, now: Instant, _ settings: ReplicatorSettings, using random: inout Random) {
         nextAt = max(nextAt, now + Self.pause(round: Int(clamping: ballot.round), settings, using: &random))
     }
 

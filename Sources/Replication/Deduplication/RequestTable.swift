@@ -103,12 +103,12 @@ package final class RequestTable {
         if let latest = requests.latestVersion, latest >= request.version { return }
         highest.note(request.request)
         // Evict before appending: in most shards the ring buffer is exactly full, and would otherwise grow.
-        if now >= agesAt { growOlder(now) }
+        if now >= agesAt { advanceAge(now) }
         while mustForget { forgetOldest(drop) }
         requests.append(request)
     }
 
-    private func growOlder(_ now: Instant) {
+    private func advanceAge(_ now: Instant) {
         aged = aging
         aging = requests.latestVersion ?? .zero
         agesAt = now + Self.age
@@ -132,7 +132,7 @@ package final class RequestTable {
         if let old { drop(old) }
     }
 
-    // MARK: Prefetching (`Replicator.forEachAhead`)
+    // MARK: Prefetching (`Replicator.forEachPrefetched`)
 
     /// - Parameter table: the address of a `RequestTable`.
     @inline(__always)

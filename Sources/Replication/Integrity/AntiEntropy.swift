@@ -12,50 +12,50 @@ final class AntiEntropy: ReplicationPart {
     // MARK: At the leader
 
     /// Must follow the turn's stream.
-    func emitVouch(of replica: Replica, _ leadership: Leadership) {
-        guard replica.owesVouch else { return }
-        replica.owesVouch = false
+    func sendDigest(of replica: Replica, _ leadership: Leadership) {
+        guard replica.isDigestCheckDue else { return }
+        replica.isDigestCheckDue = false
         guard leadership.phase == .open, replica.isComplete, !replica.isCorrupt, replica.scrub?.source == nil else {
             return
         }
-        replica.nextVouchAt = now + (replica.isDisputed ? settings.pullTimeout : settings.antiEntropyInterval)
+        replica.nextDigestCheckAt = now + (replica.isDisputed ? settings.pullTimeout : settings.antiEntropyInterval)
         // A sole member has nobody to ask, but may have a dispute to end.
         guard !replicator.isAlone(replica) || replica.isDisputed else { return replica.votes = nil }
-        let vouch = replica.digestReport
+        let report = replica.digestReport
         let asked = leadership.flows.filter {
-            $0.isDeclared && $0.commitSent == vouch.position && replica.isMember($0.member)
+            $0.isDeclared && $0.commitSent == report.position && replica.isMember($0.member)
         }.map(\.member)
-        replica.votes = DigestVotes(own: vouch, asked: asked, since: now)
-        replicator.sendStreamsWhole()
-        for member in asked { send(.vouch(vouch), to: member.node) }
+        replica.votes = DigestVotes(own: report, asked: asked, since: now)
+        replicator.flushStreams()
+        for member in asked { send(.vouch(report), to: member.node) }
         // Read replicas check their copies but do not vote.
-        for flow in leadership.flows where flow.isReader && flow.isDeclared && flow.commitSent == vouch.position {
-            send(.vouch(vouch), to: flow.member.node)
+        for flow in leadership.flows where flow.isReader && flow.isDeclared && flow.commitSent == report.position {
+            send(.vouch(report), to: flow.member.node)
         }
     }
 
-    func stepVouch(_ replica: Replica) {
+    func step(_ replica: Replica) {
         guard !replica.isCorrupt else { return }
-        judge(replica)
-        guard now >= replica.nextVouchAt, !replica.isCorrupt else { return }
-        replica.owesVouch = true
+        evaluateVotes(replica)
+        guard now >= replica.nextDigestCheckAt, !replica.isCorrupt else { return }
+        replica.isDigestCheckDue = true
         replicator.hurryStream(of: replica)
     }
 
-    func onVerdict(_ vouch: Vouch, from member: Member) {
-        let replica = replica(vouch.shard)
-        guard replica.epoch == vouch.epoch, replica.leadership != nil, replica.isMember(member), !replica.isCorrupt,
-            let votes = replica.votes, votes.position == vouch.position
+    func onMemberDigest(_ report: Vouch, from member: Member) {
+        let replica = replica(report.shard)
+        guard replica.epoch == report.epoch, replica.leadership != nil, replica.isMember(member), !replica.isCorrupt,
+            let votes = replica.votes, votes.position == report.position
         else { return }
-        votes.add(vouch.digest, of: member)
-        judge(replica)
+        votes.add(report.digest, of: member)
+        evaluateVotes(replica)
     }
 
-    private func judge(_ replica: Replica) {
+    private func evaluateVotes(_ replica: Replica) {
         guard let votes = replica.votes, let configuration = replica.configuration else { return }
         if votes.members(for: votes.digest).count + 1 >= configuration.majority {
             settle(replica)
-            return haveMended(votes.differing, of: replica)
+            return orderRepair(votes.differing, of: replica)
         }
         if replica.isDisputed || !votes.differing.isEmpty { watch(replica) }
         guard !votes.differing.isEmpty else { return }
@@ -67,7 +67,7 @@ final class AntiEntropy: ReplicationPart {
         }
     }
 
-    private func haveMended(_ members: [Member], of replica: Replica) {
+    private func orderRepair(_ members: [Member], of replica: Replica) {
         for member in members where replica.votes?.told.contains(member) == false {
             replica.votes?.told.append(member)
             send(.mend(SlotEpoch(slot: replica.slot, epoch: replica.epoch)), to: member.node)
@@ -76,34 +76,34 @@ final class AntiEntropy: ReplicationPart {
 
     // MARK: At a member
 
-    func onVouch(_ vouch: Vouch, from member: Member) {
-        let replica = replica(vouch.shard)
-        guard replica.epoch == vouch.epoch, replica.configuration?.primary == member, member != me,
-            replica.isComplete, replica.pull == nil, !replica.isCorrupt, replica.log.commit == vouch.position
+    func onLeaderDigest(_ report: Vouch, from member: Member) {
+        let replica = replica(report.shard)
+        guard replica.epoch == report.epoch, replica.configuration?.primary == member, member != me,
+            replica.isComplete, replica.pull == nil, !replica.isCorrupt, replica.log.commit == report.position
         else { return }
         let own = replica.digestReport
         if replicator.isReader {
             // The leader's copy may be the corrupt one. The members then outvote it, so wait for a second mismatch.
-            guard own != vouch, replica.isDisputed else {
-                integrity.mark(replica, isDisputed: own != vouch)
-                return own != vouch ? scrubber.prioritize(replica) : ()
+            guard own != report, replica.isDisputed else {
+                integrity.mark(replica, isDisputed: own != report)
+                return own != report ? scrubber.prioritize(replica) : ()
             }
             return integrity.markCorrupt(
-                replica, "has digest \(own.digest) here, and \(vouch.digest) at its primary \(member.node)")
+                replica, "has digest \(own.digest) here, and \(report.digest) at its primary \(member.node)")
         }
         send(.verdict(own), to: member.node)
-        integrity.mark(replica, isDisputed: own != vouch)
-        guard own != vouch else { return }
+        integrity.mark(replica, isDisputed: own != report)
+        guard own != report else { return }
         notice(
             .contradiction(
-                "slot \(vouch.shard) has digest \(own.digest) here at \(vouch.position), and \(vouch.digest) at its "
+                "slot \(report.shard) has digest \(own.digest) here at \(report.position), and \(report.digest) at its "
                     + "primary \(member.node)"))
         scrubber.prioritize(replica)
     }
 
     /// This copy was outvoted. The order is ignored if the copy has since been repaired or found equal: repairing an intact copy
     /// could only import corruption.
-    func onMend(_ shard: ShardID, epoch: Epoch, from member: Member) {
+    func onOutvoted(_ shard: ShardID, epoch: Epoch, from member: Member) {
         let replica = replica(shard)
         guard replica.epoch == epoch, replica.configuration?.primary == member, member != me, replica.isComplete,
             replica.isDisputed
@@ -119,14 +119,14 @@ final class AntiEntropy: ReplicationPart {
 /// durably, so the shard stays stopped after a failover.
 ///
 /// The dispute ends when a member's scrub finds its own copy corrupt, when an absent member returns, or when an operator picks a
-/// copy (`takeCopy`).
+/// copy (`chooseCopy`).
 extension AntiEntropy {
     private func dispute(_ replica: Replica, _ votes: DigestVotes) {
         scrubber.prioritize(replica)
-        replica.nextVouchAt = min(replica.nextVouchAt, now + settings.pullTimeout)
+        replica.nextDigestCheckAt = min(replica.nextDigestCheckAt, now + settings.pullTimeout)
         guard !replica.isDisputed else { return }
         integrity.mark(replica, isDisputed: true)
-        notice(.contradiction(stopWords(replica)))
+        notice(.contradiction(disputeReason(replica)))
         if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
 
@@ -138,13 +138,13 @@ extension AntiEntropy {
         if replica.leadership != nil { delegate?.onResume(of: replica) }
     }
 
-    func stopWords(_ replica: Replica) -> String {
+    func disputeReason(_ replica: Replica) -> String {
         "slot \(replica.shard) is stopped: its copies differ, and no digest has a majority "
-            + "(\(votesWords(replica))); see REPAIR"
+            + "(\(describeVotes(replica))); see REPAIR"
     }
 
     /// Each member's digest, as far as the leader knows.
-    func votesWords(_ replica: Replica) -> String {
+    func describeVotes(_ replica: Replica) -> String {
         let own = "digest \(replica.votes?.digest ?? replica.tally.digest) at \(me.node)"
         let others = (replica.configuration?.members ?? []).filter { $0 != me }.map { member in
             let digest = replica.votes?.digest(of: member)

@@ -14,38 +14,38 @@ import TorcWire
 /// The shard's tally describes the correct table, so repairs do not update it. At the end it is replaced by the recount, which
 /// differs if a corrupt entry had been overwritten.
 final class CopyRepairer: ReplicationPart {
-    func stepMend(_ replica: Replica) {
+    func step(_ replica: Replica) {
         guard replica.isCorrupt else { return }
         watch(replica)
         guard replica.isHeld, replica.pull == nil else { return }
         if let scrub = replica.scrub, let source = scrub.source, replicator.session(with: source.node) == scrub.session,
             now.since(scrub.lastHeard) <= settings.pullTimeout + replicator.sizeAllowance.span
         {
-            if scrub.number == 0 { askForMend(of: replica) }
+            if scrub.number == 0 { compareNextChunk(of: replica) }
             return
         }
-        startMend(of: replica)
+        startRepair(of: replica)
     }
 
-    private func startMend(of replica: Replica) {
+    private func startRepair(of replica: Replica) {
         replica.scrub = nil
-        let members = mendSources(of: replica).filter(isReachable)
+        let members = sources(of: replica).filter(isReachable)
         guard !members.isEmpty else { return }
-        let source = members[replica.mendAttempts % members.count]
-        replica.mendAttempts += 1
+        let source = members[replica.repairAttempts % members.count]
+        replica.repairAttempts += 1
         replica.scrub = Scrub(
             tally: Tally(of: replica.slot), source: source, session: replicator.session(with: source.node) ?? 0, lastHeard: now)
-        askForMend(of: replica)
+        compareNextChunk(of: replica)
     }
 
     /// The members that may have an intact copy.
-    func mendSources(of replica: Replica) -> [Member] {
+    func sources(of replica: Replica) -> [Member] {
         let members = (replica.configuration?.members ?? []).filter { $0 != me }
-        if let source = replica.mendSource, members.contains(source) { return [source] }
+        if let source = replica.repairSource, members.contains(source) { return [source] }
         return members
     }
 
-    private func askForMend(of replica: Replica) {
+    private func compareNextChunk(of replica: Replica) {
         guard let scrub = replica.scrub,
             let (entries, covered) = replicator.ownPiece(of: replica, KeyRange(after: scrub.cursor, through: nil))
         else { return }
@@ -59,7 +59,7 @@ final class CopyRepairer: ReplicationPart {
     }
 
     /// - Returns: true if the answer belongs to a repair.
-    func onMendSupply(_ supply: Supply, from member: Member) -> Bool {
+    func onSupply(_ supply: Supply, from member: Member) -> Bool {
         let replica = replica(supply.shard)
         guard let scrub = replica.scrub, scrub.source == member, scrub.number == supply.number,
             replicator.session(with: member.node) == scrub.session
@@ -88,9 +88,9 @@ final class CopyRepairer: ReplicationPart {
             return
         }
         repair(replica, by: piece)
-        guard let through = piece.through else { return endMend(of: replica) }
+        guard let through = piece.through else { return finishRepair(of: replica) }
         replica.scrub?.cursor = through
-        askForMend(of: replica)
+        compareNextChunk(of: replica)
     }
 
     private func repair(_ replica: Replica, by piece: Difference) {
@@ -113,7 +113,7 @@ final class CopyRepairer: ReplicationPart {
                 replaced[item.key] = item.entry
             } else if lacking.contains(item.key) {
                 replicator.change(item.key, from: item.entry, to: nil, in: replica)
-                scrub.mended += 1
+                scrub.repairedCount += 1
             } else {
                 // It equals the source's, but its checksum may be the part that was corrupt.
                 store.renewChecksum(of: item.key, in: replica.slot)
@@ -123,14 +123,14 @@ final class CopyRepairer: ReplicationPart {
         for item in piece.entries where written[item.key] == nil {
             replicator.change(item.key, from: replaced[item.key], to: item.entry, in: replica)
             scrub.tally.add(item.entry, key: item.key)
-            scrub.mended += 1
+            scrub.repairedCount += 1
         }
         let range = KeyRange(after: scrub.cursor, through: piece.through)
         for (key, new) in written.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) where range.contains(key) {
             let new: Entry? = has(.keepCorruptRecentWrites) ? there[key] : new
             if there[key] != new {
                 replicator.change(key, from: there[key], to: new, in: replica)
-                scrub.mended += 1
+                scrub.repairedCount += 1
             } else {
                 store.renewChecksum(of: key, in: replica.slot)
             }
@@ -139,26 +139,26 @@ final class CopyRepairer: ReplicationPart {
         replica.scrub = scrub
     }
 
-    private func endMend(of replica: Replica) {
+    private func finishRepair(of replica: Replica) {
         guard let scrub = replica.scrub, let source = scrub.source else { return }
         let what = scrub.tally == replica.tally ? "as it was kept" : "no longer \(replica.tally.digest)"
         notice(
             .warning(
-                "slot \(replica.shard) is mended: \(scrub.mended) entries were taken from \(source) or removed; "
+                "slot \(replica.shard) is mended: \(scrub.repairedCount) entries were taken from \(source) or removed; "
                     + "its digest is \(scrub.tally.digest), \(what)"))
-        sync.counters.entriesMended += scrub.mended
+        sync.counters.entriesRepaired += scrub.repairedCount
         replica.tally = scrub.tally
         replica.scrub = nil
         integrity.mark(replica, isCorrupt: false, isDisputed: false, source: nil)
-        replica.mendAttempts = 0
-        replica.nextVouchAt = now
+        replica.repairAttempts = 0
+        replica.nextDigestCheckAt = now
         replicator.markProgress(of: replica)
         attend(replica)
         guard let leadership = replica.leadership else { return }
         // Earlier digests describe the copy before its repair.
         leadership.opened = nil
         leadership.proven = nil
-        leadership.hasDoubted = false
+        leadership.sawDifferingCopy = false
         delegate?.onResume(of: replica)
     }
 }

@@ -39,23 +39,23 @@ package final class Integrity: ReplicationPart {
     /// Records the copy's condition durably.
     /// - Parameter source: the only member to repair it from.
     func mark(_ replica: Replica, isCorrupt: Bool, isDisputed: Bool, source: Member?) {
-        guard replica.isCorrupt != isCorrupt || replica.isDisputed != isDisputed || replica.mendSource != source else {
+        guard replica.isCorrupt != isCorrupt || replica.isDisputed != isDisputed || replica.repairSource != source else {
             return
         }
         replica.isCorrupt = isCorrupt
         replica.isDisputed = isDisputed
-        replica.mendSource = source
+        replica.repairSource = source
         replicator.saveRecord(of: replica)
     }
 
     func mark(_ replica: Replica, isDisputed: Bool) {
-        mark(replica, isCorrupt: replica.isCorrupt, isDisputed: isDisputed, source: replica.mendSource)
+        mark(replica, isCorrupt: replica.isCorrupt, isDisputed: isDisputed, source: replica.repairSource)
     }
 
     /// Explains to the operator why the shard is stopped; nil if it is not.
     package func stopReason(_ replica: Replica) -> String? {
         guard replica.isCorrupt || replica.isDisputed else { return nil }
-        return replica.isCorrupt ? corruptionReason(replica) : antiEntropy.stopWords(replica)
+        return replica.isCorrupt ? corruptionReason(replica) : antiEntropy.disputeReason(replica)
     }
 
     private func corruptionReason(_ replica: Replica) -> String {
@@ -70,7 +70,7 @@ package final class Integrity: ReplicationPart {
     // MARK: The operator's choice
 
     /// Treats the copy of `source` as correct. Every other member repairs its own from it.
-    func takeCopy(of source: Member, for replica: Replica) {
+    func chooseCopy(of source: Member, for replica: Replica) {
         guard replica.isMember(me), replica.isMember(source), replica.isHeld else { return }
         mark(replica, isCorrupt: false, isDisputed: false, source: nil)
         guard source == me else {
@@ -79,15 +79,15 @@ package final class Integrity: ReplicationPart {
         }
         notice(.warning("slot \(replica.shard): an operator takes the copy here for the right one"))
         forgetScrub(of: replica)
-        takeAsItIs(replica)
-        replica.nextVouchAt = now
+        acceptTable(replica)
+        replica.nextDigestCheckAt = now
         replicator.noteChange()
         replicator.markProgress(of: replica)
         attend(replica)
     }
 
     /// Accepts the table as correct: its tally, checksums and the digests of large values are computed from what is there.
-    func takeAsItIs(_ replica: Replica) {
+    func acceptTable(_ replica: Replica) {
         var tally = Tally(of: replica.slot)
         var changed: [KeyedEntry] = []
         replicator.walk(replica, after: nil, through: nil, by: replicator.pieceAsKept) { item in

@@ -16,7 +16,7 @@ struct Scrub {
     var cursor: [UInt8]?
     var tally: Tally
     /// The entry after the cursor, if it is too large to hash in one step.
-    var counting: LargeCount?
+    var counting: IncrementalDigest?
 
     // MARK: Repair
     /// Nil for a plain scrub.
@@ -28,11 +28,11 @@ struct Scrub {
     /// The keys of the entries named in that fetch. They are kept because the table may change meanwhile.
     var asked: [[UInt8]] = []
     /// The number of entries repaired.
-    var mended: UInt64 = 0
+    var repairedCount: UInt64 = 0
 
     /// Hashes the next part of the large entry.
     /// - Returns: the number of bytes; nil if there is no such entry.
-    mutating func goOnCounting() -> Int? {
+    mutating func continueCounting() -> Int? {
         guard var large = counting else { return nil }
         let bytes = large.step()
         counting = large

@@ -29,7 +29,7 @@ final class Scrubber: ReplicationPart {
         credit = min(credit + earned / 1_000_000, settings.scrubBytesPerSecond / 10)
         while credit > 0, replicator.failure == nil, let shard = nextShard() {
             if let key = replica(shard).scrub?.cursor, !store.prepareChunk(of: shard.slot, after: key) { return }
-            credit -= scrubPiece(of: replica(shard)) + Self.seekCost
+            credit -= scrubChunk(of: replica(shard)) + Self.seekCost
         }
     }
 
@@ -62,8 +62,8 @@ final class Scrubber: ReplicationPart {
     }
 
     /// - Returns: how many bytes were read.
-    private func scrubPiece(of replica: Replica) -> Int {
-        if let bytes = replica.scrub?.goOnCounting() { return bytes }
+    private func scrubChunk(of replica: Replica) -> Int {
+        if let bytes = replica.scrub?.continueCounting() { return bytes }
         var scrub = replica.scrub ?? Scrub(tally: Tally(of: replica.slot))
         guard let (entries, covered) = replicator.pieceAsKept(of: replica, KeyRange(after: scrub.cursor, through: nil)) else {
             return 0
@@ -71,7 +71,7 @@ final class Scrubber: ReplicationPart {
         let bytes = entries.reduce(0) { $0 + $1.key.count + $1.entry.value.count }
         for item in entries {
             if item.entry.digest != nil {
-                scrub.counting = LargeCount(item.key, item.entry)
+                scrub.counting = IncrementalDigest(item.key, item.entry)
                 break
             }
             scrub.tally.add(item.entry, key: item.key)
@@ -96,7 +96,7 @@ final class Scrubber: ReplicationPart {
         let what = "holds what was not written so: its digest is \(tally.digest), it should be \(replica.tally.digest)"
         guard replica.configuration?.members != [me] else {
             notice(.contradiction("slot \(replica.shard) \(what); there is no other copy to mend it from, it stays as it is"))
-            integrity.takeAsItIs(replica)
+            integrity.acceptTable(replica)
             replicator.noteChange()
             return replicator.markProgress(of: replica)
         }

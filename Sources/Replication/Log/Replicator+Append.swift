@@ -48,7 +48,7 @@ extension Replicator {
     func sendUnsentWrites() {
         for replica in unsent.take().map(replica) {
             if replica.log.durable < replica.log.position { awaitDurability(of: replica) }
-            untold.insert(replica.shard)
+            streamAgenda.insert(replica.shard)
         }
     }
 }

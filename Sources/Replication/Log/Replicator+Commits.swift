@@ -13,16 +13,16 @@ extension Replicator {
             guard wasBehind || leadership.mayCommit(beyond: replica.log.commit) else { return }
             updateCommit(of: replica)
         } else if replica.isComplete, !isReader, !replica.isSealed || has(.followWhileSealed),
-            let primary = replica.configuration?.primary, primary != me
+            let leader = replica.configuration?.primary, leader != me
         {
-            acknowledge(replica, to: primary.node)
+            acknowledge(replica, to: leader.node)
             if isBeyondMemory { applyDeferredCommit(of: replica) }
         }
     }
 
     /// What each of them makes of its shard is seen when the turn ends: by then other members may have said the same.
     func onAcknowledgements(_ list: [ShardPosition], from member: Member) {
-        forEachAhead(list, isBrief: true) { onAcknowledgement($0, from: member) }
+        forEachPrefetched(list, isBrief: true) { onAcknowledgement($0, from: member) }
     }
 
     private func onAcknowledgement(_ acknowledgement: ShardPosition, from member: Member) {
@@ -38,7 +38,7 @@ extension Replicator {
     /// Looks at the shards of which members have acknowledged something.
     package func commitAcknowledged() {
         guard !acknowledged.isEmpty else { return }
-        forEachAhead(acknowledged.take()) { updateCommit(of: replica($0.shard)) }
+        forEachPrefetched(acknowledged.take()) { updateCommit(of: replica($0.shard)) }
     }
 
     /// Commits what a majority of the complete members has, and answers who waited for it.
@@ -48,10 +48,10 @@ extension Replicator {
         let reached = reached(replica, leadership)
         if let committed = reached.majority, committed > replica.log.commit {
             advanceCommit(of: replica, to: applicable(of: replica, committed: committed), isSettled: leadership.flows.isEmpty)
-            untold.insertCommit(of: replica.shard)
+            streamAgenda.insertCommit(of: replica.shard)
         }
-        if reached.least >= replica.log.commit, untold.hasCommit(of: replica.shard) || leadership.isAnyLeftUnsettled {
-            tellWhatIsSettled(of: replica, leadership)
+        if reached.least >= replica.log.commit, streamAgenda.hasCommit(of: replica.shard) || leadership.isAnyLeftUnsettled {
+            notifyCommit(of: replica, leadership)
         }
         delegate?.onCommit(in: replica, leadership, everywhere: reached.all ?? .zero)
         if case .closing = leadership.phase { attend(replica) }
@@ -118,7 +118,7 @@ extension Replicator {
         flow.sent =
             replica.log.reaches(state.position) ? state.position : replica.log.position
         flow.knows(base: base, isAllForgotten: replica.log.isEmpty)
-        untold.insert(replica.shard)
+        streamAgenda.insert(replica.shard)
         epochs.openIfPossible(replica)
         updateCommit(of: replica)
     }

@@ -169,9 +169,9 @@ extension Replicator {
     /// - Returns: false, having done nothing, if the old record must be read first.
     private func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
         var expiry: Timestamp?
-        guard replica.examination?.scrub?.followsWritesInPlace != false else { return false }
+        guard replica.integrityWork?.scrub?.followsWritesInPlace != false else { return false }
         // A scrub takes minutes in a large shard: what it has counted already must follow the write.
-        var (tally, counted): (Tally, Tally?) = (replica.tally, replica.examination?.scrub?.tally(ifCounted: key))
+        var (tally, counted): (Tally, Tally?) = (replica.tally, replica.integrityWork?.scrub?.tally(ifCounted: key))
         let isPut: Bool = store.exchange(
             entry, key: key, in: replica.slot,
             before: { old in
@@ -185,7 +185,7 @@ extension Replicator {
             })
         guard isPut else { return false }
         replica.tally = tally
-        if let counted { replica.examination?.scrub?.tally = counted }
+        if let counted { replica.integrityWork?.scrub?.tally = counted }
         if reportsChanges { delegate?.onPut(key, by: entry.version, in: replica) }
         noteExpiry(from: expiry, to: entry.expiry, in: replica)
         batch.noteChange()

@@ -12,7 +12,7 @@ extension Replicator {
             latest.epoch <= configuration.epoch
         else { return }
         replica.log = ShardLog(at: latest)
-        integrity.takeAsItIs(replica)
+        integrity.acceptTable(replica)
         markProgress(of: replica)
     }
 }

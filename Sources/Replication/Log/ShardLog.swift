@@ -160,7 +160,7 @@ package struct ShardLog: ~Copyable {
         entries.shrinkIfEmpty()
     }
 
-    // MARK: Fetching from memory, each step after the one before (`Replicator.forEachAhead`)
+    // MARK: Fetching from memory, each step after the one before (`Replicator.forEachPrefetched`)
 
     @inline(__always)
     func prefetch() {

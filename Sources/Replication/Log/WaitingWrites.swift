@@ -16,7 +16,7 @@ package struct WaitingWrites: ~Copyable {
 
     package var isEmpty: Bool { quorum.isEmpty && others.isEmpty }
 
-    /// Has the next one fetched from memory (`Replicator.forEachAhead`).
+    /// Has the next one fetched from memory (`Replicator.forEachPrefetched`).
     @inline(__always)
     func prefetch() { quorum.prefetch(0) }
 

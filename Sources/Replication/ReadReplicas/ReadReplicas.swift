@@ -56,7 +56,7 @@ package final class ReadReplicas: ReplicationPart {
             questions.removeAll { $0.node == question.node }
             guard let reader = replicator.peers[question.node], reader.isConnected, let member = reader.member else { continue }
             var followed = ShardSet()
-            replicator.forEachAhead(Array(replicator.configurations.led.shards(of: me)), isBrief: true) { shard in
+            replicator.forEachPrefetched(Array(replicator.configurations.led.shards(of: me)), isBrief: true) { shard in
                 if follows(member, replica(shard), question.round) { followed.insert(shard) }
             }
             answers.append((question.node, Freshness(askedAt: question.askedAt, shards: followed.words)))
@@ -77,7 +77,7 @@ package final class ReadReplicas: ReplicationPart {
         for (node, answer) in exchange(&answers, with: []) { send(.freshness(answer), to: node) }
     }
 
-    package func isYoung(_ replica: Replica) -> Bool {
+    package func isFresh(_ replica: Replica) -> Bool {
         guard let lagMax = settings.readerLagMax, let lag = lag(of: replica.shard) else { return false }
         return lag <= lagMax
     }
@@ -90,17 +90,17 @@ package final class ReadReplicas: ReplicationPart {
 
     package var lagWarnings: [String] {
         guard let lagMax = settings.readerLagMax, let lag, lag > lagMax else { return [] }
-        return ["\(lagWords(lag, lagMax)): it asks others for what is read here at one"]
+        return ["\(describeLag(lag, lagMax)): it asks others for what is read here at one"]
     }
 
     /// Explains that the copy is too stale to be read; nil if staleness is not the problem.
     package func lagReason(in shard: ShardID) -> String? {
         guard let lagMax = settings.readerLagMax, replica(shard).isTrusted else { return nil }
         guard let lag = lag(of: shard) else { return "this reader does not know yet how old its copy is" }
-        return lag > lagMax ? lagWords(lag, lagMax) : nil
+        return lag > lagMax ? describeLag(lag, lagMax) : nil
     }
 
-    private func lagWords(_ lag: Duration, _ lagMax: Duration) -> String {
+    private func describeLag(_ lag: Duration, _ lagMax: Duration) -> String {
         "this reader is \(lag.wholeMilliseconds / 1_000) s behind, more than its -max-lag of \(lagMax.wholeMilliseconds / 1_000) s"
     }
 

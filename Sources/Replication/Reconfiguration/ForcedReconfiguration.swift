@@ -4,19 +4,19 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// REPAIR: reports the shards that have lost their majority for good, and carries out the operator's orders (`Repairs`).
+/// REPAIR: reports the shards that have lost their majority for good, and carries out the operator's orders (`RecoveryRules`).
 package final class ForcedReconfiguration: ReplicationPart {
     /// Until this time, the orders are repeated to every node that connects.
-    private var repeatsRepairsUntil = Instant.zero
+    private var repeatsOrdersUntil = Instant.zero
 
     /// How long an order is valid, plus an allowance for each shard: a busy machine recovers a few hundred shards a second.
-    private static let patience = Duration.seconds(30)
-    private static let patienceForSlot = Duration.milliseconds(20)
+    private static let orderLifetime = Duration.seconds(30)
+    private static let orderLifetimePerShard = Duration.milliseconds(20)
     private static let repetitionMax = Duration.seconds(10)
 
-    var repairs: Repairs { Repairs(me: me, isLost: replicator.isLost) }
+    var rules: RecoveryRules { RecoveryRules(me: me, isLost: replicator.isLost) }
 
-    package func hasLostMajority(_ configuration: Configuration) -> Bool { repairs.isNeeded(by: configuration) }
+    package func hasLostMajority(_ configuration: Configuration) -> Bool { rules.isNeeded(by: configuration) }
 
     // MARK: The operator's orders
 
@@ -56,23 +56,23 @@ package final class ForcedReconfiguration: ReplicationPart {
     /// Carries out the operator's orders.
     package func onRepair(_ orders: [RepairOrder]) {
         guard !replicator.isReader else { return }
-        let end = now + Self.patience + Self.patienceForSlot * orders.count
+        let end = now + Self.orderLifetime + Self.orderLifetimePerShard * orders.count
         for order in orders {
             let replica = replica(order.item.shard)
             guard replica.epoch == order.item.epoch else { continue }
             switch order.kind {
             case .take:
-                if let source = order.source { integrity.takeCopy(of: source, for: replica) }
+                if let source = order.source { integrity.chooseCopy(of: source, for: replica) }
             case .goOn, .beginAnew:
                 // A repetition by another node does not extend the order.
-                guard order != replica.repairOrder || now >= replica.repairUntil else { continue }
-                replica.repairUntil = end
+                guard order != replica.repairOrder || now >= replica.orderValidUntil else { continue }
+                replica.orderValidUntil = end
                 replica.repairOrder = order
-                repeatsRepairsUntil = now + Self.repetitionMax
+                repeatsOrdersUntil = now + Self.repetitionMax
                 // A later order without a source does not undo an earlier order's choice of copy.
-                replica.repairSource = order.kind == .beginAnew ? order.source : replica.repairSource
+                replica.recoverySource = order.kind == .beginAnew ? order.source : replica.recoverySource
                 replica.pullSource = order.source
-                if order.kind == .beginAnew, order.source == me { beginAnew(replica, at: order.position) }
+                if order.kind == .beginAnew, order.source == me { recover(replica, at: order.position) }
             }
             attend(replica)
         }
@@ -81,16 +81,16 @@ package final class ForcedReconfiguration: ReplicationPart {
     /// A node that was killed around the time of an order has forgotten or missed it. Orders are repeated only briefly, so that
     /// nodes do not keep them alive among themselves.
     func repeatOrders(to node: NodeID) {
-        guard now < repeatsRepairsUntil else { return }
+        guard now < repeatsOrdersUntil else { return }
         let orders = replicator.configuredReplicas.compactMap { replica in
-            now < replica.repairUntil
+            now < replica.orderValidUntil
                 ? replica.repairOrder.flatMap { $0.item.epoch == replica.epoch ? $0 : nil } : nil
         }
         if !orders.isEmpty { send(.repair(orders), to: node) }
     }
 
     /// Whether the operator has ordered it. An accepted value proves an order from before a restart.
-    func mayRepair(_ replica: Replica) -> Bool { now < replica.repairUntil || hasAcceptedRepair(replica) }
+    func mayRepair(_ replica: Replica) -> Bool { now < replica.orderValidUntil || hasAcceptedRepair(replica) }
 
     private func hasAcceptedRepair(_ replica: Replica) -> Bool {
         replica.acceptor.accepted?.value.repair != nil && !has(.abandonAcceptedRepairs)
@@ -105,11 +105,11 @@ package final class ForcedReconfiguration: ReplicationPart {
             replica.repairOrder.map { $0.item.epoch < replica.epoch } == true && !hasLostMajority(configuration)
         guard !isRepaired, !paxos.waiting.contains(replica.shard) else { return }
         watch(replica)
-        let lost = repairs.lostMembers(of: configuration)
+        let lost = rules.lostMembers(of: configuration)
         let left = configuration.members.filter { !lost.contains($0) }
         guard hasLostMajority(configuration), replica.proposer.proposal == nil, replica.isComplete else { return }
         if left.isEmpty { return decideAlone(replica, configuration) }
-        let carriesOn = now >= replica.repairUntil && hasAcceptedRepair(replica)
+        let carriesOn = now >= replica.orderValidUntil && hasAcceptedRepair(replica)
         guard left.first == me || carriesOn, now >= replica.proposer.nextAt, left.allSatisfy(isReachable) else { return }
         paxos.propose(left, for: replica, lost: lost)
     }

@@ -40,9 +40,9 @@ struct Planner {
         var next = changed(present, standing)
         next = wanted.filter(next.contains) + next.filter { !wanted.contains($0) }
         let ready = next.first { $0 == me ? !isStopping : standing($0).contains(.mayLead) }
-        guard let primary = ready ?? (next.contains(me) ? me : nil) else { return nil }
-        next = [primary] + next.filter { $0 != primary }
-        let isSame = next.count == present.count && primary == present[0] && next.allSatisfy(present.contains)
+        guard let leader = ready ?? (next.contains(me) ? me : nil) else { return nil }
+        next = [leader] + next.filter { $0 != leader }
+        let isSame = next.count == present.count && leader == present[0] && next.allSatisfy(present.contains)
         return isSame ? nil : next
     }
 

@@ -14,7 +14,7 @@ package final class Reconfigurer: ReplicationPart {
     /// The shards that have closed in order to shrink, and wait to hear from their remaining members.
     private var unconfirmed: ShardSet = ShardSet()
     private var use: ClientUse
-    private var sweepRound: ShardRound = ShardRound()
+    private var sweepRound: ShardCursor = ShardCursor()
 
     init(_ settings: ReplicatorSettings, now: Instant) {
         use = ClientUse(now: now)
@@ -50,7 +50,7 @@ package final class Reconfigurer: ReplicationPart {
 
     /// True if a step would find nothing to do: the shard is where it belongs, all its members follow, and no comparison is due.
     private func isUneventful(_ replica: Replica, _ leadership: Leadership) -> Bool {
-        !replicator.census.unsettled.contains(replica.shard) && now < replica.nextVouchAt && !replicator.isStopping
+        !replicator.census.unsettled.contains(replica.shard) && now < replica.nextDigestCheckAt && !replicator.isStopping
             && replicator.targets.readers.isEmpty
             && replica.sparse == nil && leadership.sparse == nil && leadership.flows.allSatisfy { $0.isMember && $0.isDeclared }
             && !isEpochSpent(in: replica) && delegate?.isIdle(replica) != false
@@ -69,8 +69,8 @@ package final class Reconfigurer: ReplicationPart {
             epochs.openIfPossible(replica)
         case .open:
             guard !replica.isSealed, replica.isComplete else { return }
-            hurryVouch(of: replica, leadership)
-            antiEntropy.stepVouch(replica)
+            hurryDigestCheck(of: replica, leadership)
+            antiEntropy.step(replica)
             inviteLearners(for: replica, leadership)
             plan(replica, leadership)
         case .closing(let next, let since):
@@ -84,10 +84,10 @@ package final class Reconfigurer: ReplicationPart {
         let wanted = replicator.targets[replica.slot] + replicator.targets.readers
         leadership.flows.removeAll { flow in
             !flow.isMember
-                && !(wanted.contains(flow.member) && capacity.hasRoom(flow.member)
+                && !(wanted.contains(flow.member) && capacity.hasSpace(flow.member)
                     && flow.isReader == replicator.targets.readers.contains(flow.member))
         }
-        for member in wanted where member != me && leadership.flow(to: member) == nil && capacity.hasRoom(member) {
+        for member in wanted where member != me && leadership.flow(to: member) == nil && capacity.hasSpace(member) {
             leadership.flows.append(replicator.flow(to: member, isMember: false))
         }
         guard let configuration = replica.shardConfiguration else { return }
@@ -124,14 +124,15 @@ package final class Reconfigurer: ReplicationPart {
     }
 
     private func planner(for replica: Replica) -> Planner {
-        Planner(me: me, isStopping: replicator.isStopping || givesWay(in: replica), wanted: replicator.targets[replica.slot])
+        Planner(
+            me: me, isStopping: replicator.isStopping || yieldsLeadership(in: replica), wanted: replicator.targets[replica.slot])
     }
 
     private func standing(of member: Member, in replica: Replica, _ leadership: Leadership) -> Planner.Standing {
         guard isAlive(member) else { return [] }
         // A node that has just left the ring may still answer.
         guard !replicator.isLost(member) else { return .isAlive }
-        var standing: Planner.Standing = capacity.hasRoom(member) ? [.isAlive, .mayCome] : .isAlive
+        var standing: Planner.Standing = capacity.hasSpace(member) ? [.isAlive, .mayCome] : .isAlive
         guard let flow = leadership.flow(to: member), flow.isDeclared else { return standing }
         if flow.acknowledged == replica.log.position { standing.insert(.hasEverything) }
         if isClose(flow.acknowledged, in: replica) {
@@ -163,7 +164,7 @@ package final class Reconfigurer: ReplicationPart {
     ) {
         watch(replica)
         guard replica.proposer.proposal == nil, !replica.isSealed else { return }
-        if next.count < replica.memberCount, !haveSpoken(next, since: since) {
+        if next.count < replica.memberCount, !wereHeard(next, since: since) {
             unconfirmed.insert(replica.shard)
         } else if isSettled(next, replica, leadership) {
             return paxos.proposeAsLeader(next, for: replica, leadership)
@@ -183,8 +184,8 @@ package final class Reconfigurer: ReplicationPart {
 
     /// Fewer members tolerate fewer failures, and a dead machine is noticed only after a delay. So before a shard shrinks, the
     /// remaining members must have been heard from since it closed. `plan` has asked them.
-    private func haveSpoken(_ members: [Member], since: Instant) -> Bool {
-        members.allSatisfy { $0 == me || !isAlive($0) || replicator.knownPeer($0.node).lastWord > since }
+    private func wereHeard(_ members: [Member], since: Instant) -> Bool {
+        members.allSatisfy { $0 == me || !isAlive($0) || replicator.knownPeer($0.node).lastMessageAt > since }
     }
 
     // MARK: Stopping

@@ -28,7 +28,7 @@ package final class Leadership {
     /// The leader's digest when it opened, before any write of its epoch. Other copies at that position must match it.
     var opened: Vouch?
     /// Whether a surplus copy has differed from this one.
-    var hasDoubted = false
+    var sawDifferingCopy = false
     /// Whether this copy was found corrupt during this leadership.
     var becameCorrupt = false
     /// Whether the ballot that belongs to the leader of the epoch has been used.
@@ -62,7 +62,7 @@ package final class Leadership {
 
     func flow(to member: Member) -> Flow? { flows.first { $0.member == member } }
 
-    // MARK: Prefetching (`Replicator.forEachAhead`)
+    // MARK: Prefetching (`Replicator.forEachPrefetched`)
 
     /// - Parameter leadership: the address of a `Leadership`.
     @inline(__always)

@@ -20,7 +20,7 @@ extension Replica {
         writer.write(acceptor.accepted)
         writer.write(floor)
         writer.write((isCorrupt ? Self.corruptFlag : 0) | (isDisputed ? Self.disputedFlag : 0))
-        writer.write(mendSource)
+        writer.write(repairSource)
         return writer.bytes
     }
 
@@ -39,7 +39,7 @@ extension Replica {
             let flags = try reader.readUInt8()
             isCorrupt = flags & Self.corruptFlag != 0
             isDisputed = flags & Self.disputedFlag != 0
-            mendSource = try reader.readOptional()
+            repairSource = try reader.readOptional()
         }
         isHeldDurably = true
     }
@@ -56,7 +56,7 @@ extension Replica {
         floor = .zero
         isCorrupt = false
         isDisputed = false
-        mendSource = nil
+        repairSource = nil
     }
 
     /// Decodes a stored replica without its log, for tools that inspect a disk. Nil if the record is missing or unreadable.

@@ -70,7 +70,7 @@ package final class Replica {
     }
     /// The leader's stream has skipped past the end of this log, so the missing entries must be fetched.
     var hasGap = false { didSet { unsettle() } }
-    var owesVouch = false
+    var isDigestCheckDue = false
     /// Whether it waits in `ExpiryRound`.
     package var isExpiring = false
     var isProgressDirty = false
@@ -104,7 +104,7 @@ package final class Replica {
     /// A lower bound of the expiry times in the table; zero while unknown.
     package var soonestExpiry = Timestamp(milliseconds: 0) { didSet { node.expiries.setSoonest(soonestExpiry, in: shard.slot) } }
     /// When the leader compares its digest with those of the other members next.
-    var nextVouchAt = Instant.zero
+    var nextDigestCheckAt = Instant.zero
     /// The members' answers in the latest comparison.
     var votes: DigestVotes?
 
@@ -143,7 +143,7 @@ package final class Replica {
     package var bytes: UInt64 { tally.bytes }
 
     /// Whether this node is taking part in a reconfiguration of the shard.
-    package var isChangingHands: Bool { proposer.proposal != nil || isSealed || leadership.map { $0.phase != .open } == true }
+    package var isReconfiguring: Bool { proposer.proposal != nil || isSealed || leadership.map { $0.phase != .open } == true }
 
     /// Held as of the present epoch, though perhaps not yet durably.
     var isHeld: Bool { holding == .whole && memberCount > 0 && heldEpoch == epoch }

@@ -3,22 +3,22 @@ import TorcWire
 
 /// The state that a leadership needs only around reconfigurations.
 final class SparseLeadershipState: SparseState {
-    var handOver: (kind: HandOverTimes.Kind, since: Instant)?
+    var reconfiguration: (kind: ReconfigurationTimes.Kind, since: Instant)?
     var heardSealed: Instant?
     var nextPlanAt = Instant.zero
     var proven: Vouch?
 
     var isEmpty: Bool {
-        handOver == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil
+        reconfiguration == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil
     }
 }
 
 extension Leadership {
 
     /// How this node got the shard, and since when it has been closed. Cleared when the shard opens.
-    var handOver: (kind: HandOverTimes.Kind, since: Instant)? {
-        get { sparse?.handOver }
-        set { SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.handOver = newValue } }
+    var reconfiguration: (kind: ReconfigurationTimes.Kind, since: Instant)? {
+        get { sparse?.reconfiguration }
+        set { SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.reconfiguration = newValue } }
     }
 
     /// When the leader first heard that a member is sealed.

@@ -4,16 +4,16 @@ import TorcModel
 /// The state that only a few of a node's shards need at a time.
 final class SparseReplicaState: SparseState {
     var succession: Succession?
-    var examination: Examination?
+    var integrityWork: IntegrityWork?
     var copyWork: CopyWork?
-    var operatorsWord: OperatorsWord?
+    var forcedRecovery: ForcedRecovery?
     var nextDropQueryAt = Instant.zero
     var pinnedUntil = Instant.zero
     var keptUntil = Instant.zero
     var ledBefore: Epoch = 0
 
     var isEmpty: Bool {
-        succession == nil && examination == nil && copyWork == nil && operatorsWord == nil
+        succession == nil && integrityWork == nil && copyWork == nil && forcedRecovery == nil
             && nextDropQueryAt == .zero && pinnedUntil == .zero && keptUntil == .zero && ledBefore == 0
     }
 }
@@ -24,9 +24,9 @@ extension Replica {
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.succession = newValue } }
     }
 
-    var examination: Examination? {
-        get { sparse?.examination }
-        set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.examination = newValue } }
+    var integrityWork: IntegrityWork? {
+        get { sparse?.integrityWork }
+        set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.integrityWork = newValue } }
     }
 
     var copyWork: CopyWork? {
@@ -34,9 +34,9 @@ extension Replica {
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.copyWork = newValue } }
     }
 
-    var operatorsWord: OperatorsWord? {
-        get { sparse?.operatorsWord }
-        set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.operatorsWord = newValue } }
+    var forcedRecovery: ForcedRecovery? {
+        get { sparse?.forcedRecovery }
+        set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.forcedRecovery = newValue } }
     }
 
     /// When a surplus copy next asks the leader whether it may be dropped.
@@ -48,19 +48,13 @@ extension Replica {
     /// Until when the log must not be trimmed, since a copy that began at its start will need it.
     var pinnedUntil: Instant {
         get { sparse?.pinnedUntil ?? .zero }
-        set {
-            SparseReplicaState.change(&sparse, isNeeded: newValue != .zero) { $0.pinnedUntil = newValue }
-            share()
-        }
+        set { SparseReplicaState.change(&sparse, isNeeded: newValue != .zero) { $0.pinnedUntil = newValue } }
     }
 
     /// Until when the log is kept for a copy outside the shard's members, unless the backlog is full.
     package var keptUntil: Instant {
         get { sparse?.keptUntil ?? .zero }
-        set {
-            SparseReplicaState.change(&sparse, isNeeded: newValue != .zero) { $0.keptUntil = newValue }
-            share()
-        }
+        set { SparseReplicaState.change(&sparse, isNeeded: newValue != .zero) { $0.keptUntil = newValue } }
     }
 
     /// Whether the log may be needed although all members have what is in it.

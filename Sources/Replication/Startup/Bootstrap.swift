@@ -95,8 +95,8 @@ package final class Bootstrap: ReplicationPart {
         replica.previousMembers = replicator.interned(replica.previousMembers)
         replica.mustReopen = configuration.primary == me
         if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
-        restoreDefectively(replica, configuration)
-        restoreDoubts(replica)
+        applyRestartMutants(replica, configuration)
+        recheckCorruption(replica)
         attend(replica)
         for entry in replica.log.entries(after: replica.log.start)
         where entry.version <= replica.log.commit {
@@ -107,8 +107,8 @@ package final class Bootstrap: ReplicationPart {
     /// Recounts a copy that is marked corrupt. If the tally matches, the repair had finished, and the copy is only marked
     /// disputed: a second repair could import corruption from another copy. This does not apply if the operator has chosen the
     /// source.
-    private func restoreDoubts(_ replica: Replica) {
-        if replica.isCorrupt, replica.mendSource == nil, integrity.counted(replica) == replica.tally {
+    private func recheckCorruption(_ replica: Replica) {
+        if replica.isCorrupt, replica.repairSource == nil, integrity.counted(replica) == replica.tally {
             integrity.mark(replica, isCorrupt: false, isDisputed: true, source: nil)
         }
         if replica.isDisputed { scrubber.prioritize(replica) }
@@ -116,7 +116,7 @@ package final class Bootstrap: ReplicationPart {
 
     /// The mutants of a restart.
     @inline(__always)
-    private func restoreDefectively(_ replica: Replica, _ configuration: Configuration) {
+    private func applyRestartMutants(_ replica: Replica, _ configuration: Configuration) {
         if has(.forgetPromises) { replica.forgetSuccession() }
         if has(.goOnInTheEpoch), configuration.primary == me {
             replica.mustReopen = false

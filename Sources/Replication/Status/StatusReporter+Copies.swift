@@ -24,7 +24,7 @@ extension StatusReporter {
     }
 
     /// Groups the slots by their current members, the largest group first.
-    package func whereabouts(of slots: SlotSet) -> [DepartureProof.Group] {
+    package func holders(of slots: SlotSet) -> [DepartureProof.Group] {
         struct Fate: Hashable {
             let members: [Member]
             let isCompared: Bool
@@ -59,7 +59,7 @@ extension StatusReporter {
 
     /// Logs what catch-up has transferred, once it is idle.
     func reportSync() {
-        guard copier.isIdle, let summary = sync.takeWords() else { return }
+        guard copier.isIdle, let summary = sync.takeSummary() else { return }
         notice(.info("sync: \(summary)"))
     }
 
@@ -68,7 +68,7 @@ extension StatusReporter {
 
     /// The slots to ask, so that every leader known here answers once.
     package var slotOfEachLeader: [Slot] {
-        replicator.configurations.led.primaries.compactMap {
+        replicator.configurations.led.leaders.compactMap {
             replicator.configurations.led.shards(of: $0).slots.first { _ in true }
         }
     }

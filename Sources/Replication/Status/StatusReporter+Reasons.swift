@@ -9,13 +9,13 @@ extension StatusReporter {
     package func waiting(for replica: Replica) -> (what: String, why: String)? {
         guard let configuration = replica.configuration else { return nil }
         if let pull = replica.pull { return ("copy", "data from \(pull.source.node)") }
-        if replica.isCorrupt { return ("mending", "an intact copy from \(names(repairer.mendSources(of: replica)))") }
+        if replica.isCorrupt { return ("mending", "an intact copy from \(names(repairer.sources(of: replica)))") }
         if copier.wantsPull(replica) { return ("copy", pullReason(replica, configuration)) }
-        if surplusCopies.isSuperfluous(replica) { return ("drop", dropReason(replica, configuration)) }
+        if surplusCopies.isSurplus(replica) { return ("drop", dropReason(replica, configuration)) }
         guard replica.isMember(me) else {
             guard !replicator.isReader || !replica.isComplete else { return nil }
             return replicator.targets.wantCopy(of: replica.slot, at: me)
-                ? ("copy", "\(reachWords(configuration.primary)) to start the copy") : nil
+                ? ("copy", "\(describeReachability(configuration.primary)) to start the copy") : nil
         }
         if forced.hasLostMajority(configuration) { return ("repair", repairReason(replica, configuration)) }
         if replica.isSealed || replica.mustReopen {
@@ -41,13 +41,13 @@ extension StatusReporter {
         _ replica: Replica, _ configuration: Configuration, _ leadership: Leadership
     ) -> (what: String, why: String)? {
         if replica.isDisputed {
-            return ("agreement", "an operator, or another copy to be repaired: \(antiEntropy.votesWords(replica)); see REPAIR")
+            return ("agreement", "an operator, or another copy to be repaired: \(antiEntropy.describeVotes(replica)); see REPAIR")
         }
         if leadership.heardSealed != nil { return ("new epoch", majorityReason(configuration)) }
         let wanted = replicator.targets[replica.slot]
         let missing = wanted.filter { !replica.isMember($0) }
         if !missing.isEmpty {
-            return ("growth", "\(missing.map(reachWords).joined(separator: ", ")) to have a copy")
+            return ("growth", "\(missing.map(describeReachability).joined(separator: ", ")) to have a copy")
         }
         guard !wanted.isEmpty, configuration.primary != wanted[0] || configuration.members.count != wanted.count else {
             return nil
@@ -57,38 +57,38 @@ extension StatusReporter {
     }
 
     private func repairReason(_ replica: Replica, _ configuration: Configuration) -> String {
-        let lost = names(forced.repairs.lostMembers(of: configuration))
+        let lost = names(forced.rules.lostMembers(of: configuration))
         guard forced.mayRepair(replica) else { return "an operator; permanently lost: \(lost)" }
         let left = configuration.members.filter { !replicator.isLost($0) }
         return left.isEmpty ? "\(me.node) to decide" : "\(names(left)) to agree on going on without \(lost)"
     }
 
     private func dropReason(_ replica: Replica, _ configuration: Configuration) -> String {
-        let primary = configuration.primary.node
+        let leader = configuration.primary.node
         guard let delay = replica.dropDelay else {
-            return "\(reachWords(configuration.primary)) to confirm that the new copies are complete"
+            return "\(describeReachability(configuration.primary)) to confirm that the new copies are complete"
         }
         let nodes = delay.nodes.map(\.text).joined(separator: ", ")
         let why =
             switch delay.obstacle {
-            case .changing: "\(primary) to open the slot"
-            case .wanted: "\(primary), which still needs this copy"
+            case .changing: "\(leader) to open the slot"
+            case .wanted: "\(leader), which still needs this copy"
             case .incomplete: "\(nodes) to finish copying"
             case .uncompared: "\(nodes) to report their checksums"
             case .differing: "the copies of \(nodes) to be repaired: their checksums differ"
-            case .unlike: "\(primary): its copy differs from the one here, and it is not known which is right"
+            case .unlike: "\(leader): its copy differs from the one here, and it is not known which is right"
             }
-        return isReachable(configuration.primary) ? why : "\(why); \(primary) is unreachable"
+        return isReachable(configuration.primary) ? why : "\(why); \(leader) is unreachable"
     }
 
     private func majorityReason(_ configuration: Configuration) -> String {
         let absent = configuration.members.filter { !isReachable($0) }
         let majority = "a majority of \(names(configuration.members))"
-        return absent.isEmpty ? majority : "\(majority) (unreachable: \(absent.map(absenceWords).joined(separator: ", ")))"
+        return absent.isEmpty ? majority : "\(majority) (unreachable: \(absent.map(describeAbsence).joined(separator: ", ")))"
     }
 
     private func pullReason(_ replica: Replica, _ configuration: Configuration) -> String {
-        guard !capacity.isPutOff(replica.shard) else { return "room for more data at \(me.node)" }
+        guard !capacity.isPostponed(replica.shard) else { return "room for more data at \(me.node)" }
         if copier.isFull {
             let sources = Set(copier.active.compactMap { self.replica($0).pull?.source.node })
             return "other copies to finish, from \(sources.map { $0.text }.sorted().joined(separator: ", "))"
@@ -99,12 +99,12 @@ extension StatusReporter {
         return "a node that has the data: \(whom)" + (isNobodyThere ? " (all unreachable)" : "")
     }
 
-    private func reachWords(_ member: Member) -> String {
+    private func describeReachability(_ member: Member) -> String {
         guard isReachable(member) else { return "\(member.node) (unreachable)" }
-        return capacity.hasRoom(member) ? member.node.text : "\(member.node) (no room for more data)"
+        return capacity.hasSpace(member) ? member.node.text : "\(member.node) (no room for more data)"
     }
 
-    private func absenceWords(_ member: Member) -> String {
+    private func describeAbsence(_ member: Member) -> String {
         replicator.isLost(member) ? "\(member.node), permanently lost" : member.node.text
     }
 }

@@ -7,14 +7,14 @@ package final class StatusReporter: ReplicationPart {
     /// Only unsettled shards and those of suspected leaders can have anything pending.
     package func beginStatusWalk() -> StatusWalk {
         var restless = replicator.census.unsettled
-        for primary in replicator.configurations.led.primaries where failover.suspects(primary) {
-            restless.formUnion(replicator.configurations.led.shards(of: primary))
+        for leader in replicator.configurations.led.leaders where failover.suspects(leader) {
+            restless.formUnion(replicator.configurations.led.shards(of: leader))
         }
         return StatusWalk(restless.slots)
     }
 
     /// Examines up to `slotsMax` more slots.
-    package func goOn(with walk: inout StatusWalk, slotsMax: Int) {
+    package func advance(_ walk: inout StatusWalk, slotsMax: Int) {
         for _ in 0..<slotsMax {
             guard let shard = walk.next() else { return }
             let replica = replica(shard.shard)
@@ -105,7 +105,7 @@ package final class StatusReporter: ReplicationPart {
 
     /// The number of shards that have permanently lost their majority.
     package var slotsWithoutMajority: Int {
-        replicator.configurations.slotCounts.reduce(0) { $0 + (forced.repairs.isNeeded(by: $1.key) ? $1.value : 0) }
+        replicator.configurations.slotCounts.reduce(0) { $0 + (forced.rules.isNeeded(by: $1.key) ? $1.value : 0) }
     }
 
     package var itemsWithoutMajority: [SlotEpoch] {
@@ -120,18 +120,19 @@ package final class StatusReporter: ReplicationPart {
         }
         let needsAll = configuration.members.count == 2 ? " (of two both are needed)" : ""
         let members = "members \(names(configuration.members))\(needsAll)"
-        let lost = forced.repairs.lostMembers(of: configuration)
+        let lost = forced.rules.lostMembers(of: configuration)
         if forced.hasLostMajority(configuration) {
             return "slot \(shard) lost its majority: \(members); \(names(lost)) lost for ever; see REPAIR"
         }
         let absent = configuration.members.filter { !isAlive($0) }
         guard !absent.isEmpty else { return nil }
-        return "\(members); not heard from \(absent.map(silenceWords).joined(separator: ", "))"
+        return "\(members); not heard from \(absent.map(describeSilence).joined(separator: ", "))"
     }
 
-    private func silenceWords(_ member: Member) -> String {
+    private func describeSilence(_ member: Member) -> String {
         if replicator.isLost(member) { return "\(member.node) (lost for ever)" }
-        let silence = now.since(replicator.peers[member.node]?.lastWord ?? replicator.startedAt).wholeMicroseconds / 1_000_000
+        let silence =
+            now.since(replicator.peers[member.node]?.lastMessageAt ?? replicator.startedAt).wholeMicroseconds / 1_000_000
         return "\(member.node) (\(silence) s)"
     }
 
@@ -140,7 +141,7 @@ package final class StatusReporter: ReplicationPart {
     }
 
     /// A message if the shard's leader is silent although a majority of its members is alive; otherwise nil.
-    package func silentPrimaryWords(in shard: ShardID) -> String? {
+    package func silentLeaderReason(in shard: ShardID) -> String? {
         guard let configuration = replicator.configuration(of: shard.slot), !isAlive(configuration.primary),
             configuration.members.count(where: isAlive) >= configuration.majority
         else { return nil }

@@ -9,7 +9,7 @@ import TorcWire
 struct Outgoing {
     /// How long a commit notice waits for an append to ride on. Sent alone, it would wake every member a second time for each
     /// write.
-    private static let settledPatience = Duration.milliseconds(2)
+    private static let commitNoticeDelay = Duration.milliseconds(2)
 
     private(set) var streaming: [PeerConnection] = []
     private(set) var acknowledging: [PeerConnection] = []
@@ -17,7 +17,7 @@ struct Outgoing {
     private(set) var settledDueAt: Instant?
 
     /// Whether acknowledgements or commit notices are buffered. They must precede other messages about their shards.
-    var mustSpeakOfSlots: Bool { !acknowledging.isEmpty || settledDueAt != nil }
+    var hasBufferedNotices: Bool { !acknowledging.isEmpty || settledDueAt != nil }
     func isSettledDue(now: Instant) -> Bool { settledDueAt.map { now >= $0 } ?? false }
 
     mutating func add(_ append: Append, for peer: PeerConnection) {
@@ -34,7 +34,7 @@ struct Outgoing {
 
     /// The log is committed up to `position`, and every member has it.
     mutating func settle(_ position: ShardPosition, for peer: PeerConnection) { peer.settled.appendLatest(position) }
-    mutating func settleSoon(now: Instant) { settledDueAt = settledDueAt ?? now + Self.settledPatience }
+    mutating func settleSoon(now: Instant) { settledDueAt = settledDueAt ?? now + Self.commitNoticeDelay }
 
     // MARK: After sending
 

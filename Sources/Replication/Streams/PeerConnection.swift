@@ -13,7 +13,7 @@ package final class PeerConnection {
     /// The start of its silence: when it was last heard, or when this process resumed after a pause.
     var lastHeard: Instant
     /// When it last sent anything.
-    private(set) var lastWord: Instant
+    private(set) var lastMessageAt: Instant
     /// Since when its connection is broken and could not be opened again.
     var refusedSince: Instant?
     /// Whether it has announced on this connection that it is stopping.
@@ -32,7 +32,7 @@ package final class PeerConnection {
     var contact: Lease = Lease()
 
     /// The groups of shards whose digests differ from the peer's, and that have yet to be sent.
-    var unlikeGroups: [Int] = []
+    var differingGroups: [Int] = []
     /// True if its next digests predate the founding plan that it was sent: it derives the configurations itself.
     package var skipsNextDigests: Bool = false
 
@@ -64,7 +64,7 @@ package final class PeerConnection {
     func closeSession() {
         session = 0
         (lease, contact) = (Lease(), Lease())
-        unlikeGroups.removeAll()
+        differingGroups.removeAll()
         appends.removeAll()
         appendBytes = 0
         settled.removeAll()
@@ -75,7 +75,7 @@ package final class PeerConnection {
 
     init(lastHeard: Instant) {
         self.lastHeard = lastHeard
-        lastWord = lastHeard
+        lastMessageAt = lastHeard
     }
 
     /// Since when the peer has been unreachable; nil if it is reachable.
@@ -88,6 +88,6 @@ package final class PeerConnection {
 
     func hear(now: Instant) {
         lastHeard = now
-        lastWord = now
+        lastMessageAt = now
     }
 }

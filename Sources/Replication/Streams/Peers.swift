@@ -8,7 +8,7 @@ package struct Peers {
     private var table = NodeTable<PeerConnection>()
     /// A node of the ring keeps its index forever. A gateway's index is reused for the next gateway.
     private var connections: [PeerConnection] = []
-    private var freePlaces: [Int] = []
+    private var freeIndices: [Int] = []
     /// The nodes of the ring, in no order to rely on. Gateways are in none of the lists and counts of nodes.
     package private(set) var all: [PeerConnection] = []
     /// Sorted. All are connected.
@@ -28,13 +28,13 @@ package struct Peers {
 
     /// The peer that sent a request; nil if its connection has closed, or the request is local.
     package subscript(origin: Origin) -> PeerConnection? {
-        let index = Int(origin.session & (1 << Self.placeBits - 1))
+        let index = Int(origin.session & (1 << Self.indexBits - 1))
         guard origin != .coordinator, connections[index].session == origin.session else { return nil }
         return connections[index]
     }
 
     /// The low bits of a connection's number hold the peer's index. The high bits count connections.
-    private static let placeBits: UInt64 = 16
+    private static let indexBits: UInt64 = 16
 
     mutating func add(_ peer: PeerConnection, as node: NodeID) {
         peer.index = connections.count
@@ -49,17 +49,17 @@ package struct Peers {
         lastSession += 1
         connectedCount += 1
         confirmingCount += peer.isReader ? 0 : 1
-        peer.openSession(lastSession << Self.placeBits | UInt64(peer.index), with: member, now: now)
+        peer.openSession(lastSession << Self.indexBits | UInt64(peer.index), with: member, now: now)
     }
 
     mutating func connect(_ peer: PeerConnection, toGateway member: Member, now: Instant) {
-        peer.index = freePlaces.popLast() ?? connections.count
+        peer.index = freeIndices.popLast() ?? connections.count
         if peer.index < connections.count { connections[peer.index] = peer } else { connections.append(peer) }
         table[member.node] = peer
         gateways.insert(member.node, at: gateways.firstIndex { member.node < $0 } ?? gateways.endIndex)
         lastSession += 1
         peer.isGateway = true
-        peer.openSession(lastSession << Self.placeBits | UInt64(peer.index), with: member, now: now)
+        peer.openSession(lastSession << Self.indexBits | UInt64(peer.index), with: member, now: now)
     }
 
     mutating func removeGateway(_ node: NodeID) {
@@ -67,7 +67,7 @@ package struct Peers {
         peer.closeSession()
         table[node] = nil
         gateways.removeAll { $0 == node }
-        freePlaces.append(peer.index)
+        freeIndices.append(peer.index)
     }
 
     mutating func disconnect(_ peer: PeerConnection) {

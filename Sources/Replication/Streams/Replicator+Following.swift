@@ -62,7 +62,7 @@ extension Replicator {
 
     /// Reports this member's state and position to the leader.
     func declare(_ replica: Replica) {
-        guard let primary = replica.configuration?.primary, primary != me else { return }
+        guard let leader = replica.configuration?.primary, leader != me else { return }
         readReplicas.onFollow(replica.shard)
         if !isReader { delegate?.onFollow(replica) }
         send(
@@ -70,7 +70,7 @@ extension Replicator {
                 MemberState(
                     shard: replica.shard, epoch: replica.epoch, isComplete: replica.isComplete,
                     isSealed: replica.isSealed, position: replica.log.durable)),
-            to: primary.node)
+            to: leader.node)
     }
 
     /// The shard's record is durable: this node is complete.
@@ -109,7 +109,7 @@ extension Replicator {
     }
 
     /// Sends the buffered acknowledgements and commit notices now, because `message` may carry newer state of the same shard.
-    func speakOfSlots(to peer: PeerConnection, before message: PeerMessage) {
+    func flushNotices(to peer: PeerConnection, before message: PeerMessage) {
         switch message {
         case .append, .settled, .request, .response, .requests, .responses: break
         default:

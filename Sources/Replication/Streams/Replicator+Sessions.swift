@@ -62,7 +62,7 @@ extension Replicator {
 
     /// How long `node` has been silent; nil if it is not connected.
     package func silence(of node: NodeID) -> Duration? {
-        peers[node].flatMap { $0.isConnected ? now.since($0.lastWord) : nil }
+        peers[node].flatMap { $0.isConnected ? now.since($0.lastMessageAt) : nil }
     }
 
     package func isReachable(_ member: Member) -> Bool {
@@ -73,7 +73,7 @@ extension Replicator {
 
     /// The connection to the shard's leader; nil if there is none, or this node leads.
     package func connectionToLeader(of replica: Replica) -> PeerConnection? {
-        guard let primary = replica.primary, let peer = peers[primary.node], peer.isConnected, peer.member == primary
+        guard let leader = replica.primary, let peer = peers[leader.node], peer.isConnected, peer.member == leader
         else { return nil }
         return peer
     }
@@ -133,10 +133,10 @@ extension Replicator {
         case .configurations(let list): spreader.onConfigurations(list, from: node)
         case .append(let list):
             let led = configurations.led.shards(of: member)
-            forEachAhead(list) { onAppend($0, from: member, leading: led) }
+            forEachPrefetched(list) { onAppend($0, from: member, leading: led) }
         case .settled(let list):
             let led = configurations.led.shards(of: member)
-            forEachAhead(list) { onSettled($0, from: member, leading: led) }
+            forEachPrefetched(list) { onSettled($0, from: member, leading: led) }
         case .memberState(let state): onMemberState(state, from: member)
         case .stopping: peers[node]?.isStopping = true
         case .shortage(let shortage): capacity.note(shortage, of: node)
@@ -156,11 +156,11 @@ extension Replicator {
         case .rejected(let rejection): paxos.onRejection(rejection)
         case .learn(let invitation): copier.onLearn(invitation, from: node)
         case .fetch(let fetch): supplier.onFetch(fetch, from: member)
-        case .supply(let supply): if !repairer.onMendSupply(supply, from: member) { copier.onSupply(supply, from: member) }
-        case .vouch(let vouch): antiEntropy.onVouch(vouch, from: member)
-        case .verdict(let vouch): antiEntropy.onVerdict(vouch, from: member)
+        case .supply(let supply): if !repairer.onSupply(supply, from: member) { copier.onSupply(supply, from: member) }
+        case .vouch(let report): antiEntropy.onLeaderDigest(report, from: member)
+        case .verdict(let report): antiEntropy.onMemberDigest(report, from: member)
         case .doubt(let shard): scrubber.prioritize(replica(shard))
-        case .mend(let item): antiEntropy.onMend(item.shard, epoch: item.epoch, from: member)
+        case .mend(let item): antiEntropy.onOutvoted(item.shard, epoch: item.epoch, from: member)
         case .dropQuery(let query): surplusCopies.onDropQuery(query, from: member)
         case .dropGranted(let item): surplusCopies.onDropGranted(item, from: member)
         case .dropDelayed(let delay): surplusCopies.onDropDelayed(delay, from: member)

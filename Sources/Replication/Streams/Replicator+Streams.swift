@@ -5,7 +5,7 @@ import TorcWire
 /// The streams of writes from leaders to their members and learners.
 ///
 /// A write enters the streams when it is appended (`stream`). Once all members have it, they get a commit notice and trim the
-/// entry (`tellWhatIsSettled`). So most writes take two messages to each member. Members that lag, or that wait for a silent
+/// entry (`notifyCommit`). So most writes take two messages to each member. Members that lag, or that wait for a silent
 /// member, get what they lack at the end of a turn (`emitStreams`).
 ///
 /// A turn's appends for one peer form one message, across all shards. Commit notices ride on the next such message, or are sent
@@ -21,7 +21,7 @@ extension Replicator {
         for flow in leadership.flows {
             guard flow.sent == previous, flow.peer.isConnected else {
                 // A read replica joins the stream only once it is complete.
-                if !flow.isReader || flow.sent != nil { untold.insert(replica.shard) }
+                if !flow.isReader || flow.sent != nil { streamAgenda.insert(replica.shard) }
                 continue
             }
             flow.note(append, through: entry.version)
@@ -30,10 +30,10 @@ extension Replicator {
     }
 
     /// Queues a commit notice if all members have the write. Otherwise `emitStreams` sends the commit position.
-    func tellWhatIsSettled(of replica: Replica, _ leadership: Leadership) {
+    func notifyCommit(of replica: Replica, _ leadership: Leadership) {
         let commit = replica.log.commit
-        guard stablePosition(of: replica, leadership) == commit else { return untold.insert(replica.shard) }
-        untold.removeCommit(of: replica.shard)
+        guard stablePosition(of: replica, leadership) == commit else { return streamAgenda.insert(replica.shard) }
+        streamAgenda.removeCommit(of: replica.shard)
         leadership.stable = commit
         for flow in leadership.flows where flow.sent != nil && flow.peer.isConnected {
             (flow.commitSent, flow.stableSent) = (commit, commit)
@@ -56,14 +56,14 @@ extension Replicator {
 
     /// Sends the members of the marked shards whatever they lack.
     func emitStreams() {
-        if untold.isAnyDue {
-            for shard in untold.takeDue() {
-                untold.removeCommit(of: shard)
+        if streamAgenda.isAnyDue {
+            for shard in streamAgenda.takeDue() {
+                streamAgenda.removeCommit(of: shard)
                 let replica = replica(shard)
                 guard let leadership = replica.leadership, !replica.isSealed else { continue }
                 leadership.stable = stablePosition(of: replica, leadership)
                 for flow in leadership.flows { emit(to: flow, of: replica, stable: leadership.stable) }
-                antiEntropy.emitVouch(of: replica, leadership)
+                antiEntropy.sendDigest(of: replica, leadership)
                 trim(replica, through: leadership.stable)
             }
         }
@@ -104,7 +104,7 @@ extension Replicator {
     }
 
     /// Also sends the commit notices that are not due yet.
-    func sendStreamsWhole() {
+    func flushStreams() {
         sendStreams()
         sendSettled()
     }

@@ -8,7 +8,7 @@ extension Replicator {
         reconfigurer.noteUse()
         rounds.onTick()
         for shard in agenda.takeWatched() { step(replica(shard)) }
-        untold.hurryCommits()
+        streamAgenda.hurryCommits()
         store.onTick()
         isBeyondMemory = coldStore?.isBeyondMemory ?? false
         surplusCopies.askForDrops()
@@ -18,9 +18,9 @@ extension Replicator {
     package func endTick() {
         scrubber.scrubSome(after: now.since(lastTick))
         reporter.reportSync()
-        epochs.reportHandOvers(quietFor: .seconds(1))
+        epochs.reportReconfigurations(quietFor: .seconds(1))
         readReplicas.onTick()
-        supplier.tellWaiting()
+        supplier.notifyWaiting()
         if peers.isEmpty, batch.hasJustStalled() {
             notice(.warning("writes wait for the disk, which has been behind for a second"))
         }

@@ -27,7 +27,7 @@ extension Replicator {
     package var isAwaitingStore: Bool { !batch.isSettled }
 
     package var hasWork: Bool {
-        !acknowledged.isEmpty || !ownMessages.isEmpty || agenda.isAnyDue || untold.isAnyDue || !outgoing.streaming.isEmpty
+        !acknowledged.isEmpty || !ownMessages.isEmpty || agenda.isAnyDue || streamAgenda.isAnyDue || !outgoing.streaming.isEmpty
             || confirmations.isRoundDue || !batch.isEmpty || !unsaved.areNone || spreader.isDue
     }
 
@@ -49,8 +49,8 @@ extension Replicator {
         paxos.beginTurn()
         if failover.isCheckDue { failover.watchLeaders() }
         supplier.supplyWaiting()
-        if copier.hasParked { copier.takeParked() }
-        spreader.tellOfConfigurations()
+        if copier.hasParked { copier.resumeParked() }
+        spreader.sendMissedGroups()
     }
 
     package func handleOwnMessages() {
@@ -84,7 +84,7 @@ extension Replicator {
         guard !batch.isSettled else { return }
         let durable: Ticket = store.durable
         while let effects = batch.takeOldest(through: durable) {
-            forEachAhead(effects, isBrief: true) { release($0) }
+            forEachPrefetched(effects, isBrief: true) { release($0) }
             batch.recycle(effects)
         }
     }
@@ -99,7 +99,7 @@ extension Replicator {
     package func step(_ replica: Replica) {
         guard replica.configuration != nil else { return }
         copier.step(replica)
-        repairer.stepMend(replica)
+        repairer.step(replica)
         paxos.step(replica)
         forced.step(replica)
         if let leadership = replica.leadership { reconfigurer.step(replica, leadership) }

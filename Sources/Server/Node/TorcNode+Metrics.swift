@@ -102,8 +102,8 @@ extension TorcNode {
             redundancy.withoutMajority)
         text.add(
             "torc_handover_duration_seconds", "For how long slots were closed to clients while they changed hands.",
-            HandOverTimes.Kind.allCases.compactMap { kind in
-                replicator.epochs.handOverTimes.histograms[kind].map { ([("kind", "\(kind)")], $0) }
+            ReconfigurationTimes.Kind.allCases.compactMap { kind in
+                replicator.epochs.reconfigurationTimes.histograms[kind].map { ([("kind", "\(kind)")], $0) }
             })
         text.add("torc_backlog_bytes", .gauge, "Writes that are kept for nodes that lack them.", replicator.reporter.backlogBytes)
         text.add("torc_copies_running", .gauge, "Slots that are being copied to this node.", replicator.reporter.copiesUnderWay)
@@ -112,7 +112,7 @@ extension TorcNode {
         text.add("torc_copies_received_total", .counter, "Slots that were copied from other nodes.", sync.copiesTaken)
         text.add(
             "torc_entries_mended_total", .counter, "Entries that a disk had changed, and that were mended from another node.",
-            sync.entriesMended)
+            sync.entriesRepaired)
     }
 
     private func measure(_ gossip: MembershipCounters, _ text: inout MetricsText) {

@@ -27,7 +27,7 @@ extension TorcNode: NodeDesk {
     private func summarize(_ report: inout StatusReport) {
         let silent: Set<NodeID> = Set(report.nodes.filter { $0.status == nil }.map(\.record.node))
         let redundancy: Redundancy = ringNode.redundancy(without: silent)
-        let full: [NodeID] = ringNode.replicator.capacity.nodesWithoutRoom.filter { record(of: $0)?.isReader == false }
+        let full: [NodeID] = ringNode.replicator.capacity.nodesOutOfSpace.filter { record(of: $0)?.isReader == false }
         // A gateway does not gossip, so it cannot tell a dead node from a broken link either.
         let isViewLimited: Bool = ringNode.isolation != nil || options.role == .gateway
         report.summary =

@@ -18,7 +18,7 @@ extension Admission {
     /// Whether a read at `one` may be answered from this node's copy.
     @inline(__always)
     package func mayShow(_ replica: Replica) -> Bool {
-        replica.isTrusted && (!replicator.isReader || replicator.readReplicas.isYoung(replica))
+        replica.isTrusted && (!replicator.isReader || replicator.readReplicas.isFresh(replica))
             && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(replica))
     }
 
@@ -56,6 +56,6 @@ extension Admission {
     /// Whether every member has room for more data, and this node may write.
     @inline(__always)
     func takesData(_ replica: Replica) -> Bool {
-        replicator.takesAtOnce || failure == nil && replicator.capacity.haveAllRoom(replica)
+        replicator.takesAtOnce || failure == nil && replicator.capacity.allMembersHaveSpace(replica)
     }
 }

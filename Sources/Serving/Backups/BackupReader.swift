@@ -11,7 +11,7 @@ package final class BackupReader: ServingPart {
     /// - Returns: nil: the store failed.
     func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, of replica: Replica, _ state: SlotState) -> SlotAnswer? {
         let version = state.version
-        let goesOn = known.map { $0 <= version && replica.goesOn(from: $0) } ?? false
+        let goesOn = known.map { $0 <= version && replica.descends(from: $0) } ?? false
         if key == nil, goesOn, known == version {
             return .piece(SlotPiece(slot: replica.slot, kind: .same, isLast: true, version: version))
         }

@@ -194,7 +194,7 @@ final class QuestionsTests: XCTestCase {
         nodes.join(settings, through: ring[0])
         var holder: TestHost?
         nodes.run(until: {
-            holder = ring.first { $0.node?.replicator.surplusCopies.superfluousCopies.isEmpty == false }
+            holder = ring.first { $0.node?.replicator.surplusCopies.surplusReplicas.isEmpty == false }
             return holder != nil
         })
         return (ring, try XCTUnwrap(holder))

@@ -88,9 +88,9 @@ final class RingNodeTests: XCTestCase {
         let replica = replicator.replica(slot)
         replica.holding = .partial
         replica.invitedEpoch = replica.epoch
-        XCTAssertTrue(replicator.surplusCopies.isSuperfluous(replica))
+        XCTAssertTrue(replicator.surplusCopies.isSurplus(replica))
         replicator.onTargets(Targets(ring: Ring(), replicas: 3))
-        XCTAssertFalse(replicator.surplusCopies.isSuperfluous(replica))
+        XCTAssertFalse(replicator.surplusCopies.isSurplus(replica))
     }
 
     func test_foundSlots_beforeBegin_namesNoRing() {

@@ -138,7 +138,7 @@ final class Departure {
                     ? "leaves the ring: no slot counts on a reader"
                     : "all slots are handed over: their new members are complete, with equal digests"))
         let proof: DepartureProof = DepartureProof(
-            member: settings.member, groups: replicator.reporter.whereabouts(of: watch.slots))
+            member: settings.member, groups: replicator.reporter.holders(of: watch.slots))
         for line in replicator.reporter.lines(of: proof) { local.note(.info("handed over: \(line)")) }
         proofs.keep(proof)
         enter(.left)

@@ -19,7 +19,7 @@ struct Purge {
     }
 
     private func watchPurge(_ watch: DepartureWatch, since before: SyncCounters, _ completion: @escaping (PurgeReport) -> Void) {
-        let left = replicator.surplusCopies.superfluousCopies
+        let left = replicator.surplusCopies.surplusReplicas
         var watch = watch
         watch.note(left.count, now: local.now)
         let isOver = watch.rests(for: Self.purgePatience, now: local.now) || local.now.since(watch.begunAt) >= Self.purgeTimeMax

@@ -39,7 +39,7 @@ extension RingNode {
     /// Every turn.
     func answerStatus() {
         guard case (var walk, let takers)? = statusRounds.take(replicator.reporter.beginStatusWalk) else { return }
-        replicator.reporter.goOn(with: &walk, slotsMax: RingNode.statusSlotsPerTurn)
+        replicator.reporter.advance(&walk, slotsMax: RingNode.statusSlotsPerTurn)
         guard walk.isOver else { return statusRounds.giveBack(walk, for: takers) }
         let status = whole(service.status(after: walk))
         for take in takers { take(status) }

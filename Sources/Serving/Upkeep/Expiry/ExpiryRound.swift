@@ -7,7 +7,7 @@ struct ExpiryRound {
     private static let time = Duration.seconds(1)
 
     private var waiting: [Slot] = []
-    private var round = ShardRound()
+    private var round = ShardCursor()
     /// Those that are looked at in every tick.
     var urgent = SlotSet()
     /// Entries that were removed since the start of the node.

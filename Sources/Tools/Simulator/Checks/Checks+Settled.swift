@@ -90,7 +90,7 @@ extension Checks {
             return replica.holding == .nothing ? nil : "\(node) still has data of slot \(slot)"
         }
         guard replica.isComplete else { return "\(node) is not complete in slot \(slot)" }
-        guard !replica.isChangingHands, !replica.mustReopen else { return "\(node) is about to change slot \(slot)" }
+        guard !replica.isReconfiguring, !replica.mustReopen else { return "\(node) is about to change slot \(slot)" }
         if node.process?.replicator.reconfigurer.isEpochSpent(in: replica) == true {
             return "\(node) has not renewed the epoch of slot \(slot)"
         }

@@ -127,7 +127,7 @@ final class Checks {
 
     /// An operator has the slot go on with a copy that is not complete: what it has is all that there is from now on.
     private func noteBeginningAnew(_ replica: Replica, _ node: SimulatedNode, _ index: Int) {
-        guard let begun = replica.begunAnew, begun.epoch == replica.epoch, replica.holding == .whole else { return }
+        guard let begun = replica.recoveredAt, begun.epoch == replica.epoch, replica.holding == .whole else { return }
         models[index].beginAnew(with: node.disk.live.tables[replica.slot] ?? [:], at: begun.position, in: begun.epoch)
     }
 
@@ -315,7 +315,7 @@ final class Checks {
             let learners =
                 replica.leadership?.flows.filter { $0.isDeclared && !$0.isReader && !members.contains($0.member) } ?? []
             let isLearnt = replica.isComplete && !members.contains(node.member) && !node.isReader
-            return !replica.isChangingHands && learners.isEmpty && !isLearnt
+            return !replica.isReconfiguring && learners.isEmpty && !isLearnt
         }
     }
 

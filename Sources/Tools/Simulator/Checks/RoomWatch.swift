@@ -15,14 +15,14 @@ struct RoomWatch {
         else { return nil }
         let full = configuration.members.first { member in
             // A node may have come back with another disk than the one that the slot counts on.
-            known.contains(member.node) && process.replicator.capacity.nodesWithoutRoom.contains(member.node)
+            known.contains(member.node) && process.replicator.capacity.nodesOutOfSpace.contains(member.node)
                 && process.replicator.isReachable(member)
         }
         return full.map { "\(node) gave \(entry.version) of slot \(replica.slot) to \($0.node), which has no room" }
     }
 
     mutating func endTurn(of node: SimulatedNode) {
-        known[node.number] = node.process.map { Set($0.replicator.capacity.nodesWithoutRoom) }
+        known[node.number] = node.process.map { Set($0.replicator.capacity.nodesOutOfSpace) }
     }
 
     /// A write of a string always counts, unless its workload also changes expiries or renames. Those, pops and the end of a

@@ -74,7 +74,7 @@ struct StuckWatch {
         let isMember = replica.isMember(node.member)
         var kinds: [String] = []
         if isMember, !replica.isComplete { kinds.append("copy") }
-        if isMember, replica.isChangingHands || replica.mustReopen { kinds.append("decision") }
+        if isMember, replica.isReconfiguring || replica.mustReopen { kinds.append("decision") }
         if isMember, replica.isCorrupt { kinds.append("mending") }
         if node.isReader { return replica.isComplete ? [] : ["copy"] }
         if !isMember, replica.holding != .nothing, !wanted.contains(node.member) { kinds.append("drop") }

@@ -220,7 +220,7 @@ final class SlotPieceTests: XCTestCase {
             (version(5, 2), true), (version(5, 3), false), (version(5, 1), true), (version(3, 7), true), (version(3, 1), true),
             // Undone; given by nobody; and of before what is known here.
             (version(3, 8), false), (version(4, 1), false), (version(2, 1), false), (version(6, 1), false),
-        ] { XCTAssertEqual(replica.goesOn(from: from), isThere, "\(from)") }
+        ] { XCTAssertEqual(replica.descends(from: from), isThere, "\(from)") }
     }
 
     /// The log that somebody outside may need does not grow beyond the backlog.

@@ -28,7 +28,7 @@ final class DisputeTests: XCTestCase {
 
     private func compare(_ primary: TestHost) {
         guard let replica = primary.node?.replicator.replica(slot) else { return }
-        replica.nextVouchAt = .zero
+        replica.nextDigestCheckAt = .zero
         primary.node?.replicator.attend(replica)
     }
 

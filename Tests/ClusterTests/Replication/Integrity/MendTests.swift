@@ -44,7 +44,7 @@ final class MendTests: XCTestCase {
         XCTAssertLessThan(before, replica.log.commit)
         nodes.turn(member) { _ in
             replicator.integrity.markCorrupt(replica, "has rotted")
-            replica.mendSource = source.node?.replicator.me
+            replica.repairSource = source.node?.replicator.me
         }
         XCTAssertTrue(nodes.run(until: { replica.scrub?.source?.node == source.id }, within: .seconds(2)))
         let difference = Difference(entries: [], lacking: nil, through: nil, applied: before, tail: nil)

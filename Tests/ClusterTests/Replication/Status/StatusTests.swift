@@ -20,7 +20,7 @@ final class StatusTests: XCTestCase {
                 guard let service = host.node?.service, case let replicator = service.replicator else { continue }
                 for bound in service.bounds { XCTAssertLessThanOrEqual(bound.count, bound.max, bound.what) }
                 var walk = replicator.reporter.beginStatusWalk()
-                replicator.reporter.goOn(with: &walk, slotsMax: Slot.count)
+                replicator.reporter.advance(&walk, slotsMax: Slot.count)
                 let said = Set(walk.waiting.values.flatMap { $0.values.joined() })
                 let waiting = Set(
                     replicator.configuredReplicas.filter { replicator.reporter.waiting(for: $0) != nil }.map(\.slot))

@@ -7,13 +7,13 @@ import TorcModel
 /// Invariant: leadership does not circulate. Only a leader that became corrupt while leading yields. A leader that could stay
 /// transfers only to a member that has reported the same digest in this epoch, which a corrupt member does not do.
 extension Reconfigurer {
-    private static let largePiecesMin = 64
+    private static let largeChunksMin = 64
 
-    private func isLarge(_ replica: Replica) -> Bool { replica.bytes >= Self.largePiecesMin * settings.chunkBytesMax }
+    private func isLarge(_ replica: Replica) -> Bool { replica.bytes >= Self.largeChunksMin * settings.chunkBytesMax }
 
     /// False during a dispute or after the operator has chosen a copy, since the other members are no better off then.
-    func givesWay(in replica: Replica) -> Bool {
-        replica.isCorrupt && replica.leadership?.becameCorrupt == true && !replica.isDisputed && replica.mendSource == nil
+    func yieldsLeadership(in replica: Replica) -> Bool {
+        replica.isCorrupt && replica.leadership?.becameCorrupt == true && !replica.isDisputed && replica.repairSource == nil
             && isLarge(replica)
     }
 
@@ -26,11 +26,11 @@ extension Reconfigurer {
     }
 
     /// Brings the next comparison of digests forward if the preferred leader is waiting for it.
-    func hurryVouch(of replica: Replica, _ leadership: Leadership) {
+    func hurryDigestCheck(of replica: Replica, _ leadership: Leadership) {
         guard isLarge(replica), let first = replicator.targets[replica.slot].first, leadership.isDeclared(first),
             awaitsDigest(of: first, in: replica)
         else { return }
-        replica.nextVouchAt = min(replica.nextVouchAt, replica.votes.map { $0.since + settings.pullTimeout } ?? now)
+        replica.nextDigestCheckAt = min(replica.nextDigestCheckAt, replica.votes.map { $0.since + settings.pullTimeout } ?? now)
         watch(replica)
     }
 }

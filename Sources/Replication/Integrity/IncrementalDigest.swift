@@ -1,7 +1,7 @@
 import TorcModel
 
 /// Recomputes the digest of a large value in steps.
-struct LargeCount {
+struct IncrementalDigest {
     /// A tenth of a millisecond.
     private static let bytesPerStep = 1 << 20
 

@@ -1,7 +1,7 @@
 import TorcBase
 
 /// How long reconfigurations kept shards closed to clients, since the last report and since the start.
-package struct HandOverTimes {
+package struct ReconfigurationTimes {
     package enum Kind: String, CaseIterable {
         /// This node remained the leader. Measured until the shard reopened.
         case kept
@@ -23,7 +23,7 @@ package struct HandOverTimes {
     }
 
     /// Summarizes and resets the times, once no shard has been reconfigured for `span`.
-    mutating func takeWords(now: Instant, quietFor span: Duration) -> String? {
+    mutating func takeSummary(now: Instant, quietFor span: Duration) -> String? {
         guard !times.isEmpty, now.since(lastAt) >= span else { return nil }
         let parts = Kind.allCases.compactMap { kind in
             times[kind].map { "\($0.count) slots \(kind.rawValue), closed for \($0.summary)" }

@@ -1,7 +1,7 @@
 import TorcModel
 
 /// The shards whose members have yet to get new entries or a commit position from this leader.
-struct UntoldShards {
+struct StreamAgenda {
     /// Due at the end of the turn.
     private var now = ShardSet()
     /// The shards whose commit notice can wait: for the next write, for all complete members to have the entries, or for the next

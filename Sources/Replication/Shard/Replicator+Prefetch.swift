@@ -10,7 +10,7 @@ extension Replicator {
 
     /// Calls `body` with each message, in order.
     /// - Parameter isBrief: true if `body` reads only the shard's leadership and flows.
-    func forEachAhead<Message: ShardMessage>(_ messages: [Message], isBrief: Bool = false, _ body: (Message) -> Void) {
+    func forEachPrefetched<Message: ShardMessage>(_ messages: [Message], isBrief: Bool = false, _ body: (Message) -> Void) {
         for start in stride(from: 0, to: messages.count, by: Self.aheadMax) {
             let some = messages[start..<min(start + Self.aheadMax, messages.count)]
             if some.count > 1 { if isBrief { prefetchFlows(some) } else { prefetch(some) } }
@@ -84,13 +84,13 @@ extension Replicator {
 
     private func prefetchContents(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
         for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchParts() } }
-        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchTheirParts() } }
+        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchNestedParts() } }
         for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchFlows() } }
     }
 
     private func prefetchRequests(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
         for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchRequests() } }
-        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchTheirEnds() } }
+        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchRequestQueue() } }
     }
 
     /// Prefetches the records of the first keys of an entry that is about to be applied.

@@ -12,7 +12,7 @@ import TorcWire
 /// - The copy counts once that is durable. The next configuration records it permanently (`Repair.source`).
 /// - No resent request is assumed not to have run. The clients' marks that this copy knows are kept.
 extension ForcedReconfiguration {
-    func beginAnew(_ replica: Replica, at position: Version) {
+    func recover(_ replica: Replica, at position: Version) {
         guard let configuration = replica.configuration, hasLostMajority(configuration), !replica.isHeld,
             position >= configuration.base
         else { return }
@@ -28,13 +28,13 @@ extension ForcedReconfiguration {
         replica.forgetRequests(through: end, unmarked: UnmarkedRequests(clients: end, coordinators: end))
         for request in requests { replicator.remember(request, in: replica) }
         integrity.forgetScrub(of: replica)
-        integrity.takeAsItIs(replica)
+        integrity.acceptTable(replica)
         replica.generation &+= 1
         replica.holding = .whole
         replica.heldEpoch = replica.epoch
         replica.hasGap = false
         replica.acceptor.takeParked()
-        replica.begunAnew = (replica.epoch, replica.log.position)
+        replica.recoveredAt = (replica.epoch, replica.log.position)
         notice(
             .warning(
                 "slot \(replica.shard) begins anew with the copy here, which is not complete: \(replica.keys) keys; "
@@ -47,7 +47,7 @@ extension ForcedReconfiguration {
 
     /// All members are lost and this node was not one of them, so no vote is needed.
     func decideAlone(_ replica: Replica, _ configuration: Configuration) {
-        guard replica.repairSource == me, let value = repairs.successor(of: configuration, base: replica.log.position)
+        guard replica.recoverySource == me, let value = rules.successor(of: configuration, base: replica.log.position)
         else { return }
         epochs.adopt(value, of: replica)
         spreader.spread(value, of: replica.shard)

@@ -1,7 +1,7 @@
 import TorcModel
 
 /// Cycles through all shards or slots, a few at a time.
-package struct ShardRound {
+package struct ShardCursor {
     /// The index of the last shard visited.
     private var cursor = 0
 

@@ -15,7 +15,7 @@ import TorcModel
 /// - An acceptor checks for itself that the members given up are lost, so no node of the ring is outvoted.
 /// - The epoch jumps by at least `epochStep`, and depends on the remaining members. It therefore supersedes whatever the lost
 ///   members decide among themselves. A node that learns of it adopts it, and discards its entries beyond the base.
-struct Repairs {
+struct RecoveryRules {
     /// Lost members that keep running would need this many reconfigurations to catch up.
     private static let epochStep: Epoch = 1 << 15
 

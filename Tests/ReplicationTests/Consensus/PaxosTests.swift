@@ -3,7 +3,6 @@ import TorcModel
 import TorcWire
 import XCTest
 
-@testable import TorcCluster
 @testable import TorcReplication
 
 /// `Proposer` and `Acceptor` by themselves: whatever is lost, late or doubled, one successor is decided.
@@ -81,7 +80,7 @@ final class PaxosTests: XCTestCase {
                     accepted: voters[index].acceptor.accepted)
                 send(.promise(promise, of: me), to: prepare.ballot.proposer)
             case .promise(let promise, let member):
-                guard let promises = voters[index].proposer.take(promise, of: member), let furthest = promises.furthest(),
+                guard let promises = voters[index].proposer.onPromise(promise, from: member), let furthest = promises.furthest(),
                     let proposal = voters[index].proposer.proposal
                 else { return }
                 let value = promises.bound ?? Configuration(epoch: 2, members: proposal.members, base: furthest.position)
@@ -98,8 +97,8 @@ final class PaxosTests: XCTestCase {
                 let accepted = Accepted(shard: slot.shard, epoch: 1, ballot: accept.ballot)
                 send(.accepted(accepted, by: me), to: accept.ballot.proposer)
             case .accepted(let accepted, let member):
-                if let value = voters[index].proposer.take(accepted, of: member)?.decided { decided.append(value) }
-            case .rejection(let rejection): _ = voters[index].proposer.take(rejection)
+                if let value = voters[index].proposer.onAccepted(accepted, from: member)?.decided { decided.append(value) }
+            case .rejection(let rejection): _ = voters[index].proposer.onRejection(rejection)
             }
         }
 
@@ -141,7 +140,7 @@ final class PaxosTests: XCTestCase {
             }
             XCTAssertEqual(promises.bound, values[second])
             XCTAssertEqual(promises.furthest()?.holder, members[first])
-            XCTAssertEqual(promises.givers, Array(members[..<2]))
+            XCTAssertEqual(promises.promisers, Array(members[..<2]))
         }
     }
 
@@ -151,12 +150,12 @@ final class PaxosTests: XCTestCase {
         let (members, quorum) = (council.configuration.members, Quorum(of: council.configuration, lost: []))
         let value = Configuration(epoch: 2, members: members, base: .zero)
         var proposer = Proposer()
-        let ballot = proposer.begin(value, quorum: quorum, byPrimary: members[0], now: .zero)
+        let ballot = proposer.begin(value, quorum: quorum, byLeader: members[0], now: .zero)
         XCTAssertNil(Acceptor().objection(to: ballot))
         let accepted = Accepted(shard: slot.shard, epoch: 1, ballot: ballot)
-        XCTAssertNil(proposer.take(accepted, of: members[0])?.decided)
-        XCTAssertNil(proposer.take(accepted, of: members[0]), "it has said so before")
-        XCTAssertEqual(proposer.take(accepted, of: members[1])?.decided, value)
+        XCTAssertNil(proposer.onAccepted(accepted, from: members[0])?.decided)
+        XCTAssertNil(proposer.onAccepted(accepted, from: members[0]), "it has said so before")
+        XCTAssertEqual(proposer.onAccepted(accepted, from: members[1])?.decided, value)
     }
 
     func test_repair_needsAllThatAreLeft() throws {

@@ -1,7 +1,7 @@
 import CTorcProcessor
 import TorcBase
 
-/// The stages of prefetching a replica (`Replicator.forEachAhead`).
+/// The stages of prefetching a replica (`Replicator.forEachPrefetched`).
 extension Replica {
     /// The number of its cache lines that a peer's message touches.
     static let linesOfMessages = 4
@@ -13,7 +13,7 @@ extension Replica {
     }
 
     @inline(__always)
-    func prefetchTheirParts() {
+    func prefetchNestedParts() {
         log.prefetchNextCommit()
         prefetchPartsOfLeadership()
     }
@@ -35,7 +35,7 @@ extension Replica {
     func prefetchRequests() { torc_prefetch(ObjectPlaces.place(in: &requests)) }
 
     @inline(__always)
-    func prefetchTheirEnds() {
+    func prefetchRequestQueue() {
         if let requests = ObjectPlaces.place(in: &requests) { RequestTable.prefetch(requests) }
     }
 }

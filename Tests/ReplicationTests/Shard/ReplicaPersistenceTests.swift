@@ -2,7 +2,6 @@ import TorcModel
 import TorcWire
 import XCTest
 
-@testable import TorcCluster
 @testable import TorcReplication
 
 final class ReplicaPersistenceTests: XCTestCase {
@@ -36,7 +35,7 @@ final class ReplicaPersistenceTests: XCTestCase {
         let endOfEarlierRecords = replica.encodeRecord().count - 2
         replica.isCorrupt = true
         replica.isDisputed = true
-        replica.mendSource = member
+        replica.repairSource = member
         let bytes = replica.encodeRecord()
         let restored = try self.replica()
         try restored.restoreRecord(bytes)
@@ -46,7 +45,7 @@ final class ReplicaPersistenceTests: XCTestCase {
         XCTAssertEqual(restored.bases[2], version(1, 1))
         XCTAssertTrue(restored.isCorrupt)
         XCTAssertTrue(restored.isDisputed)
-        XCTAssertEqual(restored.mendSource, member)
+        XCTAssertEqual(restored.repairSource, member)
         for length in 0..<bytes.count where length != endOfEarlierRecords {
             XCTAssertThrowsError(try self.replica().restoreRecord(Array(bytes[..<length])))
         }

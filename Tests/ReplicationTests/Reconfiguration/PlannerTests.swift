@@ -2,7 +2,6 @@ import TorcBase
 import TorcModel
 import XCTest
 
-@testable import TorcCluster
 @testable import TorcReplication
 
 final class PlannerTests: XCTestCase {
