@@ -1,16 +1,16 @@
 import TorcModel
 import TorcWire
 
-/// Who asked something of this node. Each token is answered once.
+/// Receives the answers to clients' requests. Each token is answered once.
 package protocol Replies: AnyObject {
     /// - Parameter server: the node that served the request.
     func complete(_ token: UInt64, with outcome: Outcome, servedBy server: NodeID)
 
-    /// As `complete`, of what lies elsewhere: `answer` is valid only within the call.
+    /// Like `complete`, but `answer` is valid only during the call.
     func answer(_ token: UInt64, _ answer: AnswerView, servedBy server: NodeID)
 
-    /// What a GET, and those that were read with it, found holds (`Reception.unconfirmed`): instead of `complete` for each.
-    /// - Parameter token: of the first of them.
+    /// Confirms the results of a group of GETs (`Reception.unconfirmed`), instead of calling `complete` for each.
+    /// - Parameter token: the token of the first GET.
     func confirm(_ token: UInt64)
 
     /// The next piece of a long reply, in RESP; `complete` brings the last.

@@ -19,10 +19,10 @@ package struct AnswerQueue<Request> {
     private enum Place {
         case free
         case waiting(Request)
-        /// Its answer is there, and holds if those of its group do; `next` is the sequence of the one behind it.
+        /// An unconfirmed read. `next` is the sequence of the next read in its group.
         case found(Request, Piece, next: UInt64?)
         case answered(Piece)
-        /// With large values that others have too.
+        /// An answer that shares large values.
         case shared(Output)
     }
 
@@ -39,7 +39,7 @@ package struct AnswerQueue<Request> {
     private var early = Output()
     /// How much of `early` is still needed.
     private var earlyBytes = 0
-    /// Of answers behind `head` that hold.
+    /// The size of the final answers behind `head`.
     private var heldBytes = 0
 
     /// - Parameter first: the sequence of the first request.
@@ -70,7 +70,7 @@ package struct AnswerQueue<Request> {
 
     // MARK: Answers at once
 
-    /// Lends `output` to who answers requests that have no place here, while there are none before them.
+    /// Lends `output` for answering requests directly, while no earlier request waits.
     package mutating func lendOutput() -> Output {
         defer { output = Output() }
         return output
@@ -78,20 +78,20 @@ package struct AnswerQueue<Request> {
 
     package mutating func takeBack(_ output: Output) { self.output = output }
 
-    /// So many requests have their answers in `output`, which is lent.
-    /// - Precondition: none waits.
+    /// Counts requests that were answered into the lent output.
+    /// - Precondition: no request waits.
     package mutating func pass(_ count: Int) {
         head += UInt64(count)
         tail += UInt64(count)
     }
 
-    /// Answers what is no request, after everything before it.
+    /// Appends a message after all earlier answers.
     package mutating func appendAnswer(_ write: (inout Output) -> Void) {
         guard !isEmpty else { return write(&output) }
         _ = append(held(write))
     }
 
-    /// Writes what is no request behind the answers that are ready, and before all others.
+    /// Inserts a message after the answers that are ready, and before all others.
     package mutating func insertAhead(_ message: Output) { output += message }
 
     /// Answers a request that has a sequence, but needs no place unless others wait before it.
@@ -102,10 +102,10 @@ package struct AnswerQueue<Request> {
 
     // MARK: Answers that are to be confirmed
 
-    /// Takes a request whose answer is known, if that is confirmed: of a group of them all are, or none.
+    /// Appends an unconfirmed read. Its group is confirmed as a whole or not at all.
     /// - Parameters:
-    ///   - last: the sequence of the one before it in the group; nil: it is the first, by which the group is confirmed.
-    ///   - write: writes the answer; nothing of it may be shared.
+    ///   - last: the previous read of the group, or nil for the first, which names the group.
+    ///   - write: writes the answer, which must share no memory.
     package mutating func append(_ request: Request, behind last: UInt64?, _ write: (inout Output) -> Void) -> UInt64 {
         let sequence = append(.found(request, written(write), next: nil))
         if let last, last >= head, case .found(let before, let piece, nil) = places[index(last)] {
@@ -114,9 +114,7 @@ package struct AnswerQueue<Request> {
         return sequence
     }
 
-    /// What was found holds.
-    /// - Parameter sequence: of the first of the group.
-    /// - Returns: how many it has.
+    /// Confirms the group that starts at `sequence`, and returns its size.
     package mutating func confirm(_ sequence: UInt64) -> Int {
         var (next, count) = (Optional(sequence), 0)
         while let sequence = next, sequence >= head, sequence < tail,
@@ -133,7 +131,7 @@ package struct AnswerQueue<Request> {
 
     // MARK: Answers
 
-    /// The request that waits under a sequence; nil: it has been answered, or was never here.
+    /// Nil if the request is answered or unknown.
     package func waiting(_ sequence: UInt64) -> Request? {
         guard sequence >= head, sequence < tail else { return nil }
         switch places[index(sequence)] {
@@ -150,8 +148,8 @@ package struct AnswerQueue<Request> {
         }
     }
 
-    /// The same, where `write` can do it: else it writes nothing and returns false, and the request waits on.
-    /// - Returns: whether it is answered now.
+    /// Like `answer`, but `write` may write nothing and return false. The request then waits on.
+    /// - Returns: whether it was answered.
     package mutating func answerIfPlain(_ sequence: UInt64, _ write: (Request, inout Output) -> Bool) -> Bool {
         guard let request = waiting(sequence) else { return false }
         if sequence == head {
@@ -175,7 +173,7 @@ package struct AnswerQueue<Request> {
 
     private func index(_ sequence: UInt64) -> Int { Int(sequence & UInt64(places.count - 1)) }
 
-    /// What was found for it is not needed any more.
+    /// Discards the request's unconfirmed answer.
     private mutating func leave(_ sequence: UInt64) {
         if case .found(_, let piece, _) = places[index(sequence)] { free(piece) }
     }
@@ -233,7 +231,7 @@ package struct AnswerQueue<Request> {
         if earlyBytes == 0 { early.removeAll(keptMax: Self.earlyKeptMax) }
     }
 
-    /// Takes what is not needed any more out of `early`: where some request waits for long, it is never empty.
+    /// Compacts `early`, which never runs empty while one request waits long.
     private mutating func closeUp() {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(2 * earlyBytes)

@@ -1,27 +1,25 @@
-/// What answers that clients have not taken may have of a node's memory.
+/// Bounds the memory of answers that clients have not read.
 ///
-/// Most client libraries write a pipeline whole before they read an answer. A node that did not read on until its answers
-/// are taken would wait for a client that waits for it; so it reads on and keeps them:
+/// Most libraries write a whole pipeline before they read. Pausing such a client would deadlock it, so the node buffers its answers:
 ///
-///     all unread answers together      who has more than `outputBytesToPause` of them
-///     up to half of `outputBytesMax`   is read on, however many it has
-///     from there on                    is not, and is closed once it has taken none for `answerPatience`
-///     beyond `outputBytesMax`          who has most of them is closed at once
+///     all unread answers together      a client with more than `outputBytesToPause`
+///     up to half of `outputBytesMax`   is still served
+///     above that                       is paused, and closed if it reads nothing for `answerPatience`
+///     above `outputBytesMax`           the client with the most is closed at once
 ///
-/// So a client that reads as it writes is only slowed down, and one that never reads keeps room from others for a few
-/// seconds at the most. Large values that the table has too are counted whole: it may let go of them before the client
-/// has read them.
+/// So a client that reads is only slowed down, and one that never reads holds memory for a few seconds. Large values that the table shares
+/// count in full, since the table may drop them first.
 package struct AnswerRoom {
     package static let lookInterval = Duration.milliseconds(100)
 
     private let bytesMax: Int
     private let bytesToPause: Int
     private let patience: UInt64
-    /// Of all connections.
+    /// The sum over all connections.
     package var unreadBytes = 0 {
         didSet { unreadBytesToPause = isShort ? bytesToPause : .max }
     }
-    /// How much one connection may have of them and be read on.
+    /// A connection with more unread bytes than this is paused.
     private(set) var unreadBytesToPause = Int.max
 
     package init(_ limits: ClientLimits) {
@@ -33,7 +31,7 @@ package struct AnswerRoom {
     var isShort: Bool { unreadBytes > bytesMax / 2 }
     var isUsedUp: Bool { unreadBytes > bytesMax }
 
-    /// Whether a client keeps room from others that it makes no use of.
-    /// - Parameter time: since it took something, in milliseconds.
+    /// Whether a client holds scarce memory without reading.
+    /// - Parameter time: milliseconds since it last read.
     func isStuck(_ bytes: Int, for time: UInt64) -> Bool { bytes > bytesToPause && time >= patience }
 }

@@ -1,12 +1,9 @@
 import TorcModel
 
-/// Connections that were read in a turn and are served together, so that the memory that the first request of each of
-/// them needs is on its way for all of them at once. Where each of many clients waits for an answer before it asks again,
-/// no connection has anything to look ahead to by itself.
+/// Connections that were read in one turn. They are served together, so that the keys of clients without pipelines can be prefetched too.
 struct Arrivals {
-    /// As many as are served together.
     static let countMax = 32
-    /// Of what has come on a connection in one read: one that has brought more looks ahead by itself.
+    /// A connection that has sent more than this in one read prefetches by itself.
     static let pieceBytesMax = 512
     /// Nothing is fetched for longer keys.
     private static let keyBytesMax = 64
@@ -18,7 +15,7 @@ struct Arrivals {
 
     mutating func add(_ connection: ClientConnection) { connections.append(connection) }
 
-    /// Serves them, in the order in which they came.
+    /// Serves them in the order of arrival.
     mutating func serve(by clients: Clients) {
         guard !connections.isEmpty else { return }
         if connections.count > 1 { prefetch(by: clients) }
@@ -33,7 +30,7 @@ struct Arrivals {
                 for connection in connections {
                     connection.conversation.lookAhead { request in
                         guard request.key.count <= Self.keyBytesMax else { return }
-                        // It lies in the connection's input only as long as this is called.
+                        // The key is valid only during this call.
                         let key = UnsafeMutableRawBufferPointer(
                             rebasing: keys[count * Self.keyBytesMax..<count * Self.keyBytesMax + request.key.count])
                         key.copyMemory(from: request.key)

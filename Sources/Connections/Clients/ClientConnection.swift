@@ -26,30 +26,29 @@ import TorcUV
 package final class ClientConnection {
     private enum Phase { case serving, late, paused, waiting, ending }
 
-    /// Of what is read while waiting or late.
+    /// The most that is read while waiting or late.
     private static let readAheadMax = 64 * 1024
-    /// Of 64 KiB: a large value is left to come a tenth of a millisecond at a time.
+    /// Reads of 64 KiB. A large value thus takes about 0.1 ms of each turn.
     private static let readsPerTurn = 2
-    /// What a connection may hold of a request however much all of them hold.
+    /// A connection may always buffer this much input, whatever the total.
     private static let inputBytesMin = 64 * 1024
 
     private let stream: TorcUV.Stream
     private let clients: Clients
     package let place: Int
-    /// `Access` says it; nil: it is a guest.
+    /// Set by `Access`; nil while unauthenticated.
     package var login: Login?
     /// Its client has logged in by itself, and will again when it reconnects.
     var hasLoggedIn = false
     package let conversation: any Conversation
     private var phase = Phase.serving
-    /// Its input ended while something was under way before what else had come.
+    /// True if the input ended while buffered requests were still waiting.
     private var hasEnded = false
-    /// Read since a moment when none of its requests was open: as much as those may have of memory, and have to write.
+    /// Bytes read since no request was open. They bound the size of the open requests.
     private var bytesAhead = 0
-    /// How large an answer must be expected to be, by the latest ones: what bounds the requests that are
-    /// taken up ahead, since nobody knows how much a GET will bring.
+    /// An estimate from the latest answers. It bounds the open requests, since the size of a GET's answer is unknown.
     private var expectedAnswerBytes: Int
-    /// Bytes that have come and are not taken up, as `Clients` knows them.
+    /// The buffered input, as last reported to `Clients`.
     package private(set) var inputBytes = 0
     /// When it was read last, in the loop's time.
     package private(set) var lastRead: UInt64 = 0
@@ -59,9 +58,9 @@ package final class ClientConnection {
     private var hasArrived = false
     /// Whether `Clients` will call `goOn` in a later turn.
     var hasPlaceInLine = false
-    /// What the answers that wait for the client to take them have of memory, as `Clients` knows it.
+    /// The memory of unread answers, as last reported to `Clients`.
     package private(set) var unreadBytes = 0
-    /// When the client was last seen to take some of them, in the loop's time, and what the stream had written then.
+    /// When the client last read some of them, in the loop's time, and how much the stream had written by then.
     package private(set) var lastTaken: UInt64 = 0
     private var writesEnded = 0
     /// Whether `Clients` will call `look`.
@@ -130,7 +129,7 @@ package final class ClientConnection {
         conversation.append(bytes)
         switch phase {
         case .serving where bytes.count <= Arrivals.pieceBytesMax: return arrive()
-        // So much of one request is the middle of a large value: there is nothing to be late with.
+        // This much of one request is the middle of a large value, so there is no work to postpone.
         case .serving: if clients.hasTime || conversation.pendingBytes > Self.readAheadMax { serve() } else { beLate() }
         case .late: boundInput()
         case .waiting, .paused, .ending: wait()
@@ -144,7 +143,7 @@ package final class ClientConnection {
         clients.arrive(self)
     }
 
-    /// Takes up what has come in this turn.
+    /// Serves the input of this turn.
     func serveArrival() {
         guard hasArrived else { return }
         hasArrived = false
@@ -160,10 +159,10 @@ package final class ClientConnection {
         clients.countInput(change)
     }
 
-    /// Whether its request may be given up, where all connections hold too much.
+    /// Whether its input may be dropped when all connections together buffer too much.
     var mayBeDropped: Bool { inputBytes > Self.inputBytesMin && stream.isOpen && phase != .ending }
 
-    /// Gives up what it holds of a request.
+    /// Drops its unfinished request.
     package func dropInput(_ reason: String) {
         conversation.dropInput(reason)
         countInput()
@@ -177,7 +176,7 @@ package final class ClientConnection {
         case .waiting:
             hasEnded = true
             conversation.hurry()
-        // What has come before is taken up first.
+        // Earlier input is served first.
         case .paused, .late: hasEnded = true
         case .serving where conversation.isBlocked:
             hasEnded = true
@@ -194,7 +193,7 @@ package final class ClientConnection {
         onAnswer()
     }
 
-    /// Takes up what has been read.
+    /// Serves the buffered input.
     private func serve() {
         while phase == .serving, stream.isOpen {
             let openMax = requestsMax
@@ -202,7 +201,7 @@ package final class ClientConnection {
             switch conversation.takeNext(openMax: openMax) {
             case .taken:
                 if conversation.hasOutput { onAnswer() }
-                // The clock is asked only where something is left to be late with.
+                // The clock is read only if input is left.
                 if conversation.pendingBytes > 0, clients.isTurnFull { return beLate() }
             case .takenAll:
                 if conversation.hasOutput { onAnswer() }
@@ -257,7 +256,7 @@ package final class ClientConnection {
         onAnswer()
     }
 
-    /// The conversation has something to say, or can go on.
+    /// The conversation has output, or can continue.
     package func onAnswer() {
         guard stream.isOpen else { return }
         guard conversation.answerBytes <= clients.limits.outputBytesMax else {
@@ -281,13 +280,13 @@ package final class ClientConnection {
         countUnread()
     }
 
-    /// Whether it is still told what it has not asked for.
+    /// Whether it still receives pushed messages.
     package var isListening: Bool { stream.isOpen && phase != .ending }
 
-    /// All that the system has not taken for it yet.
+    /// All output that the kernel has not accepted yet.
     package var waitingBytes: Int { unreadBytes + conversation.answerBytes }
 
-    /// - Precondition: no answer waits that is to come before.
+    /// - Precondition: no earlier answer is waiting.
     package func write(unasked bytes: [UInt8]) {
         guard isListening else { return }
         clients.traffic.noteWrite(bytes.count)
@@ -309,8 +308,8 @@ package final class ClientConnection {
         if login == nil, !clients.access.guests.note(unread: bytes, at: place), isOpen { drop() }
     }
 
-    /// Sees how far the client has got with its answers.
-    /// - Returns: whether it still has some to take.
+    /// Checks the client's progress.
+    /// - Returns: whether it still has unread answers.
     package func look() -> Bool {
         let before = unreadBytes
         countUnread()
@@ -335,7 +334,7 @@ package final class ClientConnection {
         case .late: return
         case .paused, .waiting: if mayGoOn { clients.goOnNextTurn(self) }
         case .ending:
-            // What waits to be written, in this turn or later, is to be written before.
+            // Pending output is written first.
             let isDone = conversation.openRequests == 0 && !conversation.isBlocked && !conversation.hasOutput
             if isDone { stream.shutdownAfterWrites() }
         }
@@ -343,13 +342,13 @@ package final class ClientConnection {
 
     // MARK: - Phases
 
-    /// How many requests may be open: as many as will hardly bring more than `outputBytesAhead`; where they have brought
-    /// `requestBytesAhead` no more until all are answered.
+    /// How many requests may be open, so that their answers stay near `outputBytesAhead`. After `requestBytesAhead` of input, all must be
+    /// answered first.
     private var requestsMax: Int {
         guard bytesAhead <= clients.limits.requestBytesAhead else { return 0 }
         return max(1, min(clients.limits.outputBytesAhead / expectedAnswerBytes, clients.limits.pipelinedRequestsMax))
     }
-    /// Those that wait for others or for the disk will leave whatever the client does; of the others there may be many.
+    /// Answers that wait for earlier ones drain whatever the client does, so they have a lower limit than unread ones.
     private var isClogged: Bool {
         conversation.answerBytes > clients.limits.outputBytesToPause || unreadBytes > clients.room.unreadBytesToPause
     }
@@ -357,7 +356,7 @@ package final class ClientConnection {
         !isClogged && !conversation.isBlocked && conversation.openRequests <= requestsMax / 2
     }
 
-    /// Whether none is open: what is read from here on is ahead.
+    /// True if no request is open.
     private var isBegun: Bool {
         guard conversation.openRequests == 0 else { return false }
         bytesAhead = 0
@@ -379,7 +378,7 @@ package final class ClientConnection {
         if hasClientLeft { conversation.hurry() }
     }
 
-    /// The others are served first, and what this turn has made is answered.
+    /// Yields to the other connections, and to this turn's answers.
     private func beLate() {
         // The command that was just taken up may have ended the connection.
         guard phase != .ending else { return }
@@ -388,7 +387,7 @@ package final class ClientConnection {
         clients.goOnNextTurn(self)
     }
 
-    /// The conversation has something to take up, although nothing may have come.
+    /// Resumes the conversation even without new input.
     package func goOnSoon() { if phase == .serving { phase = .waiting } }
 
     private func boundInput() {

@@ -1,8 +1,8 @@
-/// Where the connections of clients are: the index of a place is in the tokens of its requests (`ClientToken`).
+/// The table of client connections. A connection's index is part of its requests' tokens (`ClientToken`).
 package struct ClientPlaces {
     private struct Place {
         var connection: ClientConnection?
-        /// Of the next connection's first request.
+        /// The first sequence of the next connection at this index.
         var nextSequence: UInt64 = 0
         /// Requests over JSON are counted up to there.
         var countedSequence: UInt64 = 0
@@ -10,7 +10,6 @@ package struct ClientPlaces {
 
     private var places: [Place] = []
     private var free: [Int] = []
-    /// Of the connections.
     package private(set) var count = 0
 
     /// Behind the last place, empty or not.
@@ -21,7 +20,7 @@ package struct ClientPlaces {
 
     package func connection(at place: Int) -> ClientConnection? { places[place].connection }
 
-    /// Nil when it has closed; another one in its place does not know the sequence.
+    /// Nil if it has closed. A successor at the same index ignores the sequence.
     package func connection(of token: ClientToken) -> ClientConnection? {
         places.indices.contains(token.place) ? places[token.place].connection : nil
     }
@@ -46,8 +45,7 @@ package struct ClientPlaces {
         count -= 1
     }
 
-    /// Requests over JSON since they were counted last. Each has a sequence all the same: that is looked at now and then, and no
-    /// request has to be counted.
+    /// JSON requests since the last call. They are counted by their sequences, which costs nothing per request.
     mutating func countJSONRequests(at place: Int) -> UInt64 {
         guard let conversation = places[place].connection?.conversation, conversation.speaks == .json else { return 0 }
         let (before, now) = (places[place].countedSequence, conversation.nextSequence)

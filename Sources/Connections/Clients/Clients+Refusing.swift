@@ -25,7 +25,7 @@ extension Clients {
 
     private static func name(of stream: TorcUV.Stream) -> String { stream.remoteAddress.map { "\($0)" } ?? "a client" }
 
-    /// Ends a connection at once for what it takes of this node.
+    /// Closes a connection that uses too much of this node.
     package func drop(_ connection: ClientConnection, _ reason: String) {
         let client = connection.remoteAddress.map { "\($0)" } ?? "a client"
         connection.drop()
@@ -36,7 +36,7 @@ extension Clients {
                 + "\(limits.outputBytesMax) bytes unread, one of them half of that (-output-buffer)")
     }
 
-    /// Ends a connection at once that does not keep up with what it listens to.
+    /// Closes a subscriber that cannot keep up.
     package func dropSubscriber(_ connection: ClientConnection) {
         let client = connection.remoteAddress.map { "\($0)" } ?? "a client"
         complain(.answers, "closed the connection of \(client): \(connection.waitingBytes) bytes of messages wait for it")
@@ -44,7 +44,7 @@ extension Clients {
         forgetSlowReader(connection)
     }
 
-    /// Ends a connection at once that goes on in HTTP.
+    /// Closes a connection that has switched to HTTP.
     func dropHTTP(_ connection: ClientConnection) {
         let client = connection.remoteAddress.map { "\($0)" } ?? "a client"
         connection.drop()

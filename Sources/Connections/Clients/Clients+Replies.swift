@@ -51,6 +51,6 @@ extension Clients: Replies {
         }
     }
 
-    /// Nil when it has closed; another one in its place does not know the sequence.
+    /// Nil if it has closed. A successor at the same index ignores the sequence.
     private func connection(of token: ClientToken) -> ClientConnection? { places.connection(of: token) }
 }

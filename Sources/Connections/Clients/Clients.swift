@@ -4,19 +4,18 @@ import TorcProtocol
 import TorcRedis
 import TorcUV
 
-/// The clients of a node: takes connections in, hands on what they ask, and the answers back.
+/// Owns the client connections, submits their requests and returns the answers.
 ///
-/// What small pieces bring is taken up when a turn has read all that has come: call `serveArrivals` at its end, first of
-/// all. Answers are gathered over a turn: call `flush` at its end, last of all. Requests are submitted while the
-/// turn runs, never from within `flush()`, so what they set off still belongs to a turn that comes to its end.
+/// At the end of a turn, call `serveArrivals` first and `flush` last. `flush` submits no request, so every request belongs to a turn that
+/// has yet to end.
 package final class Clients {
-    /// Named as who answers, where no other node served the request.
+    /// This node, as named in the answers that it gives itself.
     package let node: NodeID
     package let limits: ClientLimits
     /// Without these, requests are answered as unavailable.
     package var requests: (any RequestTaker)?
     package var desk: (any NodeDesk)?
-    /// Called before requests are handed over: who takes them is to know what time it is.
+    /// Called before requests are submitted, to update the node's clock.
     package var willHandOver: () -> Void = {}
     package let loop: Loop
     /// The ring's layout. It is settled before `access` lets any request at a key, but connections may be older than that.
@@ -34,9 +33,9 @@ package final class Clients {
     package var orphans: [UInt64: (Outcome) -> Void] = [:]
     private(set) var redisServer: (any CommandServer)!
     private(set) var httpServer: (any ProtocolServer)!
-    /// Who they are, and what they may do.
+    /// Logins and permissions.
     package private(set) var access: Access!
-    /// What the requests take.
+    /// Request counts and latencies.
     package private(set) var load: ClientLoad!
     /// Whether its sampler is to hear of the end of this turn.
     var isSampling = false
@@ -44,17 +43,16 @@ package final class Clients {
     package var hasRedisWork = false
     package private(set) var places = ClientPlaces()
     package var count: Int { places.count }
-    /// How many there may be now: `limits` says how many at the most.
+    /// The current limit, which is at most that of `limits`.
     package var clientsMax: Int
-    /// Bytes that have come on all connections and are not taken up.
+    /// The buffered input of all connections.
     package private(set) var inputBytes = 0
-    /// For answers that clients have not taken.
     package private(set) var room: AnswerRoom
-    /// What is kept for clients: of their requests, and answers that they have not taken.
+    /// Buffered input and unread answers.
     package var memoryBytes: Int { inputBytes + room.unreadBytes }
-    /// Told what an operator should know of the clients.
+    /// Receives warnings for the log.
     package var onWarning: ((String) -> Void)?
-    /// Clients that were turned away because there were as many as there may be.
+    /// Clients that were refused at the connection limit.
     package private(set) var refusedCount: UInt64 = 0
     package var traffic: ClientTraffic = ClientTraffic()
 
@@ -63,10 +61,10 @@ package final class Clients {
     private var touched: [ClientConnection] = []
     private var line: ServingLine
     private var arrivals = Arrivals()
-    /// So many are served at once; 1: the first that comes is awaited, for its time.
+    /// How many arrivals are served together. It is 1 while the sampler waits for a request to time.
     private var arrivalsMax = Arrivals.countMax
     private var nextTurn: Timer?
-    /// Connections whose clients have answers to take, and when they are looked at.
+    /// Connections with unread answers, and the timer that checks them.
     private var slowReaders: [ClientConnection] = []
     private var watch: Timer?
     var complaints = Complaints()
@@ -96,8 +94,7 @@ package final class Clients {
 
     /// Takes over a connection.
     /// - Parameters:
-    ///   - firstBytes: what has been read of it, to be told what it speaks.
-    ///   - kind: what it speaks.
+    ///   - firstBytes: the input that was read to detect its protocol.
     ///   - asReplica: whether it came to the read-only port.
     package func admit(_ stream: TorcUV.Stream, firstBytes: [UInt8], kind: ProtocolKind, asReplica: Bool = false) {
         guard kind != .tls && kind != .peer else { return refuseForeign(stream, kind) }
@@ -112,9 +109,9 @@ package final class Clients {
         connection.start(firstBytes: firstBytes)
     }
 
-    /// Takes up what has come in this turn and was left for its end.
+    /// Serves the input that was left for the end of this turn.
     package func serveArrivals() {
-        // Taken out: it is not to be changed while it calls.
+        // Serving may add new arrivals.
         var arrived = Arrivals()
         swap(&arrived, &arrivals)
         arrived.serve(by: self)
@@ -142,7 +139,7 @@ package final class Clients {
         touched.removeAll(keepingCapacity: true)
     }
 
-    /// Closes every connection at once, answered or not, and lets go of the node. The end.
+    /// Closes every connection, answered or not, and releases the node.
     package func closeAll() {
         load.sampler.close()
         requests = nil
@@ -163,7 +160,7 @@ package final class Clients {
 
     // MARK: - For the connections
 
-    /// - Returns: how many were taken up; none where the node stops.
+    /// - Returns: how many were submitted; 0 if the node is stopping.
     package func take(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
@@ -171,7 +168,7 @@ package final class Clients {
         return self.requests?.take(requests, token: token, hear) ?? 0
     }
 
-    /// - Parameter name: the client's own for a write; nil: it gave none.
+    /// - Parameter name: the client's own id for a write, if it gave one.
     package func submit(
         _ operation: Operation, key: [UInt8], slot: Slot, consistency: Consistency, name: RequestName? = nil, token: UInt64
     ) {
@@ -195,7 +192,7 @@ package final class Clients {
     /// The number of blocked clients, in all protocols.
     package var waitingCount: Int { connections.count { $0.conversation.isWaiting } }
 
-    /// A blocking command is to wait no longer; it may be answered before this returns.
+    /// Unblocks a blocking command. It may be answered before this returns.
     package func endWaiting(_ token: UInt64) {
         willHandOver()
         requests?.endWaiting(token)
@@ -203,7 +200,7 @@ package final class Clients {
 
     package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { self.requests?.prefetch(requests) }
 
-    /// - Parameter ask: is to see to it that `token` is answered.
+    /// - Parameter ask: must ensure that `token` is answered.
     package func ask(_ token: UInt64, _ ask: (any NodeDesk) -> Void) {
         guard let desk else { return complete(token, with: .unavailable("this node stops"), servedBy: node) }
         ask(desk)
@@ -225,7 +222,7 @@ package final class Clients {
         load.sampler.begin()
     }
 
-    /// Has the sampler hear of the next request that comes by itself.
+    /// Makes the sampler time the next request that arrives alone.
     func awaitArrival() { arrivalsMax = 1 }
 
     func touch(_ connection: ClientConnection) {
@@ -234,7 +231,7 @@ package final class Clients {
         touched.append(connection)
     }
 
-    /// One of the connections holds more now, or less.
+    /// A connection's buffered input has changed.
     func countInput(_ change: Int) {
         inputBytes += change
         while change > 0, inputBytes > limits.inputBytesMax, let silent = longestSilent {
@@ -242,12 +239,12 @@ package final class Clients {
         }
     }
 
-    /// Of those that hold much.
+    /// Among the connections that buffer much.
     private var longestSilent: ClientConnection? {
         connections.filter(\.mayBeDropped).min { $0.lastRead < $1.lastRead }
     }
 
-    /// Answers that one client has not taken take more memory now, or less.
+    /// A connection's unread answers have changed.
     func countUnread(_ change: Int) {
         room.unreadBytes += change
         while change > 0, room.isUsedUp, let slowest = slowReaders.max(by: { $0.unreadBytes < $1.unreadBytes }) {
@@ -255,7 +252,7 @@ package final class Clients {
         }
     }
 
-    /// It has answers that its client has not taken.
+    /// Starts watching a connection with unread answers.
     package func watch(_ connection: ClientConnection) {
         if slowReaders.isEmpty { watch?.start(after: AnswerRoom.lookInterval, every: AnswerRoom.lookInterval) }
         slowReaders.append(connection)
@@ -277,10 +274,10 @@ package final class Clients {
 
     func goOnNextTurn(_ connection: ClientConnection) { line.add(connection) }
 
-    /// Whether those who bring much have had their part of this turn.
+    /// Whether the bulk senders have had their share of this turn.
     var isTurnFull: Bool { line.isTurnFull }
 
-    /// Whether another one that brings much can be served in this turn.
+    /// Whether another bulk sender can be served in this turn.
     var hasTime: Bool { line.hasTime }
 
     package func remove(_ place: Int) {
@@ -298,7 +295,7 @@ package final class Clients {
 
     // MARK: - Inside
 
-    /// Serves those in line, the first of them however full the turn is. Who is late again goes behind the others.
+    /// Serves the waiting bulk senders, and always at least one. A connection that yields again goes to the back.
     private func goOn() {
         guard !line.isEmpty else { return }
         let connections = line.take()

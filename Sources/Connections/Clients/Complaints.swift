@@ -1,5 +1,4 @@
-/// Lines for the log about what clients do: of each kind one in a while, however often it happens, so that nobody fills the
-/// log from outside.
+/// Rate-limits each kind of log line about clients, so that they cannot fill the log.
 package struct Complaints {
     package enum Kind: Hashable {
         /// Too many answers that are not read.
@@ -21,7 +20,7 @@ package struct Complaints {
     private var records: [Kind: Record] = [:]
 
     /// - Parameter now: in milliseconds.
-    /// - Returns: what is to be logged; nil: nothing this time.
+    /// - Returns: the line to log, if any.
     package mutating func line(_ kind: Kind, _ text: String, at now: UInt64) -> String? {
         if let record = records[kind], now - record.lastTold < Self.interval {
             records[kind]?.untold += 1

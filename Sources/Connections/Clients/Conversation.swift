@@ -4,8 +4,7 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// What is said on one client connection, in its protocol: requests out of bytes, and answers, in the order of their
-/// requests, into bytes. `ClientConnection` owns the stream, and when it is read.
+/// The protocol of one client connection. It decodes requests and encodes their answers in order. `ClientConnection` owns the stream.
 package protocol Conversation: AnyObject {
     var speaks: ProtocolKind { get }
     /// Requests whose answers are not in `output` yet.
@@ -16,33 +15,33 @@ package protocol Conversation: AnyObject {
     var hasOutput: Bool { get }
     /// Answers that are ready to be written.
     var output: Output { get }
-    /// Whether nothing more is taken up before something that is under way is done.
+    /// True while the next request must wait for one that is under way.
     var isBlocked: Bool { get }
     /// True while it counts as a blocked client, as in BLPOP.
     var isWaiting: Bool { get }
     /// True while its own command is changing the ring's users.
     var isChangingUsers: Bool { get }
-    /// Bytes that have come and are not taken up.
+    /// The buffered input.
     var pendingBytes: Int { get }
     /// The sequence of the next request.
     var nextSequence: UInt64 { get }
 
-    /// What it may do from now on; nil: everything.
-    /// - Returns: whether what it has under way, or listens to, is still allowed.
+    /// Applies a new ACL; nil is unrestricted.
+    /// - Returns: whether its open requests and subscriptions are still allowed.
     func obey(_ rights: Rights?) -> Bool
     /// Called when `Clients.layout` has changed.
     func followLayout()
     func append(_ bytes: UnsafeRawBufferPointer)
     /// Shows the next request of what was appended, if there is one only and it is a plain one.
     func lookAhead(_ see: (RequestView) -> Void)
-    /// Takes up the next request of what was appended, or some of them.
-    /// - Parameter openMax: the next one is not taken up where so many are open.
+    /// Submits the next buffered request, or several.
+    /// - Parameter openMax: the limit on open requests.
     func takeNext(openMax: Int) -> ConversationStep
     /// The client may be gone, so a request must not wait for other clients or stream without end. Other work goes on.
     func hurry()
-    /// Nothing more will come: what is left is no request.
+    /// The input has ended, so an unfinished request is discarded.
     func endInput()
-    /// What has come and is not taken up is dropped, and `reason` is the answer to it.
+    /// Drops the buffered input, and answers it with `reason`.
     func dropInput(_ reason: String)
     func clearOutput()
     /// The connection has closed.
@@ -50,10 +49,9 @@ package protocol Conversation: AnyObject {
 
     // Answers; for a sequence that is not open they do nothing.
     func complete(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID)
-    /// As `complete`, of what is valid only within the call.
+    /// Like `complete`, but `answer` is valid only during the call.
     func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID)
-    /// What was found for this one, and for those that were read with it, holds.
-    /// - Returns: how many.
+    /// Confirms the group of reads that starts at `sequence`, and returns its size.
     func confirm(_ sequence: UInt64) -> Int
     func completeStatus(_ sequence: UInt64, _ text: [UInt8])
     func refuse(_ sequence: UInt64, _ reason: String)
@@ -72,7 +70,7 @@ extension Conversation {
 
 package enum ConversationStep {
     case taken
-    /// The same, of all that has come; nothing keeps the next from being taken.
+    /// All input was submitted, and the conversation is ready for more.
     case takenAll
     case needsBytes
     /// `isBlocked`.

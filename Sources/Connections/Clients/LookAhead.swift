@@ -2,9 +2,7 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// Plain commands that are read before their turn has come, so that the memory that they will need is on its way by
-/// then: in a large table nearly every look-up waits for memory several times, and those of several commands can do so
-/// at once.
+/// Parses plain commands ahead, so that their keys can be prefetched. In a large table, the cache misses of several lookups then overlap.
 package struct LookAhead {
     package struct Item {
         package let command: PlainCommand
@@ -17,9 +15,9 @@ package struct LookAhead {
 
     private var items: [Item] = []
     private var next = 0
-    /// Whose keys they name. It changes only where none waits.
+    /// It changes only while no command waits.
     package var database = Database.zero
-    /// What they do not allow is not read here: it goes the long way, and is refused there.
+    /// A forbidden command is left to the general route, which refuses it.
     package var rights: Rights? { didSet { removeAll() } }
     /// Whether none of those that were read has been taken.
     var isFresh: Bool { next == 0 }
@@ -29,8 +27,8 @@ package struct LookAhead {
     /// Those that wait, the reader's next command first.
     package var waiting: ArraySlice<Item> { items[next...] }
 
-    /// Sees to it that there are some, if the reader's next command is a plain one.
-    /// - Returns: whether there are.
+    /// Parses ahead, if the reader's next command is plain.
+    /// - Returns: whether any command waits.
     mutating func look(into reader: some PlainCommandReader) -> Bool {
         if next == items.count { fill(from: reader) }
         guard next < items.count, reader.isNext(items[next].command) else {
@@ -43,15 +41,15 @@ package struct LookAhead {
     /// The last that was taken of those that were read together.
     package var lastTaken: Item? { next > 0 ? items[next - 1] : nil }
 
-    /// So many of them are taken; the reader is to go on behind them.
+    /// Consumes commands. The caller advances the reader.
     package mutating func take(_ count: Int) { next += count }
 
-    /// Hands those that wait to the coordinator, and takes them.
+    /// Submits the waiting commands to the coordinator.
     /// - Parameters:
-    ///   - gets: the level of consistency of a GET; `writes`, of a write.
-    ///   - token: of the first; those of the others follow.
-    ///   - hear: is told of each how far it has come; returns whether the next is to be taken up.
-    /// - Returns: how many were taken up.
+    ///   - gets: the consistency level of GETs, as `writes` is that of writes.
+    ///   - token: the first command's token. The others follow consecutively.
+    ///   - hear: gets the state of each command, and returns whether to continue.
+    /// - Returns: how many were submitted.
     mutating func hand(
         to clients: Clients, from reader: some PlainCommandReader, gets: Consistency, writes: Consistency, token: UInt64,
         _ hear: (RequestView, Reception) -> Bool
@@ -72,7 +70,7 @@ package struct LookAhead {
         withViews(in: reader, gets: gets, writes: .quorum) { body($0[0]) }
     }
 
-    /// Shows those that wait as they lie.
+    /// Shows the waiting commands in place.
     private func withViews(
         in reader: some PlainCommandReader, gets: Consistency, writes: Consistency,
         _ body: (UnsafeBufferPointer<RequestView>) -> Void
@@ -98,7 +96,7 @@ package struct LookAhead {
         }
     }
 
-    /// Shows them with what their keys are called in the slot of their database.
+    /// Shows them with their keys prefixed for their database.
     @inline(never)
     private static func withNames(
         in views: UnsafeMutableBufferPointer<RequestView>, _ body: (UnsafeBufferPointer<RequestView>) -> Void
@@ -118,7 +116,7 @@ package struct LookAhead {
         }
     }
 
-    /// The bytes of the reader are not where they were.
+    /// Call this when the reader's buffer has moved.
     package mutating func removeAll() {
         guard !items.isEmpty else { return }
         items.removeAll(keepingCapacity: true)

@@ -3,7 +3,7 @@ import TorcProtocol
 import TorcRedis
 
 extension RedisFault {
-    /// As if a procedure had said it.
+    /// The error as a procedure's reply.
     package var outcome: Outcome {
         var writer = RESPWriter(.three)
         writer.error(bytes)

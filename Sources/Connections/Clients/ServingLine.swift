@@ -1,14 +1,13 @@
 import TorcUV
 
-/// Connections that bring much, each served in its turn: who brings little, and who waits for an answer, is not to wait for more
-/// of them.
+/// Shares a part of each turn among the connections that send in bulk, so that they do not delay the others.
 struct ServingLine {
     private let loop: Loop
-    /// For them all in one turn, in nanoseconds.
+    /// Their share of a turn, in nanoseconds.
     private let timeMax: UInt64
-    /// Those that are served in the next turns, each behind those before it.
+    /// The waiting connections, in order.
     private var connections: [ClientConnection] = []
-    /// Whether one was served in this turn; and since when the time for them counts, 0: it does not yet.
+    /// Whether one was served in this turn, and when their time began to count (0 if it has not).
     private var hasServed = false
     private var servingSince: UInt64 = 0
 
@@ -19,7 +18,7 @@ struct ServingLine {
 
     var isEmpty: Bool { connections.isEmpty }
 
-    /// Each has one place: none is to be served twice for every time that the others are.
+    /// A connection is queued at most once.
     mutating func add(_ connection: ClientConnection) {
         guard !connection.hasPlaceInLine else { return }
         connection.hasPlaceInLine = true
@@ -35,8 +34,7 @@ struct ServingLine {
         }
     }
 
-    /// Whether another one can be served in this turn: nobody has come before it, and there is time. For the first of a turn
-    /// there is, without a look at the clock.
+    /// True if none is waiting and time is left. The first one of a turn is served without reading the clock.
     var hasTime: Bool {
         mutating get {
             guard connections.isEmpty else { return false }
@@ -59,6 +57,6 @@ struct ServingLine {
         return connections
     }
 
-    /// Those whose time has not come go before all who came meanwhile.
+    /// Returns unserved connections to the front.
     mutating func putBack(_ first: ArraySlice<ClientConnection>) { connections.insert(contentsOf: first, at: 0) }
 }

@@ -2,7 +2,7 @@ import TorcModel
 
 /// A write that its client named itself, so that it can send it again, perhaps to another node.
 package struct ClientRequest: Equatable, Sendable {
-    /// The client's own: its origin is random, and a number is used for one write only.
+    /// Chosen by the client. Its origin is random, and each number names one write.
     package let id: RequestID
     /// Whether the client may have sent it before, to whatever node.
     package let isRetry: Bool
@@ -12,8 +12,7 @@ package struct ClientRequest: Equatable, Sendable {
         self.isRetry = isRetry
     }
 
-    /// Names clients by the hash of what they call themselves: two that share it by chance would share their
-    /// numbers, once in 2⁶³ pairs.
+    /// The origin is a hash of the client's name. One pair of clients in 2⁶³ shares it by chance.
     package init(_ name: RequestName) {
         id = RequestID(origin: RequestID.originOfClient(XXH3.hash(name.client)), number: name.sequence)
         isRetry = name.isRetry

@@ -3,15 +3,14 @@ import TorcModel
 
 /// Ends requests, and says why when one could not be served in time.
 extension Coordinator {
-    /// Where a majority is lost for ever there is nothing to wait for, once a later configuration than is known
-    /// here would have been heard of.
+    /// True if the majority is lost for good, and news of a later configuration has had time to arrive.
     func isHopeless(_ request: RequestInFlight) -> Bool {
         let timeout = replicator.settings.requestTimeout
         guard request.consistency != .one, replicator.now + timeout >= request.deadline + timeout / 4 else { return false }
         return replicator.configuration(of: request.slot).map(replicator.forced.hasLostMajority) ?? false
     }
 
-    /// A paused primary keeps its links, so requests are sent to it as usual. Their slots are to fail over first all the same.
+    /// A paused leader keeps its links, so requests are still sent to it. The slots of those requests should fail over first.
     func awaitSilentPrimaries(dueBy time: Instant) {
         let numbers: [UInt64] = inFlight.numbers(dueBy: time) { request in
             guard let primary = replicator.replica(request.slot).primary else { return false }

@@ -2,24 +2,22 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Requests that another node serves. As they come they are gathered, and leave together when the turn ends; what is sent
-/// again, or has no such form, has a message of its own.
+/// Forwards requests. Plain ones are batched into one message for each node and turn. Retries and complex requests get a message each.
 ///
-/// Invariant: what one slot's primary is sent leaves in the order in which it was submitted. So those that are gathered for a
-/// node leave before any message of their kind to it.
+/// Invariant: a leader gets a slot's requests in the order of submission. So a node's batch is sent before any single request to it.
 extension Coordinator {
-    /// Enough for all that a turn mostly brings; well below what a frame may have.
+    /// Enough for most turns, and well below the frame limit.
     static let runBytesMax: Int = 256 * 1024
 
-    /// Sends a request on where it is known that another node leads its slot.
-    /// - Returns: whether it will leave; false: nothing has been done.
+    /// Batches a request whose route is cached.
+    /// - Returns: false if nothing was done.
     @inline(__always)
     func sendOn(_ request: RequestView, token: UInt64) -> Bool {
         guard let route = routes[request.slot], request.isInOrder, request.isShort, hasRoom else { return false }
         return gather(request, token: token, for: route.peer, epoch: route.epoch)
     }
 
-    /// The same, where it has to be found out who leads the slot.
+    /// Looks up the leader, caches the route and batches the request.
     func gather(_ request: RequestView, token: UInt64) -> Bool {
         let replica = replicator.replica(request.slot)
         guard request.isInOrder, request.isShort, let peer = replicator.connectionToLeader(of: replica) else { return false }
@@ -44,7 +42,7 @@ extension Coordinator {
         return new
     }
 
-    /// To be called when a turn has brought all that it will.
+    /// Call this at the end of a turn.
     package func sendGathered() {
         ownCommands = nil
         guard !gathering.isEmpty else { return }
@@ -52,7 +50,7 @@ extension Coordinator {
         gathering.removeAll(keepingCapacity: true)
     }
 
-    /// Before a request that has a message of its own.
+    /// Call this before sending a single request to the node.
     func sendGathered(to node: NodeID) {
         guard !gathering.isEmpty, let peer = gathering.first(where: { $0.member?.node == node }) else { return }
         sendGathered(to: peer)
@@ -66,7 +64,7 @@ extension Coordinator {
         outbox.send(.requests(sent.run), to: sent.node)
     }
 
-    /// What became of requests that a node was sent, or this one took up, and carried out.
+    /// Delivers a batch of answers, from a peer or from this node.
     package func onResponses(_ run: ResponseRun, from node: NodeID) {
         run.forEach { number, answer in
             guard let item = inFlight.remove(number) else { return }
@@ -88,7 +86,7 @@ extension Coordinator {
 }
 
 extension RequestView {
-    /// Whether its primary can take it from where it lies.
+    /// Whether the leader can run it in place.
     fileprivate var isShort: Bool {
         if case .set(let value) = kind { value.count <= LogEntry.smallValueBytesMax } else { true }
     }

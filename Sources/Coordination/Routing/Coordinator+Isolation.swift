@@ -2,7 +2,7 @@ import TorcModel
 
 /// A node that is cut off answers at once, so that its clients have time to try another node.
 extension Coordinator {
-    /// Why a request cannot be served; nil: it is worth trying.
+    /// Why a request cannot be served, or nil if it is worth trying.
     func cutOffReason(for slot: Slot, needsMajority: Bool) -> String? {
         guard let isolation, needsMajority, replicator.configuration(of: slot).map(isolation.leavesMajority) != true
         else { return nil }

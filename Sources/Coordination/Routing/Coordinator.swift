@@ -4,19 +4,16 @@ import TorcReplication
 import TorcServing
 import TorcWire
 
-/// Carries the requests of this node's clients to whoever can serve them, until the answer or the deadline.
+/// Routes the requests of this node's clients, and retries them until they are answered or time out.
 ///
-/// Invariant: a write keeps its request id however often it is sent, so it takes effect at most once; a
-/// client of a living node sees a delay, not an error, while its slot changes hands.
+/// Invariant: a write keeps its request id through all retries, so it takes effect at most once. During a failover, clients see a delay.
 ///
-/// Invariant: requests of one slot, but for reads at `one`, reach each of its primaries in the order in which they
-/// were submitted: while one waits to be sent, those behind it wait as well. So a client may send its next request
-/// before the answer to the one before, and finds what it wrote.
+/// Invariant: a slot's requests, except reads at `one`, reach each leader in the order of submission. So a pipeline reads its own writes.
 ///
-/// After a sleep what clients sent meanwhile is read. They may have sent it again elsewhere since, and there it may
-/// have been done and forgotten: a named write that is read then is taken for a retry, whatever it says.
+/// After a long pause the node reads old requests, which their clients may have retried elsewhere, and whose ids may be forgotten. So for a
+/// moment every write with a client's id counts as a retry.
 package final class Coordinator: LocalCoordinator {
-    /// Well below the time for which slots remember what was done (`RequestTable`).
+    /// Well below the time for which request ids are kept (`RequestTable`).
     private static let sleepMin = Duration.seconds(5)
 
     let service: ShardService
@@ -24,33 +21,32 @@ package final class Coordinator: LocalCoordinator {
     let outbox: any Outbox
     let replies: any Replies
     let origin: UInt64
-    /// Under numbers that name requests here; those of one client may bear the same request id.
+    /// By request number. A client's retries have separate numbers, but share a request id.
     var inFlight: RequestsInFlight
-    /// Of their numbers, how many are reserved for GETs that wait for a confirmation.
+    /// How many numbers are reserved for GETs that wait for a confirmation.
     var reserved = 0
-    /// What became of requests that were taken up and are done; their clients hear it at the end of the turn.
+    /// Refusals that are delivered at the end of the turn.
     var outcomes: [(token: UInt64, outcome: Outcome)] = []
     /// Nodes for which requests are gathered.
     var gathering: [PeerConnection] = []
     /// The commands that this node has entered in its own logs in this turn, in case they have to be sent again.
     var ownCommands: SentRequests?
     var routes = Routes()
-    /// Nil: the node is not cut off.
+    /// Nil unless the node is cut off.
     package var isolation: Isolation?
     var fetched = FetchedReplies()
     var sequels = Sequels()
     var drivers: [RelocationDriver] = []
     package var crossSlot: CrossSlotTransactions = CrossSlotTransactions()
     lazy var lockWatch = LockWatch(at: self)
-    /// For so long a request is tried, in microseconds.
+    /// The request timeout, in microseconds.
     private let patience: UInt64
-    /// Of each slot the requests that wait to be sent, and have a place in its order: those without a target.
+    /// The unsent requests of each slot, which later ones must not overtake.
     private(set) var stalled: [Slot: Set<UInt64>] = [:]
     /// Requests that were handed back and are tried again soon.
     private var retryAt: [UInt64: Instant] = [:]
-    /// Requests that other nodes were sent, by their numbers.
     var calls = SampledTimes<UInt64>()
-    /// Until then what is read may have been sent long ago.
+    /// Until then, a request that arrives may have been sent long ago.
     private var doubtsUntil = Instant.zero
 
     /// - Parameter origin: names this start of the node in request ids: random, never used before.
@@ -68,24 +64,24 @@ package final class Coordinator: LocalCoordinator {
     package var requestsInFlight: Int { inFlight.count + reserved }
     var hasRoom: Bool { requestsInFlight < Limits.requestsInFlightMax }
 
-    /// Of a request that begins now.
+    /// The deadline of a request that starts now.
     var nextDeadline: Instant { Instant(microseconds: replicator.now.microseconds &+ patience) }
 
-    /// - Parameter slept: for how long this node did nothing at all.
+    /// - Parameter slept: how long this node was paused.
     package func onTime(slept: Duration) {
         if slept >= Coordinator.sleepMin { doubtsUntil = replicator.now + replicator.settings.requestTimeout }
     }
 
-    /// These requests will come in a moment: what can be done now to be quicker then.
+    /// Prefetches the memory that these requests will need.
     package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {
         guard !routes.isEmpty else { return replicator.prefetch(requests) }
         requests.filtered({ !routes.contains($0.slot) || !$0.isInOrder }, { replicator.prefetch($0) })
     }
 
-    /// A client's request of any kind; `token` is answered once, perhaps before this returns.
+    /// Submits a request of any kind. `token` is answered once, perhaps before this returns.
     /// - Parameters:
-    ///   - slot: nil: that of `key`.
-    ///   - request: the client's own name for a write; nil: it is given one here.
+    ///   - slot: defaults to the key's slot.
+    ///   - request: the client's own id for a write, if it gave one.
     package func submit(
         _ operation: Operation, key: [UInt8], slot: Slot? = nil, consistency: Consistency, token: UInt64,
         request: ClientRequest? = nil
@@ -110,7 +106,7 @@ package final class Coordinator: LocalCoordinator {
         }
         if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
         guard hasRoom else {
-            // Of what an earlier sending did nothing is known here.
+            // An earlier attempt may have taken effect.
             let outcome: Outcome = isRetry ? .unknown(lackOfRoom) : .busy(lackOfRoom)
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
@@ -119,7 +115,7 @@ package final class Coordinator: LocalCoordinator {
 
     var lackOfRoom: String { "this node has \(requestsInFlight) requests under way" }
 
-    /// - Parameter request: nil: it is given a new name.
+    /// - Parameter request: nil assigns a new id.
     func begin(
         _ operation: Operation, key: [UInt8], _ slot: Slot, _ consistency: Consistency, token: UInt64,
         as request: RequestID? = nil, isRetry: Bool = false
@@ -133,7 +129,7 @@ package final class Coordinator: LocalCoordinator {
         dispatch(number, new)
     }
 
-    /// A request of the node itself, about a name of the ring's own. `take` hears the outcome once, perhaps before this returns.
+    /// Submits a request of the node itself. `take` gets the outcome once, perhaps before this returns.
     /// - Parameter request: names a write that another node may have sent for the same client.
     package func ask(
         _ operation: Operation, of name: [UInt8], in slot: Slot? = nil, consistency: Consistency = .quorum,
@@ -153,14 +149,14 @@ package final class Coordinator: LocalCoordinator {
             || service.parking.isBehindParked(Lane(ofToken: token), of: .coordinator, in: slot)
     }
 
-    /// Sends the request, unless it has to wait, and those of its slot that waited for it.
+    /// Sends the request if it can, and then the requests that were stalled behind it.
     func dispatch(_ number: UInt64, _ request: RequestInFlight) {
         endRetry(number)
         guard !isBehindAnother(number, request) else { return stall(number, request) }
         if send(number, request), request.isInOrder { goOn(in: request.slot) }
     }
 
-    /// Sends those of a slot that wait for nothing but those before them.
+    /// Sends the slot's stalled requests, up to the first that still has to wait.
     private func goOn(in slot: Slot) {
         guard !stalled.isEmpty, let waiting = stalled[slot], !replicator.isReconfigured(slot.shard) else { return }
         for next in waiting.sorted() {
@@ -168,8 +164,7 @@ package final class Coordinator: LocalCoordinator {
         }
     }
 
-    /// Whether the request has to wait for one before it, or for the end of a turn in which those before it are sent
-    /// to another primary.
+    /// True if an earlier request of the slot is stalled, or will be resent to a new leader at the end of this turn.
     private func isBehindAnother(_ number: UInt64, _ request: RequestInFlight) -> Bool {
         guard request.isInOrder, !replicator.has(.sendInAnyOrder) else { return false }
         if replicator.isReconfigured(request.slot.shard) { return true }
@@ -187,7 +182,7 @@ package final class Coordinator: LocalCoordinator {
         if stalled[slot]?.isEmpty == true { stalled[slot] = nil }
     }
 
-    /// Sends the request to whom the latest known configuration names, if it can be reached; else it waits.
+    /// Sends the request by the latest known configuration, or stalls it if that node is unreachable.
     private func send(_ number: UInt64, _ request: RequestInFlight) -> Bool {
         let replica = replicator.replica(request.slot)
         guard let server = server(for: request, replica) else {
@@ -231,7 +226,7 @@ package final class Coordinator: LocalCoordinator {
             .outcome(.full(let reason)) where request.openSends > 1:
             guard request.target == node else { return }
             guard request.isWrite else { return retry(number) }
-            // To send it once more would put it behind those after it.
+            // Another attempt would put it behind later requests.
             finish(number, with: .unknown(reason), servedBy: node)
         case .outcome(.unavailable(let reason)) where request.openSends > 1 && request.isWrite:
             finish(number, with: .unknown(reason), servedBy: node)
@@ -243,7 +238,7 @@ package final class Coordinator: LocalCoordinator {
             finish(number, with: outcome, servedBy: node)
         case .redirect(let configuration):
             guard request.target == node else { return }
-            // Nothing was done there: if it was sent nowhere else, the next sending is the first again.
+            // Nothing was done there. Unless the request went elsewhere too, the next attempt counts as the first.
             request.openSends -= 1
             if request.openSends == 0 { request.firstEpoch = nil }
             replicator.epochs.adopt(configuration, of: replicator.replica(request.slot))
@@ -258,7 +253,7 @@ package final class Coordinator: LocalCoordinator {
         }
     }
 
-    /// Under another number: what others answer who were asked under this one does not count any more.
+    /// The request gets a new number, so that late answers of other copies are ignored.
     private func askPrimary(_ number: UInt64) {
         guard let request = remove(number) else { return }
         request.askPrimary()
@@ -274,7 +269,7 @@ package final class Coordinator: LocalCoordinator {
         goOnBehind(request)
     }
 
-    /// What it was sent first may have answered while it waited to be sent again.
+    /// An earlier attempt may be answered while the request is stalled for a retry.
     func goOnBehind(_ request: RequestInFlight) {
         if request.target == nil { goOn(in: request.slot) }
     }
@@ -290,13 +285,12 @@ package final class Coordinator: LocalCoordinator {
         return request
     }
 
-    /// It is not in flight any more.
     func forget(_ number: UInt64, _ request: RequestInFlight) {
         endRetry(number)
         endStall(number, request.slot)
     }
 
-    /// At once where a later configuration is known than the one it was sent under; else a little later.
+    /// Retries at once if a later configuration is known, and otherwise after a moment.
     private func retry(_ number: UInt64) {
         guard let request = inFlight[number] else { return }
         let known = replicator.replica(request.slot).epoch
@@ -348,7 +342,7 @@ package final class Coordinator: LocalCoordinator {
         sendAgain(numbers)
     }
 
-    /// Each once, and none before all of them are known to wait.
+    /// Stalls all of them first, so that none overtakes another.
     private func sendAgain(_ numbers: [UInt64]) {
         for number in numbers {
             if let request = inFlight[number] { stall(number, request) }
@@ -366,7 +360,7 @@ package final class Coordinator: LocalCoordinator {
         watchRelocations()
         watchCrossSlot()
         deleteFetchedReplies()
-        // Of what came a moment ago nothing is hopeless (`isHopeless`).
+        // Newer requests cannot be hopeless yet.
         let due = now + replicator.settings.requestTimeout * 3 / 4
         let clock: Instant = replicator.timeoutClock
         for number in inFlight.numbers(dueBy: due, where: { clock >= $0.deadline || isHopeless($0) }) { giveUp(number) }

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Long replies of procedures that have come, so that their slots need not keep them any more.
+/// Long replies that have been received, so that their stored copies can be deleted.
 struct FetchedReplies {
     fileprivate var names: [Slot: [[UInt8]]] = [:]
     private var bytes = 0
@@ -18,7 +18,7 @@ struct FetchedReplies {
 }
 
 extension Coordinator {
-    /// Where that fails they expire.
+    /// If this fails, they expire.
     func deleteFetchedReplies() {
         let all = fetched.names.sorted { $0.key < $1.key }
         fetched = FetchedReplies()

@@ -5,8 +5,7 @@ import TorcWire
 
 /// A client's request that its coordinator has not answered.
 final class RequestInFlight {
-    /// What is asked. What went straight into the log, or to another node, is not copied from there unless it has to be sent
-    /// again.
+    /// The request's bytes stay in the log entry or the sent message until a retry needs a copy.
     private enum Contents {
         case submitted([UInt8], Operation)
         case set(LogEntry)
@@ -21,15 +20,14 @@ final class RequestInFlight {
     private(set) var consistency: Consistency
     /// It moves while the slot's primary is busy with a long command.
     var deadline: Instant
-    /// The epoch of its first sending that may have been taken up, 0 where a client's was at another
-    /// coordinator; nil: there was none.
+    /// The epoch of the first attempt that may have been admitted. It is 0 for an attempt at another coordinator, and nil if there was none.
     var firstEpoch: Epoch?
-    /// How many sendings may have been taken up; all that a client did before count as one, for ever.
+    /// How many attempts may have been admitted. The client's own earlier attempts always count as one.
     var openSends: Int
     var sentEpoch: Epoch = 0
-    /// Where it was sent last; nil: it waits to be sent.
+    /// Where it was last sent, or nil while it is stalled.
     var target: NodeID?
-    /// Hears how it ended; nil: a client does.
+    /// Gets the outcome of a request that has no client.
     var onEnd: ((Outcome) -> Void)?
 
     init(
@@ -56,9 +54,7 @@ final class RequestInFlight {
             epoch: entry.version.epoch, deadline: entered.deadline, to: node)
     }
 
-    /// One that went to the primary with others.
-    /// - Parameter place: where it stands among them.
-    /// - Returns: nil: there is none.
+    /// A request that was forwarded in a batch, at offset `place`. Returns nil if there is none.
     convenience init?(token: UInt64, _ sent: SentRequests, at place: Int) {
         guard
             let (number, slot, epoch, isWrite, consistency, contents) = sent.run.at(
@@ -112,13 +108,13 @@ final class RequestInFlight {
         if case .submitted(_, .procedure) = contents { true } else { false }
     }
 
-    /// The copy that was asked lacks what the client has seen: only the primary has it for sure.
+    /// The copy that was asked lacks a write that the client has seen, so the leader must answer.
     func askPrimary() {
         consistency = .quorum
         (target, firstEpoch, openSends) = (nil, nil, 0)
     }
 
-    /// The node that it was sent to has vanished, perhaps by it.
+    /// The request's target has vanished, and the request may have crashed it.
     func noteLoss(_ settings: ReplicatorSettings) {
         guard case .submitted(let key, .procedure(var procedure)) = contents, !procedure.isInquiry else { return }
         procedure.lossesMax -= min(procedure.lossesMax, 1)
@@ -134,7 +130,7 @@ final class RequestInFlight {
     /// Whether it is a read at `one` that the copy has left to the primary.
     func isDeclined(by outcome: Outcome) -> Bool { !isInOrder && isProcedure && outcome == .refused(.interrupted) }
 
-    /// Whether the copy that answers has not come as far as the client has seen.
+    /// Whether the answer is older than what the client has seen.
     func isBehind(_ outcome: Outcome) -> Bool {
         if !isWrite, case .submitted(_, .procedure(let procedure)) = contents {
             return outcome.procedureReply?.summary.map { $0.version < procedure.floor } ?? false

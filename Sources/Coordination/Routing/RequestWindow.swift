@@ -1,18 +1,16 @@
-/// Things under numbers that ascend and are never used again, most of which leave soon after they came: found without
-/// a search.
+/// A ring buffer indexed by ascending request numbers. Most elements are removed soon after they were added.
 ///
 ///     base                         base + span
 ///      | first | gone | … | last |
 ///
-/// Invariant: of those that are here the first number is `base`; `places`, a ring, has room for all from there on. So it
-/// takes room for as many as came since the oldest one that is still here, unless that one is set aside.
+/// Invariant: `places` covers every number from `base` on. So its size follows the age of the oldest element that is not set aside.
 struct RequestWindow<Element> {
     private var places: [Element?] = Array(repeating: nil, count: 16)
     /// The lowest number that may be here.
     private var base: UInt64 = 1
-    /// The number of the next.
+    /// The number that the next element gets.
     private(set) var next: UInt64 = 1
-    /// Those in `places`.
+    /// The number of elements in `places`.
     private var placed: Int = 0
     private var aside: [UInt64: Element] = [:]
 
@@ -20,7 +18,6 @@ struct RequestWindow<Element> {
 
     private func index(_ number: UInt64) -> Int { Int(number & UInt64(places.count - 1)) }
 
-    /// Takes `element` in, under `next` as it was before.
     mutating func append(_ element: Element) {
         if next - base == UInt64(places.count) { grow() }
         places[index(next)] = element
@@ -35,7 +32,7 @@ struct RequestWindow<Element> {
         next += 1
     }
 
-    /// - Precondition: `number` is reserved, and nothing has been under it.
+    /// - Precondition: `number` is reserved and was never filled.
     mutating func fill(_ number: UInt64, with element: Element) {
         while next - min(base, number) > UInt64(places.count) { grow() }
         base = min(base, number)
@@ -43,7 +40,7 @@ struct RequestWindow<Element> {
         placed += 1
     }
 
-    /// To set one that is not here does nothing.
+    /// Setting a missing element does nothing.
     subscript(number: UInt64) -> Element? {
         get { (number >= base && number < next ? places[index(number)] : nil) ?? aside[number] }
         set {
@@ -59,7 +56,7 @@ struct RequestWindow<Element> {
     @inline(__always)
     private mutating func removePlaced(_ number: UInt64) -> Element? {
         guard number >= base, number < next else { return nil }
-        // Taken out of its place, not copied.
+        // A swap avoids a copy.
         var element: Element?
         swap(&element, &places[index(number)])
         guard element != nil else { return nil }

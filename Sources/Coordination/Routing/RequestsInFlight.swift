@@ -2,13 +2,13 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// The requests of this node's clients that have no answer, under numbers that ascend.
+/// The unanswered requests of this node's clients, by ascending number.
 ///
-/// Nearly all are answered as they were sent: of a plain one no more is kept than where it is to be found, in what was sent or in
-/// the log. It becomes a `RequestInFlight` when something has to be decided about it.
+/// A plain request is kept only as a reference into its message or log entry. It becomes a `RequestInFlight` if it needs a retry or a
+/// timeout.
 struct RequestsInFlight {
     private enum Item {
-        /// With others, to another node; where it stands among them.
+        /// Forwarded in a batch, at offset `place`.
         case sent(SentRequests, place: Int, token: UInt64)
         case entered(EnteredRequest)
         case opened(RequestInFlight)
@@ -27,7 +27,6 @@ struct RequestsInFlight {
 
     init(of me: NodeID) { self.me = me }
 
-    /// The number of the next.
     var next: UInt64 { items.next }
     var count: Int { items.count }
 
@@ -52,7 +51,7 @@ struct RequestsInFlight {
         }
     }
 
-    /// - Returns: whom to answer, and the request if something had to be decided about it; nil: it has been answered.
+    /// - Returns: its token, and its `RequestInFlight` if it has one; nil if it was already answered.
     mutating func remove(_ number: UInt64) -> (token: UInt64, request: RequestInFlight?)? {
         switch items.remove(number) {
         case .sent(_, _, let token): (token, nil)
@@ -62,8 +61,8 @@ struct RequestsInFlight {
         }
     }
 
-    /// The numbers of those that match, ascending.
-    /// - Parameter time: those whose deadline is later are left out, unless something has been decided about them.
+    /// The numbers of the matching requests, ascending.
+    /// - Parameter time: plain requests with a later deadline are skipped.
     mutating func numbers(dueBy time: Instant? = nil, where matches: (RequestInFlight) -> Bool) -> [UInt64] {
         let numbers = items.numbers { item in time.map { item.isDue(by: $0) } ?? true }
         return numbers.filter { self[$0].map(matches) ?? false }
@@ -74,7 +73,7 @@ struct RequestsInFlight {
         items.numbers { if case .opened(let request) = $0 { request.target == nil } else { false } }
     }
 
-    /// Which node carries it out, and until when that is waited for; nil: it has been answered, or waits to be sent.
+    /// The request's target and deadline; nil if it is answered or stalled.
     func whereabouts(_ number: UInt64) -> (node: NodeID, deadline: Instant)? {
         switch items[number] {
         case .sent(let sent, _, _): (sent.node, sent.deadline)

@@ -1,17 +1,14 @@
 import TorcModel
 import TorcReplication
 
-/// Where requests of each slot go on to: all that is looked at of most slots that another node leads. What else is known of them
-/// is seldom in the processor's caches, and is not needed for it.
+/// A compact cache of each slot's remote leader. Forwarding thus avoids the shard's state, which is seldom in the processor's cache.
 ///
-/// Invariant: a slot is here only while its latest configuration known here is of that epoch and led by that peer, over the
-/// connection that it has.
+/// Invariant: a route names the epoch and leader of the latest known configuration, and that leader's current connection.
 struct Routes {
-    /// By slot: the epoch, and below it the place in `peers`, from 1. Made with the first.
+    /// By slot: the epoch in the upper bits, and an index into `peers` plus 1. Allocated on first use.
     private var words: [UInt64] = []
     private var peers: [PeerConnection] = []
 
-    /// Whether none is known, as with a node that is alone.
     var isEmpty: Bool { words.isEmpty }
 
     @inline(__always)
@@ -31,7 +28,7 @@ struct Routes {
         words[slot.index] = UInt64(epoch) << 32 | UInt64(place + 1)
     }
 
-    /// They have another configuration.
+    /// Call this when their configuration has changed.
     mutating func remove(_ slots: SlotSet) {
         guard !isEmpty else { return }
         for slot in slots { words[slot.index] = 0 }

@@ -3,7 +3,7 @@ import TorcModel
 /// The committed log entries of all shards in the order in which they were committed, so that the oldest
 /// can be trimmed when together they take too much.
 struct Backlog {
-    /// So many commits before it is removed, an entry's shard is fetched from memory.
+    /// A shard's memory is prefetched this many entries before its removal.
     private static let aheadBy = 16
 
     private var entries: [(shard: ShardID, version: Version, size: Int)] = []
@@ -15,10 +15,10 @@ struct Backlog {
         bytes += entry.size
     }
 
-    /// Removes the oldest until the rest take no more than `bytesMax`.
+    /// Removes the oldest entries until the rest fit into `bytesMax`.
     /// - Parameters:
-    ///   - prefetch: is told of each shard some time before `remove`.
-    ///   - remove: is given each; it may have left its log meanwhile.
+    ///   - prefetch: gets each shard shortly before `remove` does.
+    ///   - remove: gets each entry, which may have been trimmed already.
     mutating func shrink(to bytesMax: Int, prefetch: (ShardID) -> Void, remove: (ShardID, Version) -> Void) {
         while bytes > bytesMax, head < entries.count {
             let oldest = entries[head]

@@ -1,8 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// The bases of the latest epochs of a shard, as far as they are known: what a member that slept through
-/// some of them must cut its log by.
+/// The known bases of a shard's latest epochs. A member that missed some epochs truncates its log by them.
 package struct BaseHistory: Equatable, Sendable {
     package static let epochsMax = 32
 
@@ -14,7 +13,7 @@ package struct BaseHistory: Equatable, Sendable {
 
     /// Epochs ascend; there may be holes.
     private var earlier: [Known] = []
-    /// By itself, since most shards know no other. Epoch 0: none is known.
+    /// Stored inline, since most shards know no other. Its epoch is 0 if none is known.
     private var latest = Known(epoch: 0, after: 0, base: .zero)
 
     package init() {}

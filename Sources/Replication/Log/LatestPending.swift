@@ -2,8 +2,7 @@ import CTorcXXHash
 import TorcBase
 import TorcModel
 
-/// The version of the latest pending change of each key, by the key's hash. It is brought up to date only when somebody asks, so
-/// that a log nobody asks pays nothing for it, and a question costs little however long the log is.
+/// An index from a key's hash to its latest pending write. It is updated lazily, so a log without lookups pays nothing.
 struct LatestPending: ~Copyable {
     /// In an object of its own, which most shards never need.
     private final class Contents {
@@ -14,7 +13,7 @@ struct LatestPending: ~Copyable {
 
     private var contents: Contents?
 
-    /// Up to here the entries are in.
+    /// The last entry that is indexed.
     var covered: Version { contents?.covered ?? .zero }
 
     var count: Int { contents?.versions.count ?? 0 }

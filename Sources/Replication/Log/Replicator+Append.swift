@@ -36,7 +36,7 @@ extension Replicator {
     /// Sends the shard's delayed entries in this turn, since a read waits for their commit.
     package func hurryDelayed(in replica: Replica) { unsent.hurry(replica.shard, now: now) }
 
-    /// Whether so few writes are under way that one more may begin.
+    /// Whether the shard is below its limits on pending writes.
     package func hasRoom(_ replica: Replica) -> Bool {
         replica.log.pendingCount < Limits.pendingWritesPerSlotMax && replica.log.pendingBytes < Limits.pendingBytesPerSlotMax
     }

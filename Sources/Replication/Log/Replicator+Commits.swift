@@ -1,15 +1,15 @@
 import TorcModel
 import TorcWire
 
-/// What members have durably, and what that commits; with it writes are answered.
+/// Commits the entries that a majority has synced.
 extension Replicator {
     func onDurablePosition(_ replica: Replica, generation: UInt32, version: Version) {
         guard replica.generation == generation else { return }
-        // Where the others were faster all may have now what is committed.
+        // If the others were faster, the committed entries may now be on all members.
         let wasBehind = replica.log.durable < replica.log.commit
         replica.log.markDurable(through: version)
         if let leadership = replica.leadership {
-            // Mostly the others have not even been sent it.
+            // Usually the others have not been sent the entry yet.
             guard wasBehind || leadership.mayCommit(beyond: replica.log.commit) else { return }
             updateCommit(of: replica)
         } else if replica.isComplete, !isReader, !replica.isSealed || has(.followWhileSealed),
@@ -20,7 +20,7 @@ extension Replicator {
         }
     }
 
-    /// What each of them makes of its shard is seen when the turn ends: by then other members may have said the same.
+    /// Commits are computed at the end of the turn, once for all members' acknowledgements.
     func onAcknowledgements(_ list: [ShardPosition], from member: Member) {
         forEachPrefetched(list, isBrief: true) { onAcknowledgement($0, from: member) }
     }
@@ -41,7 +41,7 @@ extension Replicator {
         forEachPrefetched(acknowledged.take()) { updateCommit(of: replica($0.shard)) }
     }
 
-    /// Commits what a majority of the complete members has, and answers who waited for it.
+    /// Commits what a majority of the complete members has, and tells the delegate.
     package func updateCommit(of replica: Replica) {
         guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, replica.isComplete
         else { return }
@@ -57,8 +57,7 @@ extension Replicator {
         if case .closing = leadership.phase { attend(replica) }
     }
 
-    /// How far a majority of the members has the log durably, how far all of them, and how far those that are complete;
-    /// only these count.
+    /// The durable positions of a majority, of all members, and of the slowest one. Only complete members count.
     private func reached(
         _ replica: Replica, _ leadership: Leadership
     ) -> (majority: Version?, all: Version?, least: Version) {
@@ -108,13 +107,12 @@ extension Replicator {
         }
         flow.wasComplete = true
         supplier.releasePin(of: replica, for: member.node, at: state.position)
-        // It is where it was taken to be, and gets all that was sent since.
+        // The assumed position was right, so the stream continues.
         if wasAssumed, state.position == flow.acknowledged { return }
-        // Up to the base both have the same, where this node has still to fetch it too: the member says it only once.
+        // This node may itself still be fetching up to the base, and the member reports its position only once.
         flow.acknowledged = min(state.position, max(replica.log.position, base))
-        // From where it stands, whatever was sent before: it skips what it has, and may have dropped what
-        // came while it was not complete. Where the log no longer reaches, the gap that it sees makes it
-        // fetch the rest.
+        // Resend from its position, since it may have dropped entries while incomplete. If the log no longer reaches that far, the member
+        // sees a gap and fetches the rest.
         flow.sent =
             replica.log.reaches(state.position) ? state.position : replica.log.position
         flow.knows(base: base, isAllForgotten: replica.log.isEmpty)

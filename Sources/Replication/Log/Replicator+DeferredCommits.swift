@@ -1,12 +1,12 @@
 import TorcModel
 
-/// To apply a write takes the entry that it replaces, which threads fetch before the write counts as durable here. Where the other
-/// members commit it sooner, this one puts off applying it, so that its loop does not read the disk.
+/// Applying a write needs the old record, which threads fetch before the write counts as durable here. If the other members commit it
+/// sooner, this one defers applying it, so that its loop does not read the disk.
 extension Replicator {
     /// A member that is further behind than this is slower than the majority. Reading on the loop keeps its log from growing.
     private static let deferredWritesMax: Int = 2_048
 
-    /// How much of what is committed is to be applied now. The leader looks again when its log is durable.
+    /// How far to apply the committed entries now. The leader checks again when its log is durable.
     @inline(__always)
     func applicable(of replica: Replica, committed: Version) -> Version {
         isBeyondMemory && mayDefer(committed, of: replica) ? replica.log.durable : committed

@@ -3,10 +3,9 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Changing a shard's log and table: the only places that do.
+/// All changes to a shard's log and table.
 extension Replicator {
-    /// Appends at the end of the log; durable, and thereby acknowledged, at the end of the turn. Where nothing outlives
-    /// the process it is at once what it can be.
+    /// Appends a follower's entries. They are acknowledged once this turn's batch is durable, or at once without a disk.
     func append(_ entries: some Collection<LogEntry>, to replica: Replica) {
         guard !entries.isEmpty else { return }
         for entry in entries { addToLog(entry, of: replica) }
@@ -32,7 +31,7 @@ extension Replicator {
         batch.wait(position: replica.log.position, of: replica.shard, generation: replica.generation)
     }
 
-    /// Enters it in the shard's table of requests, and has the store forget what that forgets.
+    /// Records the request id, and deletes the stored ids that it displaces.
     func remember(_ request: RememberedRequest, in replica: Replica) {
         let last = replica.requestsForgotten
         var isAnyDropped = false
@@ -43,10 +42,10 @@ extension Replicator {
         if isAnyDropped || replica.requestsForgotten != last { markProgress(of: replica) }
     }
 
-    /// The epoch ends: its leader may send again what it has not seen committed (`RequestID.isOfPrimary`). What this
-    /// node knows to be committed the leader had answered before it said so.
+    /// At the end of an epoch, records the ids of pending writes, which the old leader may resend (`RequestID.isOfPrimary`). It answered the
+    /// committed ones before it announced their commit.
     func rememberPending(of replica: Replica) {
-        // Else the copy begins anew, with what its source remembers.
+        // An incomplete copy starts over, with its source's request ids.
         guard replica.holding == .whole, !has(.forgetPendingRequests) else { return }
         let pending = replica.log.entries(after: replica.log.commit)
         guard pending.contains(where: { !replica.mustRemember($0) }) else { return }
@@ -67,8 +66,8 @@ extension Replicator {
         batch.noteChange()
     }
 
-    /// Takes everything up to `version` into the table.
-    /// - Parameter isSettled: all have it, and the log is about to be trimmed through `version`.
+    /// Applies the entries up to `version` to the table.
+    /// - Parameter isSettled: true if all members have them, so that they are about to be trimmed.
     func advanceCommit(of replica: Replica, to version: Version, isSettled: Bool = false) {
         var previous: Version = replica.log.commit
         guard version > previous else { return }
@@ -90,7 +89,7 @@ extension Replicator {
         if isKept { boundBacklog() }
     }
 
-    /// Whether this node leads the shard, and nobody else is or becomes a member.
+    /// Whether this node leads the shard without other members or learners.
     func isAlone(_ replica: Replica) -> Bool {
         replica.memberCount == 1 && replica.leadership?.flows.isEmpty == true
     }
@@ -112,7 +111,7 @@ extension Replicator {
         store.setMeta(key, to: metaBuffer.bytes)
     }
 
-    /// As `applyChanges`, from where the changes lie.
+    /// Like `applyChanges`, without decoding the entry.
     /// - Returns: false if nothing was done.
     private func applyInPlace(_ entry: LogEntry, to replica: Replica) -> Bool {
         if entry.keyCount > 1 { prefetchKeys(of: entry, in: replica.shard) }
@@ -147,7 +146,7 @@ extension Replicator {
         if !putInPlace(entry, key: key, in: replica) { replace(key, by: entry, in: replica) }
     }
 
-    /// Reads what is there first, from the disk if need be.
+    /// Reads the old record first, from the disk if necessary.
     private func replace(_ key: [UInt8], by entry: Entry, in replica: Replica) {
         let old = tableEntry(key, of: replica)
         if let old { replica.tally.remove(old, key: key) }
@@ -156,7 +155,6 @@ extension Replicator {
         change(key, from: old, to: entry, in: replica)
     }
 
-    /// As `put`, without a copy of what is there; nothing happens where the store needs one.
     private func putInPlace(_ entry: Entry, key: [UInt8], in replica: Replica) -> Bool {
         entry.withPlain {
             var plain = $0
@@ -203,7 +201,7 @@ extension Replicator {
         change(key, from: old, to: nil, in: replica, by: version)
     }
 
-    /// Changes the table, and nothing that is counted of it.
+    /// Changes the table without updating the tally.
     func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in replica: Replica) {
         change(key, from: old, to: new, in: replica, by: .zero)
     }
@@ -230,8 +228,8 @@ extension Replicator {
         }
     }
 
-    /// Forgets committed log entries up to `version`, unless a copy will need them.
-    /// - Parameter isFull: the backlog has no room for them: then only a copy within the ring counts.
+    /// Trims committed entries up to `version`, unless a copy will need them.
+    /// - Parameter isFull: true if the backlog is full. Then only copies within the ring keep entries.
     func trim(_ replica: Replica, through version: Version, isFull: Bool = false) {
         guard version > replica.log.start else { return }
         let version = replica.keepsLog(at: now) ? supplier.unpinned(of: replica, through: version, isFull: isFull) : version
@@ -242,13 +240,13 @@ extension Replicator {
         }
     }
 
-    /// With each commit: what is checked between two turns holds, too.
+    /// Runs at each commit, so that the bound always holds.
     func boundBacklog() {
         guard backlog.bytes > settings.backlogBytesMax else { return }
         backlog.shrink(to: settings.backlogBytesMax, prefetch: prefetchLog) { trim(replica($0), through: $1, isFull: true) }
     }
 
-    /// Takes every trace of the shard's data away; what was decided and promised stays.
+    /// Deletes the shard's data. Its configuration and promises stay.
     func drop(_ replica: Replica) {
         check(!replica.isMember(me), "a member never drops its copy")
         replica.invitedEpoch = 0

@@ -24,8 +24,7 @@ extension Replicator {
         }
     }
 
-    /// A chunk of what is here in `range`, with the digests that its values have, and the part of the range that it covers;
-    /// nil: the store has failed.
+    /// The first chunk of `range` with recomputed digests, and the range that it covers; nil if the store has failed.
     func ownPiece(of replica: Replica, _ range: KeyRange) -> (entries: KeyedEntries, covered: KeyRange)? {
         guard let (entries, covered) = pieceAsKept(of: replica, range) else { return nil }
         return (entries.map { (key: $0.key, entry: $0.entry.recounted) }[...], covered)

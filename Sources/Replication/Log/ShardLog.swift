@@ -22,8 +22,7 @@ package struct ShardLog: ~Copyable {
     /// How far the log is durable.
     package private(set) var durable: Version
     private var entries = Deque<LogEntry>()
-    /// How many entries are committed: those before the pending ones. Half a word each, most of the 16,384 logs are
-    /// empty.
+    /// The number of committed entries. It has 32 bits to keep the 16,384 logs small.
     private var committedCount = UInt32(0)
     private var pendingSize = UInt32(0)
     private var latest = LatestPending()
@@ -42,7 +41,7 @@ package struct ShardLog: ~Copyable {
         set { committedCount = UInt32(newValue) }
     }
 
-    /// What the pending entries take, roughly.
+    /// The approximate size of the pending entries.
     package var pendingBytes: Int { Int(pendingSize) }
 
     @inline(__always)
@@ -60,7 +59,7 @@ package struct ShardLog: ~Copyable {
     /// The entries beyond `version`.
     package func entries(after version: Version) -> ArraySlice<LogEntry> { slice(index(after: version)..<entries.count) }
 
-    /// As many of them as fit, at least one where there is one.
+    /// As many entries as fit, and at least one if there is any.
     package func entries(after version: Version, bytesMax: Int) -> [LogEntry] {
         var (piece, bytes) = ([LogEntry](), 0)
         for index in index(after: version)..<entries.count {
@@ -90,13 +89,13 @@ package struct ShardLog: ~Copyable {
         lastPending(of: key) { $0.changes(key) }
     }
 
-    /// - Parameter changesKey: is asked of entries, the latest first, whether they change the key.
+    /// - Parameter changesKey: tests the candidates, the latest first.
     @inline(__always)
     package mutating func lastPending(of key: UnsafeRawBufferPointer, where changesKey: (LogEntry) -> Bool) -> LogEntry? {
         guard pendingCount > 0 else { return nil }
         var end: Int = entries.count
         if pendingBytes > Self.scannedBytesMax {
-            // What has been committed since is still in it.
+            // The index still has the writes that were committed since.
             if latest.count > 2 * Swift.max(pendingCount, latest.firstCount) + 64 { latest = LatestPending() }
             latest.add(entries, in: index(after: Swift.max(latest.covered, commit))..<end)
             guard let version = latest.version(of: key), version > commit else { return nil }
@@ -120,7 +119,7 @@ package struct ShardLog: ~Copyable {
     }
 
     /// Marks everything up to `version` committed.
-    /// - Returns: the indices of the entries that newly are.
+    /// - Returns: the indices of the newly committed entries.
     package mutating func advanceCommit(to version: Version) -> Range<Int> {
         let target = Swift.min(version, position)
         guard target > commit else { return 0..<0 }
@@ -156,7 +155,7 @@ package struct ShardLog: ~Copyable {
             pending -= 1
             start = first
         }
-        // Most shards have nothing to keep most of the time: what was trimmed must not stay in their memory.
+        // Most logs are empty most of the time, and should hold no memory then.
         entries.shrinkIfEmpty()
     }
 

@@ -4,7 +4,7 @@ import TorcModel
 /// Writes that were answered early and have been neither synced nor sent. They leave together, so one client's writes do not cost a
 /// sync and two messages each.
 struct UnsentWrites {
-    /// So many are worth a batch by themselves.
+    /// This many writes are worth a batch of their own.
     private static let countMax: Int = 256
     private static let bytesMax: Int = 256 << 10
 
@@ -20,7 +20,7 @@ struct UnsentWrites {
         dueAt = count >= Self.countMax || bytes >= Self.bytesMax ? now : dueAt ?? now + delay
     }
 
-    /// Somebody waits for the commit of what the shard has pending.
+    /// A request waits for the commit of the shard's pending writes.
     mutating func hurry(_ shard: ShardID, now: Instant) { if shards.contains(shard) { dueAt = now } }
 
     /// - Returns: the shards that had some.

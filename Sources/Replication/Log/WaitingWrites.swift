@@ -7,10 +7,10 @@ import TorcModel
 package struct WaitingWrites: ~Copyable {
     /// Ascending.
     private var quorum = Deque<WaitingWrite>()
-    /// At `one` and `all`: each waits for something else.
+    /// The writes at `one` and `all`.
     private var others: [WaitingWrite] = []
 
-    /// Since when the first at `quorum` waits.
+    /// When the oldest write at `quorum` began to wait.
     package var oldestSince: Instant? { quorum.isEmpty ? nil : quorum[0].since }
     package var hasOthers: Bool { !others.isEmpty }
 
@@ -22,7 +22,7 @@ package struct WaitingWrites: ~Copyable {
 
     package mutating func insert(_ write: WaitingWrite) {
         guard write.consistency == .quorum else { return others.append(write) }
-        // A write that came again waits beside its first coming.
+        // A retry waits next to its first attempt.
         var later: [WaitingWrite] = []
         while !quorum.isEmpty, quorum[quorum.count - 1].version > write.version, let last = quorum.popLast() {
             later.append(last)

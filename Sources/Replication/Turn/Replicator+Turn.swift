@@ -127,7 +127,7 @@ extension Replicator {
 
     // MARK: The batch
 
-    /// The node ends in the midst of a turn: what clients were told in it is kept, whole as every batch.
+    /// Stores the batch of a turn during which the node ends, since clients may have been answered early in it.
     package func endTurnEarly() {
         guard failure == nil else { return }
         sendUnsentWrites()

@@ -1,16 +1,15 @@
 import TorcModel
 
-/// Which shards are to be looked at (`Replicator.step`), and when.
+/// Schedules `Replicator.step`.
 ///
-/// Invariant: a turn looks at all shards to which something has happened, and at no more than `reviewsPerTurnMax` of the others: all
-/// 16,384 at once would hold up the clients.
+/// Invariant: a turn steps every shard that has changed, and at most `reviewsPerTurnMax` others. All 16,384 at once would stall clients.
 struct ShardAgenda {
     private let reviewsPerTurnMax: Int
     /// How many reviews may still begin in this turn.
     private var reviewsLeft: Int
     /// Shards that are looked at a few in each turn, since the ring or a connection has changed.
     private var reviews = ShardSet()
-    /// Those of them whose leader is to hear where this node stands.
+    /// The reviewed shards whose leader needs this node's position.
     private var introductions = ShardSet()
     /// Shards that are looked at before this turn ends.
     private var due = ShardSet()
@@ -22,17 +21,17 @@ struct ShardAgenda {
         reviewsLeft = reviewsPerTurnMax
     }
 
-    /// Has the shard looked at in the next tick.
+    /// Steps the shard at the next tick.
     mutating func watch(_ shard: ShardID) { watched.insert(shard) }
     mutating func takeWatched() -> ShardSet { watched.take() }
 
-    /// Something happened to the shard: has it looked at before the turn ends.
+    /// Steps the shard before this turn ends.
     mutating func attend(_ shard: ShardID) { due.insert(shard) }
     var isAnyDue: Bool { !due.isEmpty }
     mutating func takeDue() -> ShardSet { due.take() }
 
-    /// Has the shard looked at soon, when its turn comes.
-    /// - Parameter isIntroduction: there is a new connection to its leader, which is to hear where this node stands.
+    /// Steps the shard in one of the next turns.
+    /// - Parameter isIntroduction: true if its leader has reconnected, and needs this node's position.
     mutating func review(_ shard: ShardID, isIntroduction: Bool = false) {
         reviews.insert(shard)
         if isIntroduction { introductions.insert(shard) }

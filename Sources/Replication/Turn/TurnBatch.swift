@@ -2,12 +2,12 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// What the present turn changes in the store, which is one batch, and what may only happen once a batch is durable.
+/// The turn's batch of changes to the store, and the effects that wait until a batch is durable.
 ///
-/// Invariant: what was deferred in a turn happens when the batch of that turn is durable, in order, and never before.
+/// Invariant: a turn's deferred effects happen in order once its batch is durable, and never before.
 struct TurnBatch: ~Copyable {
     private var hasChanges = false
-    /// Whether the batch is to be durable soon, whatever the store does otherwise.
+    /// Whether to sync the batch regardless of `-fsync`.
     private(set) var mustSync = false
     private var effects: [Deferred] = []
     private var underWay: Deque<(ticket: Ticket, effects: [Deferred])> = Deque()
@@ -31,7 +31,7 @@ struct TurnBatch: ~Copyable {
 
     mutating func wait(_ effect: Deferred) { effects.append(effect) }
 
-    /// The shard's log is longer. Of one shard the last says it all.
+    /// The shard's log has grown. A later position replaces the previous one.
     mutating func wait(position version: Version, of shard: ShardID, generation: UInt32) {
         if case .position(shard, generation, _) = effects.last { effects.removeLast() }
         effects.append(.position(shard, generation: generation, version: version))

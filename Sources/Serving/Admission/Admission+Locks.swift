@@ -24,14 +24,15 @@ extension Admission {
         }
     }
 
-    /// Whether it waits neither for a lock nor for those who do.
+    /// Whether the request passes both the lock and its waiters.
     func passesLock(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
         if case .crossSlot(let step) = request.operation { return passesLock(step, replica) }
         guard case .relocation(let step) = request.operation, lockTable.longCommand(in: replica) == nil else { return false }
         guard case .lock(let relocation, let home) = step else { return true }
         // It counts as older than any transaction, which may be waiting for a slot that it has locked.
         if lockTable.reservation(in: replica) != nil, !lockTable.hasStoredLock(replica) { return true }
-        // Two slots are locked in their order, all slots in any: who has one of two must not wait for who wants all.
+        // Two slots are locked in order, but all slots in any order. So the holder of one of two must not wait for a relocation that wants
+        // all.
         return replica.requests?.find(request.request) != nil
             || home != nil && !relocation.isWide && slotLocks.lock(of: replica)?.relocation?.isWide == true
     }
@@ -44,7 +45,7 @@ extension Admission {
         return !lockTable.hasStoredLock(replica) && lockTable.reservation(in: replica).map { fetch.owner <= $0.owner } == true
     }
 
-    /// Nil: the slot has no lock.
+    /// Nil if the slot has no lock.
     func lockReason(_ replica: Replica) -> String? {
         let lock: SlotLock? = slotLocks.lock(of: replica)
         if let held = lockTable.reservation(in: replica), !held.isPrepared {

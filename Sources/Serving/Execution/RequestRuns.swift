@@ -86,8 +86,8 @@ package final class RequestRuns: ServingPart {
         return replica.leadership?.flows.contains { $0.peer === peer && $0.isMember && $0.isDeclared } ?? false
     }
 
-    /// Answers a read whose coordinator has confirmed it.
-    /// - Returns: whether it is answered; false: something else has to be awaited.
+    /// Answers a read that its coordinator has confirmed.
+    /// - Returns: false if it has to wait for something else.
     private func answer(_ request: RequestView, number: UInt64, of replica: Replica, to peer: PeerConnection) -> Bool {
         let isShown: Bool =
             if case .command(let command) = request.kind {
@@ -101,7 +101,7 @@ package final class RequestRuns: ServingPart {
 }
 
 extension ForwardedRequest {
-    /// A copy of one that was sent with others.
+    /// Copies a request out of its batch.
     fileprivate init(_ request: RequestView, _ address: RequestRun.Address, as id: RequestID) {
         self.init(
             number: address.number, request: id, slot: request.slot, epoch: address.epoch, firstEpoch: address.epoch,

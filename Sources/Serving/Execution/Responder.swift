@@ -43,7 +43,7 @@ package final class Responder: ServingPart {
         peer.responses.append(found, to: number)
     }
 
-    /// - Returns: false if the node is gone, or takes responses only one by one.
+    /// - Returns: false if the node is gone.
     @discardableResult
     @inline(__always)
     private func gather(for origin: Origin, _ append: (inout ResponseRun) -> Void) -> Bool {
@@ -96,7 +96,7 @@ package final class Responder: ServingPart {
         peer.responses.removeAll()
     }
 
-    // MARK: Refusals, and what earlier releases understand
+    // MARK: Refusals
 
     var failureReason: String {
         "node \(me) no longer trusts its disk: \(failure?.message ?? "")"

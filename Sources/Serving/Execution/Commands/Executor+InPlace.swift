@@ -3,8 +3,8 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// Runs commands from the buffer that they came in. Each comes to what its procedure would; if anything is unusual nothing is done,
-/// and the caller makes that procedure.
+/// Runs commands straight from their buffers, with the result that a procedure would have. In any unusual case nothing is done, and the
+/// caller falls back to a procedure.
 extension Executor {
     private func runner(for command: CommandView, in replica: Replica) -> (any ProcedureRunner)? {
         guard replicator.takesAtOnce, command.database.slot ?? replica.slot == replica.slot, overrun != replica.slot,

@@ -19,7 +19,7 @@ package final class Executor: ServingPart {
     /// A command of this slot has just used up its share of the turn, so its request need not be tried on the loop again.
     private(set) var overrun: Slot?
 
-    /// Longer than a request id is sent again.
+    /// Longer than a request can be retried.
     private static let replyLifetime = RequestTable.age * 3
 
     let writeSets: WriteSets
@@ -119,7 +119,7 @@ package final class Executor: ServingPart {
         return nil
     }
 
-    /// What one that only reads comes to, behind all writes in the log.
+    /// Runs a read-only procedure after all writes in the log.
     func read(_ procedure: Procedure, of replica: Replica) -> Outcome {
         defer { writeSets.view.draft.end() }
         var snapshot: Snapshots.Snapshot?

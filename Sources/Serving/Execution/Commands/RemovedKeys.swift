@@ -8,7 +8,7 @@ import TorcModel
 struct RemovedKeys {
     private static let places = 1 << 16
 
-    /// Each key has one place, and takes it from the one before.
+    /// Indexed by hash. A key displaces the one that was there.
     private var items: [(hash: UInt64, version: Version)] = []
 
     private static func hash(_ name: [UInt8], in slot: Slot) -> UInt64 {

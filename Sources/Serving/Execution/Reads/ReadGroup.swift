@@ -3,21 +3,20 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// GETs that one client sent together, read at the leader of their slots.
+/// GETs that arrived together at the leader of their slots.
 ///
-/// Their answers were made at once, and hold when a round of confirmations has come from a majority of each slot's
-/// members. Until then a client's connection keeps them, or the group itself, for the coordinator of another node. Where a slot
-/// changes hands before, they are void, and the GETs are requests like all others.
+/// Their answers are encoded at once, and become valid when a majority of each slot has confirmed the round. Until then the client's
+/// connection keeps them, or for a peer the group does. If a slot changes its leader first, the GETs are retried.
 package final class ReadGroup: AwaitsRound {
     package enum End { case confirmed, void, expired }
 
     package struct Item {
-        /// Its client knows it by this, its coordinator by the number.
+        /// Names the read for its client, as `number` does for its coordinator.
         package let token: UInt64
         package let number: UInt64
         unowned(unsafe) let replica: Replica
         package let slot: Slot
-        /// In which it was read.
+        /// The epoch in which it was read.
         let epoch: Epoch
         /// How many of the slot's other members need not confirm it.
         let spare: Int
@@ -25,14 +24,13 @@ package final class ReadGroup: AwaitsRound {
         let keyEnd: Int
     }
 
-    /// Who asked.
     let origin: Origin
     let round: UInt64
     package let since: Instant
     package private(set) var items: [Item] = []
     /// Only a coordinator of this node needs them.
     private var keys: [UInt8] = []
-    /// For one of another node.
+    /// The answers for a peer's coordinator.
     var answers = ResponseRun()
     private(set) var size = 0
 
@@ -44,13 +42,13 @@ package final class ReadGroup: AwaitsRound {
         if origin == .coordinator { keys.reserveCapacity(Self.countUsual * 32) }
     }
 
-    /// Of the reads of one, mostly: their memory is taken at once.
+    /// The initial capacity.
     private static let countUsual = 8
 
     var needsNobody: Bool { false }
     package var count: Int { items.count }
 
-    /// - Parameter bytes: of what was found.
+    /// - Parameter bytes: the size of the value.
     func append(_ key: UnsafeRawBufferPointer, of replica: Replica, token: UInt64, number: UInt64, bytes: Int) {
         if origin == .coordinator { keys.append(contentsOf: key) }
         let spare = replica.memberCount - 1 - replica.memberCount / 2
@@ -61,8 +59,7 @@ package final class ReadGroup: AwaitsRound {
         size += bytes
     }
 
-    /// Takes reads out that another node has asked for.
-    /// - Returns: these.
+    /// Removes reads from a peer's group, and returns them.
     func removeAll(but stays: (Item) -> Bool) -> [Item] {
         let gone = items.filter { !stays($0) }
         let numbers = Set(gone.lazy.map(\.number))

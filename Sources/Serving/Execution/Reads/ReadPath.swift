@@ -47,8 +47,7 @@ package final class ReadPath: ServingPart {
         return entry.map { .found($0) } ?? .notFound
     }
 
-    /// What the keys of a read hold after all writes in the log, committed or not; nil: of a question that is answered
-    /// from the table.
+    /// The read's result after all writes in the log, committed or not. Nil for a query that is answered from the table later.
     private func snapshot(for request: ForwardedRequest, of replica: Replica) -> Outcome? {
         guard !has(.readWhenConfirmed) else { return nil }
         guard integrity.verifyRecord(request.key, in: replica.shard) else { return integrity.corruption(in: replica) }
@@ -77,7 +76,7 @@ package final class ReadPath: ServingPart {
         return failure == nil ? outcome : .unavailable(responder.failureReason)
     }
 
-    /// - Returns: nil: it would be too large for a frame.
+    /// - Returns: nil if the result exceeds a frame.
     private func entries(of keys: [[UInt8]], _ entry: (_ key: [UInt8]) -> Entry?) -> [Entry?]? {
         var entries: [Entry?] = []
         var bytes = 0
@@ -90,7 +89,7 @@ package final class ReadPath: ServingPart {
         return entries
     }
 
-    /// - Returns: nil: it would be too large for a frame.
+    /// - Returns: nil if the result exceeds a frame.
     private func answer(to query: SlotQuery, of replica: Replica) -> SlotAnswer? {
         switch query {
         case .entries(let keys):
@@ -120,7 +119,7 @@ package final class ReadPath: ServingPart {
         }
     }
 
-    /// Members beside this one, the leader, that have `version` durably; none where it has not.
+    /// How many other members have `version` durably; 0 until the leader has it too.
     private func holders(of version: Version, in replica: Replica) -> Int {
         guard let leadership = replica.leadership, let configuration = replica.configuration else { return 0 }
         // In an async database a member may have it first, and that one copy is no majority.
@@ -145,10 +144,8 @@ package final class ReadPath: ServingPart {
         }
     }
 
-    /// A linearizable read. It has its place in the slot's order here, behind all writes in the log, and shows what they
-    /// have left, whatever is written behind it: so a client finds what it wrote before, and nothing that it wrote
-    /// after. It is answered once those writes are committed, and once a majority has confirmed, since now, that no
-    /// later epoch can have begun.
+    /// Starts a linearizable read. It sees all writes in the log and no later ones, so a pipeline keeps its order. It is answered once those
+    /// writes are committed, and a majority has confirmed since now that no later epoch can have begun.
     func startRead(
         _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool = false
     ) {
@@ -190,7 +187,7 @@ package final class ReadPath: ServingPart {
             guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, !replica.isDisputed
             else { return false }
             guard !replica.isCorrupt else {
-                // Its table may have shown what was never written: once it is repaired it is read again.
+                // The result may be corrupt, so it is read again after the repair.
                 read.snapshot = nil
                 // A procedure would see what is pending by then.
                 if case .procedure = read.request.operation {
@@ -217,9 +214,7 @@ package final class ReadPath: ServingPart {
         }
     }
 
-    /// A read whose majority never confirms is given up, as its coordinator has done; one that waits for
-    /// longer than a confirmation takes is asked for again, since members come and go: any later round confirms it as
-    /// well as its own.
+    /// Drops the reads that their coordinators have given up. Slow reads ask for another round, since members come and go.
     func onTick() {
         inPlace.onTick()
         guard !reads.isEmpty else { return }

@@ -1,16 +1,13 @@
-/// Something that holds once a majority has confirmed a round, or a later one (`Confirmations.ask`).
+/// A read that is valid once a majority has confirmed its round or a later one (`Confirmations.ask`).
 protocol AwaitsRound: AnyObject {
     var round: UInt64 { get }
-    /// Whether there is nobody whose confirmation is needed.
+    /// True in a group of one.
     var needsNobody: Bool { get }
     /// Bytes of the values that it holds.
     var size: Int { get }
 }
 
-/// What waits for confirmations at this node.
-///
-/// A confirmation is of all rounds up to its own, so those of later rounds are not looked at when it comes: however
-/// many wait, each is looked at about once.
+/// The reads that wait for confirmations, by round. A confirmation skips later rounds, so each read is examined about once.
 struct RoundQueue<Read: AwaitsRound> {
     /// Reads whose round no member has confirmed yet, rounds ascending.
     private var asked: [Read] = []
@@ -22,14 +19,14 @@ struct RoundQueue<Read: AwaitsRound> {
     var isEmpty: Bool { asked.isEmpty && others.isEmpty }
     var hasOthers: Bool { !others.isEmpty }
 
-    /// - Precondition: no earlier one is of a later round.
+    /// - Precondition: rounds do not decrease.
     mutating func append(_ read: Read) {
         bytes += read.size
         if read.needsNobody { others.append(read) } else { asked.append(read) }
     }
 
-    /// Takes those that are done out of those up to a round and of `others`.
-    /// - Parameter isDone: may change what the read holds.
+    /// Removes the finished reads among `others` and the rounds up to `round`.
+    /// - Parameter isDone: may change the read's size.
     mutating func take(through round: UInt64, where isDone: (Read) -> Bool) {
         let count = asked.prefix { $0.round <= round }.count
         removeOthers(where: isDone)

@@ -13,7 +13,7 @@ final class WaitingRead: AwaitsRound {
     /// The round of confirmations that must have come from a majority.
     let round: UInt64
     let since: Instant
-    /// What it will be answered; nil: what the table then shows.
+    /// The answer, or nil to read the table once the read is confirmed.
     var snapshot: Outcome?
 
     init(

@@ -4,7 +4,6 @@ import TorcReplication
 import TorcWire
 
 extension WaitingWrite {
-    /// What it will be answered.
     var outcome: Outcome {
         if answer.isNothing { return .written(version: version, timestamp: timestamp, result: .none) }
         return Outcome(answer.answer, version: version, timestamp: timestamp)

@@ -3,15 +3,14 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// Writes that go into the log from where they lie.
+/// Appends writes straight from their buffers.
 extension WritePath {
-    /// Enters a SET or a command in the log of a slot that this node leads with all its members: what `Admission.admit` would
-    /// come to, with fewer steps and copies.
+    /// Appends a SET or a command, if this node leads its slot and all members follow. The result is that of `Admission.admit`, with fewer
+    /// copies.
     /// - Parameters:
-    ///   - id: a new one, of the coordinator.
-    ///   - number: under which that will hear of the outcome, not before the turn ends.
+    ///   - number: names the response, which the coordinator gets at the end of a turn.
     ///   - see: gets the answer instead, if this node's coordinator may have it at once.
-    /// - Returns: its entry; nil: nothing was done.
+    /// - Returns: the log entry, or nil if nothing was done.
     package func enter(
         _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin, _ see: (AnswerView) -> Void = { _ in }
     ) -> LogEntry? {
@@ -22,7 +21,7 @@ extension WritePath {
             let version = replica.nextVersion
         else { return nil }
         cold.beginAttempt()
-        // Who waits for all members may be answered long after the commit.
+        // A write at `all` may be answered long after its commit, so members must remember its id.
         let made: (entry: LogEntry, answer: BriefAnswer)? = makeEntry(
             for: request, as: id, isOfPrimary: request.consistency != .all && origin == .coordinator, version, replica)
         guard cold.endAttempt(), let (entry, answer) = made else { return nil }
@@ -66,10 +65,10 @@ extension WritePath {
         }
     }
 
-    /// Answers a write in the log once it has come as far as it is to.
+    /// Answers an appended write once its consistency level is met.
     func wait(_ write: WaitingWrite, _ replica: Replica, _ leadership: Leadership) {
         leadership.waiting.insert(write)
-        // What was written before may be committed long since.
+        // The first attempt of a retry may be committed already.
         let isDue = write.version <= (write.consistency == .one ? replica.log.durable : replica.log.commit)
         if isDue { replicator.updateCommit(of: replica) }
     }

@@ -74,7 +74,7 @@ package final class WritePath: ServingPart {
         return (entry, computation.answer)
     }
 
-    /// Of any write but a procedure.
+    /// Computes any write except a procedure.
     func compute(_ operation: Operation, _ key: [UInt8], _ version: Version, _ replica: Replica, as request: RequestID? = nil)
         -> Computation
     {
@@ -96,7 +96,7 @@ package final class WritePath: ServingPart {
         }
     }
 
-    /// Why a write that is not in the log cannot be entered.
+    /// Why a new write cannot be appended.
     private func refusal(of request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Outcome? {
         if mayBeForgotten(request, replica) {
             return .unknown("slot \(request.slot) no longer remembers this request")
@@ -114,7 +114,7 @@ package final class WritePath: ServingPart {
         return nil
     }
 
-    /// Whether a write that is not found among those that are remembered may have been done and forgotten.
+    /// Whether a write with an unknown id may have taken effect and been forgotten.
     private func mayBeForgotten(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
         guard let requests = replica.requests else { return false }
         if has(.forgetByEpochs), request.isResend { return request.firstEpoch <= requests.forgotten.epoch }
@@ -122,7 +122,7 @@ package final class WritePath: ServingPart {
         return requests.isBelowMark(request.request) && !has(.ignoreMarks)
     }
 
-    /// The first answer of a write that came again.
+    /// The original answer of a retried write.
     private func answer(of known: RememberedRequest, key: [UInt8], _ replica: Replica) -> WriteAnswer {
         switch known.answer.answer {
         case .conflict(let met): .conflict(met.completed(by: keyspace.verifiedEntry(key, of: replica)))

@@ -26,7 +26,7 @@ package final class WriteSets: ServingPart {
         return view
     }
 
-    /// What is under its name after all writes in the log.
+    /// Fills in the record as it is after all writes in the log.
     func read(_ entry: DraftEntry, into draft: Draft) {
         let replica = replica(draft.slot)
         if let earlier = view.snapshot?.entries[Array(entry.name)] {
@@ -47,9 +47,9 @@ package final class WriteSets: ServingPart {
 
     private var showsPendingWrites: Bool { view.isOfCopy ? has(.showPendingOnCopies) : !has(.runOnTheTable) }
 
-    /// The draft is to be the slot's next write.
-    /// - Parameter findsGarbage: false if its changes have the timers, and name the pages that lose their heads, already.
-    /// - Returns: whether this has added to its changes.
+    /// Completes the draft as the slot's next write.
+    /// - Parameter findsGarbage: false if it already has its timers and orphaned pages.
+    /// - Returns: whether changes were added.
     @discardableResult
     func finish(of replica: Replica, findsGarbage: Bool = true) -> Bool {
         let draft = view.draft

@@ -4,19 +4,13 @@ import TorcReplication
 import TorcServing
 import TorcWire
 
-/// Requests as most programs write them, from where they lie. Each is taken up once, in its turn, and comes as far as it can:
-///
-///     answered            where nobody has to be asked or waited for
-///     read, or entered    where this node leads the slot: other members have the next word
-///     sent                to who leads it, or it waits for one
+/// Serves plain requests from the client's read buffer. Each is answered at once, run here if this node leads its slot, or forwarded.
 extension Coordinator {
-    /// Takes up what one client has sent.
-    ///
-    /// `Replies` hears of none of it before this returns.
+    /// Submits a client's requests in order. `Replies` is not called before this returns.
     /// - Parameters:
-    ///   - token: of the first; those of the others follow.
-    ///   - hear: is told of each, in their order, how far it has come; returns whether more are to be taken up.
-    /// - Returns: how many were taken up.
+    ///   - token: the first request's token. The others follow consecutively.
+    ///   - hear: gets the state of each request, and returns whether to continue.
+    /// - Returns: how many requests were submitted.
     package func take(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
@@ -40,7 +34,7 @@ extension Coordinator {
         return count
     }
 
-    /// What is answered at once makes nothing wait.
+    /// Whether a new request may have to wait behind an earlier one.
     private var isAnyWaiting: Bool { !stalled.isEmpty || replicator.isAnyReconfigured || replicator.isBeyondMemory }
 
     @inline(__always)
@@ -70,8 +64,8 @@ extension Coordinator {
         return hear(request, .underWay)
     }
 
-    /// Reads what nothing has to be awaited for but that a majority confirms that this node still leads.
-    /// - Returns: nil: something else has to.
+    /// Runs a GET that needs only a confirmation.
+    /// - Returns: what `hear` returned; nil if nothing was done.
     @inline(__always)
     private func read(
         _ request: RequestView, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
@@ -86,7 +80,7 @@ extension Coordinator {
         return takesMore
     }
 
-    /// Enters a write in the log.
+    /// Appends a write to the log.
     /// - Returns: what `hear` returned; nil if nothing was done.
     @inline(__always)
     private func enter(_ request: RequestView, token: UInt64, _ hear: (RequestView, Reception) -> Bool) -> Bool? {
