@@ -14,13 +14,8 @@ package final class ClientAddressBook {
     private var known: [NodeID: (incarnation: UInt64, addresses: ClientAddresses)] = [:]
     private var nextQuestionAt: Instant = .zero
 
-    /// A node of an earlier release cannot be asked, and is taken to be where other nodes reach it.
-    /// - Returns: nil until the node has answered.
-    func addresses(of record: RingRecord, in ring: any RingView) -> ClientAddresses? {
-        if let addresses = known[record.node]?.addresses { return addresses }
-        let isEarlier: Bool = ring.linkedNodes.contains(record.node) && !ring.commandPeers.contains(record.node)
-        return isEarlier ? ClientAddresses(data: record.address) : nil
-    }
+    /// Nil until the node has answered.
+    func addresses(of record: RingRecord) -> ClientAddresses? { known[record.node]?.addresses }
 
     /// False if the node may have restarted since it answered.
     func isCurrent(_ record: RingRecord) -> Bool { known[record.node]?.incarnation == record.incarnation }

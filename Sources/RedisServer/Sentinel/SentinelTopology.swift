@@ -111,7 +111,7 @@ package final class SentinelTopology {
 
     private func addresses(of member: Member) -> ClientAddresses? {
         member.node == node.member.node
-            ? node.clientAddresses : node.record(of: member.node).flatMap { book.addresses(of: $0, in: node) }
+            ? node.clientAddresses : node.record(of: member.node).flatMap { book.addresses(of: $0) }
     }
 
     private func dataAddress(of member: Member) -> NodeAddress? {

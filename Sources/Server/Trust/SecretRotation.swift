@@ -5,8 +5,8 @@ import TorcWire
 
 /// Moves a node's links to a new secret without causing a failover.
 ///
-/// An encrypted link stays open: each side proves on it which secrets it has (`RingSecret.proof`). A plain link, or one to an
-/// older node, must be closed and dialled again. That happens to one link at a time, so the other members of every slot still
+/// An encrypted link stays open: each side proves on it which secrets it has (`RingSecret.proof`). A plain link
+/// must be closed and dialled again. That happens to one link at a time, so the other members of every slot still
 /// hear this node, and no majority can agree that it is gone.
 ///
 /// Invariant: `PeerLink.secret` is a secret that the peer has proved on that very connection.
