@@ -190,9 +190,14 @@ let package = Package(
         tests(
             "ProceduresTests",
             of: ["TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcProtocol", "TorcModel"]),
+        tests("MembershipTests", of: ["TorcTestSupport", "TorcMembership", "TorcModel", "TorcBase"]),
+        tests("ControlTests", of: ["TorcControl", "TorcModel", "TorcBase"]),
+        tests("CoordinationTests", of: ["TorcCoordination", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ServingTests", of: ["TorcServing", "TorcModel", "TorcBase"]),
         tests("ReplicationTests", of: ["TorcTestStore", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
-        tests("ClusterTests", of: ["TorcTestStore", "TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
+        tests(
+            "ClusterTests",
+            of: ["TorcTestSupport", "TorcTestStore", "TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
         tests("HistoryTests", of: ["TorcHistory", "TorcBase"]),
         tests("SimulatorTests", of: ["TorcSimulator", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
         tests("StorageTests", of: ["TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),

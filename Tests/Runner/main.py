@@ -17,12 +17,13 @@ from jobs import Job, Runner
 OPTIMIZED = re.compile(r'(SimulatorTests|Integration)\.|.*\.(KeyHistory(Scale|Property)|DiskStoreCrash|StoreModel|ShardLog|RESPReader)Tests'
                        r'|ClusterTests\.(Spreading|RingNode|LargeSlot|Order)Tests')
 # The quick run leaves these unit tests to the full one, which makes up for the time that its real nodes take.
-SLOW = re.compile(r'ClusterTests\.(Cut|LongCommand|TargetsProperty|Settings)Tests|ServerTests\.(ClientsLimits|Links|RedisJobs)Tests'
-                  r'|StorageTests\.(TableModel|MergingBehind|StoreConformance)Tests|CLITests\.BackupChainTests')
+SLOW = re.compile(r'ClusterTests\.(Cut|LongCommand|Settings)Tests|ServerTests\.(ClientsLimits|Links|RedisJobs)Tests'
+                  r'|StorageTests\.(TableModel|MergingBehind|StoreConformance)Tests|CLITests\.BackupChainTests'
+                  r'|MembershipTests\.TargetsPropertyTests')
 # These do not look at the clock, so they can live on the processor time that tests of real processes leave.
-VIRTUAL_TIME = re.compile(r'(SimulatorTests|ClusterTests|ReplicationTests|HistoryTests|ProtocolTests)\.(?!SweepTests)')
+VIRTUAL_TIME = re.compile(r'(Simulator|Cluster|Control|Coordination|Membership|Replication|History|Protocol)Tests\.(?!SweepTests)')
 # Started first, so that no worker is left alone with one of them at the end.
-LONG = re.compile(r'.*(Swift Testing|Defect|ClusterTests\.)')
+LONG = re.compile(r'.*(Swift Testing|Defect|TargetsProperty|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.
 BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|queues|sentinel_clients|applications)|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
 # Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page, and

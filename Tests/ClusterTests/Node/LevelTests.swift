@@ -1,3 +1,4 @@
+import TorcTestSupport
 import TorcModel
 import TorcWire
 import XCTest

@@ -1,3 +1,4 @@
+import TorcTestSupport
 @testable import TorcControl
 import TorcModel
 import TorcWire

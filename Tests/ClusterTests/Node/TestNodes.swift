@@ -1,3 +1,4 @@
+import TorcTestSupport
 import Synchronization
 import TorcBase
 import TorcModel

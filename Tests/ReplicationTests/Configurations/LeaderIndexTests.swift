@@ -1,3 +1,4 @@
+import TorcTestSupport
 import TorcBase
 import TorcModel
 import XCTest

@@ -1,7 +1,6 @@
 import TorcModel
 import XCTest
 
-@testable import TorcCluster
 @testable import TorcCoordination
 @testable import TorcReplication
 

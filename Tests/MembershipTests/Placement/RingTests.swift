@@ -1,8 +1,8 @@
+import TorcTestSupport
 import TorcBase
 import TorcModel
 import XCTest
 
-@testable import TorcCluster
 @testable import TorcMembership
 
 final class RingTests: XCTestCase {

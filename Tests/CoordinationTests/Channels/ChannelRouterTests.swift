@@ -3,7 +3,6 @@ import TorcModel
 import TorcWire
 import XCTest
 
-@testable import TorcCluster
 @testable import TorcCoordination
 @testable import TorcReplication
 

@@ -2,8 +2,6 @@ import TorcBase
 import TorcModel
 import XCTest
 
-@testable import TorcCluster
-
 /// The law: it holds what a dictionary would, with few nodes, which are found one by one, and with many.
 final class NodeTableTests: XCTestCase {
     func test_anyChanges_comeToTheSame_asOfADictionary() throws {

@@ -1,8 +1,7 @@
+import TorcTestSupport
 import TorcModel
 import XCTest
 
-@testable import TorcCluster
-@testable import TorcReplication
 @testable import TorcMembership
 
 /// The bounds of placement: how even it is, how little moves, how far zones are kept apart.

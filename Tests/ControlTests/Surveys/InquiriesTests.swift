@@ -3,8 +3,6 @@ import TorcBase
 import TorcModel
 import XCTest
 
-@testable import TorcCluster
-
 final class InquiriesTests: XCTestCase {
     private let nodes = ["a", "b", "c"].compactMap { NodeID($0) }
     private let begin = Instant(microseconds: 1_000_000)

@@ -1,6 +1,5 @@
 import XCTest
 
-@testable import TorcCluster
 @testable import TorcCoordination
 
 final class RequestWindowTests: XCTestCase {
