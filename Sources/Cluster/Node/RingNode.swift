@@ -110,7 +110,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     private(set) lazy var levels: LevelGate = LevelGate(self, settings: replicatedSettings)
     private lazy var history: HistoryKeeper = HistoryKeeper(self, records: adapter, settings: replicatedSettings, levels: levels)
     package private(set) lazy var settingsEditor: SettingsEditor = SettingsEditor(
-        self, settings: replicatedSettings, levels: levels, history: history, whenDelivered: channels.whenHeard)
+        self, settings: replicatedSettings, levels: levels, history: history, whenDelivered: channels.whenAcknowledged)
     private(set) lazy var parameterOffer: ParameterOffer = ParameterOffer(
         settings.parameters, of: self, settings: replicatedSettings, levels: levels, history: history, editor: settingsEditor)
     package private(set) lazy var surveys: Surveys = Surveys(self)

@@ -15,7 +15,7 @@ package final class ChangeFeed: ChangeListener {
     private static let listBytesMax: Int = 256 << 10
 
     package var onInvalidation: (Invalidation) -> Void = { _ in }
-    /// Hears whether any node, this one included, wants changes.
+    /// Called when the first node, this one included, starts to want changes, and when the last one stops.
     package var onWanted: (Bool) -> Void = { _ in }
     private unowned let router: ChannelRouter
     private var isTracking: Bool = false
@@ -26,7 +26,7 @@ package final class ChangeFeed: ChangeListener {
 
     package init(_ router: ChannelRouter) { self.router = router }
 
-    /// Says whether this node has clients that track. `ChannelRouter.whenHeard` tells when the other nodes know it.
+    /// Says whether this node has clients that track. `ChannelRouter.whenAcknowledged` tells when the other nodes know it.
     package func setTracking(_ isOn: Bool) {
         guard isOn != isTracking else { return }
         isTracking = isOn
@@ -44,7 +44,7 @@ package final class ChangeFeed: ChangeListener {
     package func noteFlush() { isFlushDue = isWanted }
     package func noteGap() { isGapDue = isWanted }
 
-    /// Sends what has been noted.
+    /// Sends the pending invalidations.
     package func send() {
         if list.count > 0 {
             var payload: [UInt8] = []
@@ -57,14 +57,8 @@ package final class ChangeFeed: ChangeListener {
     }
 
     private func broadcast(_ payload: [UInt8]) {
-        for peer in router.peers.values where peer.wantsChanges { send(payload, to: peer) }
+        for peer in router.peers.values where peer.wantsChanges { peer.sendChanges(payload) }
         receive(payload)
-    }
-
-    private func send(_ payload: [UInt8], to peer: ChannelPeer) {
-        guard peer.hasRoomForChanges else { return peer.hasMissedChanges = true }
-        let payload: [UInt8] = exchange(&peer.hasMissedChanges, with: false) ? Invalidation.gapBytes : payload
-        peer.say(.publication(.changes, payload), size: Topic.changes.size + payload.count)
     }
 
     // MARK: Inputs
@@ -73,10 +67,8 @@ package final class ChangeFeed: ChangeListener {
     /// - Parameter mayLead: false if this node is a gateway.
     func onInterest(of peer: ChannelPeer, mayLead: Bool) {
         updateIsWanted()
-        if peer.wantsChanges, mayLead, !router.has(.keepCachesOverLostLinks) { send(Invalidation.gapBytes, to: peer) }
+        if peer.wantsChanges, mayLead, !router.has(.keepCachesOverLostLinks) { peer.sendChanges(Invalidation.gapBytes) }
     }
-
-    func onHeard(by peer: ChannelPeer) { if peer.hasMissedChanges, peer.wantsChanges { send(Invalidation.gapBytes, to: peer) } }
 
     package func onLinkChanged(isLossOfLeader: Bool) {
         updateIsWanted()

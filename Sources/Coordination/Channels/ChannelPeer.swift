@@ -3,30 +3,30 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// One link as publish and subscribe see it: what the other side's clients listen to, and how far it has heard this one.
+/// The pub/sub state of one link: the peer's subscriptions, and flow control. The peer acknowledges each mark that it receives.
 ///
-/// Invariant: `heard` ≤ `marked` ≤ `said`. They count bytes, about.
+/// Invariant: `acknowledged` ≤ `marked` ≤ `sent`. All three are approximate byte counts.
 final class ChannelPeer {
-    /// Beyond so much that is unheard publishers wait: it is what a write may find before it on the link.
+    /// Publishers wait when more bytes are unacknowledged. This bounds the backlog ahead of a write on the link.
     static let window: UInt64 = 256 * 1024
     /// Beyond this messages are dropped, far below what would close the link (`Limits.peerOutputBytesMax`).
-    static let unheardMax: UInt64 = 32 * 1024 * 1024
-    /// Changed keys are left out earlier, so that they do not take the room of messages.
-    static let unheardChangesMax: UInt64 = 8 * 1024 * 1024
-    /// Half a second. In ticks, so that a pause of this node is not held against others.
-    static let patience = 10
+    static let unacknowledgedMax: UInt64 = 32 * 1024 * 1024
+    /// Invalidations are dropped sooner, so that they do not crowd out messages.
+    private static let unacknowledgedChangesMax: UInt64 = 8 * 1024 * 1024
+    /// Half a second, counted in ticks so that a local pause does not count against the peer.
+    static let timeoutTicks = 10
 
     let node: NodeID
     private let outbox: any Outbox
     /// False for a gateway.
     var mayLead: Bool = true
     var interests = TopicTable<Int>()
-    /// Whether it has asked for `Topic.changes`, and whether it is owed an `Invalidation.gap`.
+    /// Whether the peer has subscribed to `Topic.changes`, and whether it is owed an `Invalidation.gap`.
     var wantsChanges: Bool = false
-    var hasMissedChanges: Bool = false
-    private(set) var said: UInt64 = 0
+    private var hasMissedChanges: Bool = false
+    private(set) var sent: UInt64 = 0
     private var marked: UInt64 = 0
-    private(set) var heard: UInt64 = 0
+    private(set) var acknowledged: UInt64 = 0
     private var silentTicks = 0
 
     init(_ node: NodeID, _ outbox: any Outbox) {
@@ -34,11 +34,10 @@ final class ChannelPeer {
         self.outbox = outbox
     }
 
-    /// Nobody waits for it until it answers again.
-    var isSilent: Bool { silentTicks >= Self.patience }
-    var isBehind: Bool { said - heard > Self.window && !isSilent }
-    var isFull: Bool { said - heard > Self.unheardMax }
-    var hasRoomForChanges: Bool { said - heard <= Self.unheardChangesMax }
+    /// A silent peer is not waited for until it answers again.
+    var isSilent: Bool { silentTicks >= Self.timeoutTicks }
+    var isBehind: Bool { sent - acknowledged > Self.window && !isSilent }
+    var isFull: Bool { sent - acknowledged > Self.unacknowledgedMax }
 
     func subscribers(hearing channel: Topic) -> Int {
         var count = 0
@@ -46,29 +45,35 @@ final class ChannelPeer {
         return count
     }
 
-    func say(_ message: ChannelMessage, size: Int) {
+    func send(_ message: ChannelMessage, size: Int) {
         outbox.send(.channels(message), to: node)
-        said += UInt64(size)
-        if said - marked >= Self.window / 4 { mark() }
+        sent += UInt64(size)
+        if sent - marked >= Self.window / 4 { mark() }
     }
 
-    /// A mark counts too, so each is a new one: it also stands behind what others have said on the link.
+    func sendChanges(_ changes: [UInt8]) {
+        guard sent - acknowledged <= Self.unacknowledgedChangesMax else { return hasMissedChanges = true }
+        let payload: [UInt8] = exchange(&hasMissedChanges, with: false) ? Invalidation.gapBytes : changes
+        send(.publication(.changes, payload), size: Topic.changes.size + payload.count)
+    }
+
+    /// A mark counts as one byte, so each has a new number. Its acknowledgement covers all earlier traffic on the link, pub/sub
+    /// or not.
     func mark() {
-        said += 1
-        marked = said
+        sent += 1
+        marked = sent
         outbox.send(.channels(.mark(marked)), to: node)
     }
 
-    func onHeard(_ number: UInt64) {
-        guard number > heard, number <= marked else { return }
-        heard = number
-        silentTicks = 0
+    func onAcknowledged(_ number: UInt64) {
+        if number > acknowledged, number <= marked { (acknowledged, silentTicks) = (number, 0) }
+        if hasMissedChanges, wantsChanges { sendChanges(Invalidation.gapBytes) }
     }
 
     func onTick() {
-        if heard < marked { silentTicks += 1 }
+        if acknowledged < marked { silentTicks += 1 }
     }
 
-    /// Nothing is awaited of it any more.
-    func close() { silentTicks = Self.patience }
+    /// Stops all waiting for this peer.
+    func close() { silentTicks = Self.timeoutTicks }
 }

@@ -3,25 +3,25 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Publish and subscribe between nodes: each tells all others what its clients listen to, and a message goes from the
-/// publisher's node straight to those that want it. Sharded channels go the same way: by their slot's primary they would take a
-/// hop more, and be lost at each change of hands.
+/// Pub/sub between nodes. Each node sends its subscriptions to all others, and a message goes from the publisher's node straight
+/// to the nodes with subscribers. Sharded channels work the same way: routing them through the slot's leader would add a hop, and
+/// lose messages at each change of leader.
 ///
 /// Invariants:
 /// - A message is sent to a node at most once and never passed on, so those of one publisher keep their order.
-/// - What is known of a peer was said on the present link: it goes with the link, and all is told anew on the next.
-/// - Nobody waits for a silent peer longer than `ChannelPeer.patience`.
+/// - A peer's state belongs to the current link. A new link starts with a full exchange of subscriptions.
+/// - No client waits for a silent peer longer than `ChannelPeer.timeoutTicks`.
 package final class ChannelRouter {
-    private struct Question {
+    private struct Barrier {
         let marks: [(peer: ChannelPeer, number: UInt64)]
         let lastTick: Int
-        let goOn: () -> Void
+        let completion: () -> Void
     }
 
-    /// Of the topics of one node (`Topic.size`): all of them are told at once on a new link.
+    /// Bounds the total `Topic.size` of one node's subscriptions, which are all sent at once on a new link.
     package static let interestBytesMax = 64 * 1024 * 1024
 
-    /// A message of another node for the subscribers here.
+    /// Delivers a message from another node to the local subscribers.
     package var onPublication: (Topic, UnsafeRawBufferPointer) -> Void = { _, _ in }
     /// True while another node has a monitor, and so wants to hear this node's commands.
     package private(set) var isMonitored: Bool = false
@@ -35,11 +35,11 @@ package final class ChannelRouter {
     private var own = TopicTable<Int>()
     private(set) var peers = NodeTable<ChannelPeer>()
     /// Both are bounded by the requests that clients may have open.
-    private var questions = Deque<Question>()
+    private var barriers = Deque<Barrier>()
     private var publishers = Deque<() -> Void>()
     private var ticks = 0
-    /// Nodes whose link is about to open, each with the last tick to wait for it. Until they have said what their clients listen to,
-    /// a message could miss a subscriber there, and a subscription here a publisher there.
+    /// Nodes whose link is about to open, each with the last tick to wait for it. Until subscriptions are exchanged, a message in
+    /// either direction could miss a subscriber.
     private var expected: NodeTable<Int> = NodeTable()
     #if DEFECTS
         package var defect: Defect?
@@ -52,41 +52,42 @@ package final class ChannelRouter {
     package var hasPeers: Bool { !peers.isEmpty || isExpecting }
     package var nodes: [NodeID] { peers.sortedNodes + expected.sortedNodes }
 
-    /// What the clients of other nodes listen to, and how many: a table for each node.
+    /// The subscriber counts by topic, in one table for each peer.
     package var interests: [TopicTable<Int>] { peers.values.map(\.interests) }
 
-    /// How many clients of other nodes a message would be for.
+    /// The number of clients on other nodes that would receive a message on the channel.
     package func subscribers(hearing channel: Topic) -> Int { peers.values.reduce(0) { $0 + $1.subscribers(hearing: channel) } }
 
-    /// So many clients of this node listen to it now.
+    /// The number of local subscribers of the topic has changed.
     package func onInterest(in topic: Topic, subscribers: Int) {
         own[topic] = subscribers > 0 ? subscribers : nil
-        for peer in peers.values { tell(peer, topic, subscribers) }
+        for peer in peers.values { sendInterest(peer, topic, subscribers) }
     }
 
-    private func tell(_ peer: ChannelPeer, _ topic: Topic, _ subscribers: Int) {
-        peer.say(.interest(topic, subscribers: UInt32(clamping: subscribers)), size: topic.size)
+    private func sendInterest(_ peer: ChannelPeer, _ topic: Topic, _ subscribers: Int) {
+        peer.send(.interest(topic, subscribers: UInt32(clamping: subscribers)), size: topic.size)
     }
 
-    /// Calls `goOn` when the nodes in reach have taken up all that this one has said to them so far; perhaps at once.
-    package func whenHeard(_ goOn: @escaping () -> Void) {
+    /// Calls `completion`, perhaps at once, when all reachable peers have processed everything sent to them so far.
+    package func whenAcknowledged(_ completion: @escaping () -> Void) {
         let asked = peers.values.filter { !$0.isSilent }
-        guard !asked.isEmpty || isExpecting, !has(.confirmSubscriptionsEarly) else { return goOn() }
+        guard !asked.isEmpty || isExpecting, !has(.confirmSubscriptionsEarly) else { return completion() }
         for peer in asked { peer.mark() }
-        questions.append(Question(marks: asked.map { ($0, $0.said) }, lastTick: ticks + ChannelPeer.patience, goOn: goOn))
+        barriers.append(
+            Barrier(marks: asked.map { ($0, $0.sent) }, lastTick: ticks + ChannelPeer.timeoutTicks, completion: completion))
     }
 
     // MARK: Publishers
 
-    /// Whether who can wait with a message may publish it now.
+    /// False while publishers that can wait should do so.
     package var hasRoom: Bool { !isExpecting && !peers.values.contains { $0.isBehind } }
 
-    /// Calls `goOn` when there is room, in the order of asking; perhaps at once.
-    package func whenRoom(_ goOn: @escaping () -> Void) {
-        if hasRoom { goOn() } else { publishers.append(goOn) }
+    /// Calls `completion`, perhaps at once, when publishing may continue. Callers resume in order.
+    package func whenRoom(_ completion: @escaping () -> Void) {
+        if hasRoom { completion() } else { publishers.append(completion) }
     }
 
-    /// - Returns: for how many clients of other nodes it was sent.
+    /// - Returns: the number of remote subscribers that the message was sent to.
     package func publish(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
         var count = 0
         for peer in peers.values {
@@ -96,7 +97,7 @@ package final class ChannelRouter {
             if peer.isFull || payload.count > Limits.valueBytesMax {
                 dropped += 1
             } else {
-                peer.say(.publication(channel, Array(payload)), size: channel.size + payload.count)
+                peer.send(.publication(channel, Array(payload)), size: channel.size + payload.count)
                 count += subscribers
             }
         }
@@ -107,15 +108,15 @@ package final class ChannelRouter {
 
     package var isExpecting: Bool { !expected.isEmpty }
 
-    /// Publishers and new subscribers wait until the subscriptions of this node and of `node` are exchanged, or `ChannelPeer.patience`.
+    /// Publishers and new subscribers wait until the subscriptions of this node and of `node` are exchanged, or `ChannelPeer.timeoutTicks`.
     package func expect(_ node: NodeID) {
-        expected[node] = ticks + ChannelPeer.patience
+        expected[node] = ticks + ChannelPeer.timeoutTicks
         peers[node]?.mark()
     }
 
     package func stopExpecting(_ node: NodeID) {
         expected[node] = nil
-        release()
+        resumeWaiting()
     }
 
     // MARK: Inputs
@@ -130,7 +131,7 @@ package final class ChannelRouter {
         peers[node]?.close()
         peers[node] = peer
         if has(.forgetSubscriptions) { return }
-        for (topic, subscribers) in own.all { tell(peer, topic, subscribers) }
+        for (topic, subscribers) in own.all { sendInterest(peer, topic, subscribers) }
         if expected[node] != nil { peer.mark() }
     }
 
@@ -140,7 +141,7 @@ package final class ChannelRouter {
         peers[node] = nil
         updateIsMonitored()
         changes.onLinkChanged(isLossOfLeader: mayHaveLed)
-        release()
+        resumeWaiting()
     }
 
     package func onMessage(_ message: ChannelMessage, from node: NodeID) {
@@ -156,10 +157,9 @@ package final class ChannelRouter {
         case .publication(let channel, let payload): payload.withUnsafeBytes { onPublication(channel, $0) }
         case .mark(let number): outbox.send(.channels(.heard(number)), to: node)
         case .heard(let number):
-            peer.onHeard(number)
-            changes.onHeard(by: peer)
+            peer.onAcknowledged(number)
             expected[node] = nil
-            release()
+            resumeWaiting()
         }
         if case .interest(let topic, _) = message, topic.kind == .monitor { updateIsMonitored() }
     }
@@ -170,27 +170,26 @@ package final class ChannelRouter {
         onMonitoredChange()
     }
 
-    /// About every 50 ms.
+    /// Called about every 50 ms.
     package func onTick() {
         ticks += 1
         for peer in peers.values { peer.onTick() }
         for node in expected.sortedNodes where expected[node] ?? 0 <= ticks { expected[node] = nil }
-        release()
+        resumeWaiting()
     }
 
-    private func release() {
-        while let first = questions.first,
-            ticks >= first.lastTick || !isExpecting && first.marks.allSatisfy({ $0.peer.heard >= $0.number || $0.peer.isSilent })
+    private func resumeWaiting() {
+        while let first = barriers.first,
+            ticks >= first.lastTick
+                || !isExpecting && first.marks.allSatisfy({ $0.peer.acknowledged >= $0.number || $0.peer.isSilent })
         {
-            _ = questions.popFirst()
-            first.goOn()
+            _ = barriers.popFirst()
+            first.completion()
         }
         // One at a time: each may fill the window again.
-        while !publishers.isEmpty, hasRoom, let goOn = publishers.popFirst() { goOn() }
+        while !publishers.isEmpty, hasRoom, let completion = publishers.popFirst() { completion() }
     }
-}
 
-extension ChannelRouter {
     @inline(__always)
     func has(_ defect: Defect) -> Bool {
         #if DEFECTS

@@ -1,13 +1,13 @@
 import TorcModel
 
-/// Values under topics, and which of them a message is for. Its order depends on nothing but what was done to it.
+/// Maps topics to values, and matches channels against them. Its iteration order is deterministic.
 package struct TopicTable<Value> {
     package typealias Item = (topic: Topic, value: Value)
 
-    /// By the kind of their topics.
+    /// One list for each `Topic.Kind`.
     private var lists: [[Item]] = [[], [], [], [], []]
-    private var places: [Topic: Int] = [:]
-    /// What the sizes of its topics add up to.
+    private var indices: [Topic: Int] = [:]
+    /// The total size of the topics.
     package private(set) var size = 0
 
     package init() {}
@@ -18,29 +18,29 @@ package struct TopicTable<Value> {
     package func items(of kind: Topic.Kind) -> [Item] { lists[Int(kind.rawValue)] }
 
     package subscript(topic: Topic) -> Value? {
-        get { places[topic].map { lists[Int(topic.kind.rawValue)][$0].value } }
+        get { indices[topic].map { lists[Int(topic.kind.rawValue)][$0].value } }
         set {
             let list = Int(topic.kind.rawValue)
-            switch (places[topic], newValue) {
-            case (let place?, let value?): lists[list][place].value = value
+            switch (indices[topic], newValue) {
+            case (let index?, let value?): lists[list][index].value = value
             case (nil, let value?):
-                places[topic] = lists[list].count
+                indices[topic] = lists[list].count
                 lists[list].append((topic, value))
                 size += topic.size
-            case (let place?, nil):
+            case (let index?, nil):
                 let last = lists[list].removeLast()
-                if place < lists[list].count {
-                    lists[list][place] = last
-                    places[last.topic] = place
+                if index < lists[list].count {
+                    lists[list][index] = last
+                    indices[last.topic] = index
                 }
-                places[topic] = nil
+                indices[topic] = nil
                 size -= topic.size
             case (nil, nil): break
             }
         }
     }
 
-    /// That of the channel first, then those of the patterns that match it.
+    /// Visits the channel's value, and then the values of the patterns that match it.
     package func forEach(hearing channel: Topic, _ body: (Value) -> Void) {
         if let value = self[channel] { body(value) }
         guard channel.kind == .channel else { return }

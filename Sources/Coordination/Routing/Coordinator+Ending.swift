@@ -43,6 +43,19 @@ extension Coordinator {
         complete(request, with: mayBeDone ? .unknown(reason) : .unavailable(reason), servedBy: replicator.me.node)
     }
 
+    /// Answers the client, unless its procedure needs other slots or further requests.
+    /// - Parameter positions: the log position of each slot of a cross-slot transaction.
+    func conclude(
+        _ token: UInt64, _ operation: Operation, in slot: Slot, _ consistency: Consistency, with outcome: Outcome,
+        servedBy node: NodeID, as name: ClientRequest? = nil, positions: [Slot: Version] = [:]
+    ) {
+        guard case .procedure(let procedure) = operation else { return replies.complete(token, with: outcome, servedBy: node) }
+        if case .refused(.otherSlot) = outcome, crossSlot.escalate(procedure, in: slot, consistency, token: token, as: name) {
+            return
+        }
+        continuations.onOutcome(outcome, of: procedure, in: slot, consistency, token: token, servedBy: node, positions: positions)
+    }
+
     func complete(_ request: RequestInFlight, with outcome: Outcome, servedBy node: NodeID) {
         if let onEnd = request.onEnd { return onEnd(outcome) }
         guard request.isProcedure else { return replies.complete(request.token, with: outcome, servedBy: node) }

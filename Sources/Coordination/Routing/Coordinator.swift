@@ -35,10 +35,9 @@ package final class Coordinator: LocalCoordinator {
     /// Nil unless the node is cut off.
     package var isolation: Isolation?
     var fetched = FetchedReplies()
-    var sequels = Sequels()
-    var drivers: [RelocationDriver] = []
-    package var crossSlot: CrossSlotTransactions = CrossSlotTransactions()
-    lazy var lockWatch = LockWatch(at: self)
+    let continuations: Continuations
+    package let crossSlot: CrossSlotTransactions
+    let lockRecovery: LockRecovery
     /// The request timeout, in microseconds.
     private let patience: UInt64
     /// The unsent requests of each slot, which later ones must not overtake.
@@ -58,6 +57,10 @@ package final class Coordinator: LocalCoordinator {
         self.origin = RequestID.originOfNode(origin)
         inFlight = RequestsInFlight(of: replicator.me.node)
         patience = replicator.settings.requestTimeout.wholeMicroseconds
+        continuations = Continuations(service)
+        crossSlot = CrossSlotTransactions(service)
+        lockRecovery = LockRecovery(service)
+        for part in [continuations, crossSlot, lockRecovery] { part.attach(to: self) }
         service.responder.coordinator = self
     }
 
@@ -102,9 +105,9 @@ package final class Coordinator: LocalCoordinator {
         }
         if spansSlots(operation, in: slot) {
             let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
-            return beginCrossSlot(operation, in: slot, consistency, token: token, as: name)
+            return crossSlot.begin(operation, in: slot, consistency, token: token, as: name)
         }
-        if case .relocation(.whole(let relocation)) = operation { return relocate(relocation, token: token) }
+        if case .relocation(.whole(let relocation)) = operation { return crossSlot.relocate(relocation, token: token) }
         guard hasRoom else {
             // An earlier attempt may have taken effect.
             let outcome: Outcome = isRetry ? .unknown(lackOfRoom) : .busy(lackOfRoom)
@@ -304,14 +307,14 @@ package final class Coordinator: LocalCoordinator {
     /// To be called at the end of each turn: configurations may have changed in it.
     package func onTurn() {
         if !outcomes.isEmpty { tellOutcomes() }
-        if sequels.isAnyDue { sendDueSequels() }
-        if crossSlot.isAnyComputing { pollCrossSlotThreads() }
+        if continuations.isAnyDue { continuations.sendDue() }
+        if crossSlot.isAnyComputing { crossSlot.pollThreads() }
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         guard replicator.isAnyReconfigured else { return }
         let changed: SlotSet = replicator.takeReconfigured().slots
         routes.remove(changed)
-        sequels.mayBeMisplaced = true
+        continuations.onRoutesChanged()
         sendAgain(inFlight.numbers { changed.contains($0.slot) })
     }
 
@@ -323,13 +326,13 @@ package final class Coordinator: LocalCoordinator {
 
     package func onSessionOpened(with node: NodeID) {
         routes.removeAll()
-        sequels.mayBeMisplaced = true
+        continuations.onRoutesChanged()
         sendAgain(inFlight.waiting())
     }
 
     package func onSessionClosed(with node: NodeID) {
         routes.removeAll()
-        sequels.mayBeMisplaced = true
+        continuations.onRoutesChanged()
         let numbers = inFlight.numbers { $0.target == node }
         for number in numbers {
             inFlight[number]?.noteLoss(replicator.settings)
@@ -356,9 +359,8 @@ package final class Coordinator: LocalCoordinator {
     package func onTick() {
         let now = replicator.now
         if !replicator.hasNoPeers { calls.onTick() }
-        watchWaiters()
-        watchRelocations()
-        watchCrossSlot()
+        continuations.onTick()
+        crossSlot.onTick()
         deleteFetchedReplies()
         // Newer requests cannot be hopeless yet.
         let due = now + replicator.settings.requestTimeout * 3 / 4
@@ -375,6 +377,6 @@ package final class Coordinator: LocalCoordinator {
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
-        sequels.isAnyDue ? replicator.now : service.nextTurnAt.orEarlier(crossSlot.pollAt).map { max(replicator.now, $0) }
+        continuations.isAnyDue ? replicator.now : service.nextTurnAt.orEarlier(crossSlot.pollAt).map { max(replicator.now, $0) }
     }
 }

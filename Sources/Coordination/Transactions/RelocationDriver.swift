@@ -1,26 +1,26 @@
 import TorcBase
 import TorcModel
 
-/// Takes a client's `Relocation` through its slots, by two-phase commit. Where it dies `LockWatch` ends what it began.
+/// Runs a client's `Relocation` by two-phase commit. If the driver dies, `LockRecovery` resolves its locks.
 ///
 ///     lock the home ──▶ lock the others ──▶ read, stage ──▶ commit at the home ──▶ commit the others ──▶ await their end
 ///           └─────────────────┴──────────────────┴──▶ abort all      └── unanswered ──▶ the others ask the home
 ///
-/// Invariant: the decision is sent only when all is staged; from then on only the home can say that it was not made.
+/// Invariant: the decision is sent only when everything is staged. From then on only the home can declare an abort.
 final class RelocationDriver {
     private let relocation: Relocation
     private unowned let coordinator: Coordinator
     private let steps: StepSender
-    /// Nil: the client has its answer.
+    /// Nil once the client is answered.
     private var answer: ((Outcome) -> Void)?
-    /// That of the home first.
+    /// The home's lock comes first.
     private var locks: [(id: SlotLock.ID, bytes: Int)] = []
     private var versions: [Slot: Version] = [:]
     private var bytes = 0
     private var collections: UInt32 = 0
-    /// Why it will not be done.
+    /// The reason for aborting.
     private var failure: Outcome?
-    /// Where it is done: the answer, and the locks that it waits for.
+    /// After the commit: the answer, and the locks that must be released before it is sent.
     private var ending: (outcome: Outcome, locks: [SlotLock.ID])?
     private var isRenewing = false
 
@@ -36,7 +36,7 @@ final class RelocationDriver {
         then { driver in
             driver.lock(slots.dropFirst())
             driver.then { driver in
-                driver.carryAll()
+                driver.copySources()
                 driver.then { $0.decide() }
             }
         }
@@ -53,9 +53,9 @@ final class RelocationDriver {
 
     // MARK: Up to the decision
 
-    private func then(_ goOn: @escaping (RelocationDriver) -> Void) {
+    private func then(_ next: @escaping (RelocationDriver) -> Void) {
         steps.run { [unowned self] in
-            guard let failure else { return goOn(self) }
+            guard let failure else { return next(self) }
             for (lock, _) in locks { steps.add(.abort(lock.version), to: lock.slot) }
             steps.run {}
             answer.take()?(failure)
@@ -86,7 +86,7 @@ final class RelocationDriver {
         }
     }
 
-    private func carryAll() {
+    private func copySources() {
         for (lock, bytes) in locks where bytes > 0 {
             for range in relocation.sources(in: lock.slot) {
                 read(range, under: lock, bytes: bytes) { [unowned self] in stage(keys: $0, from: lock) }
@@ -95,17 +95,18 @@ final class RelocationDriver {
     }
 
     private func read(
-        _ range: NameRange, after: [UInt8]? = nil, under lock: SlotLock.ID, bytes: Int, _ take: @escaping ([KeyedEntry]) -> Void
+        _ range: NameRange, after: [UInt8]? = nil, under lock: SlotLock.ID, bytes: Int,
+        _ onEntries: @escaping ([KeyedEntry]) -> Void
     ) {
         steps.add(.read(lock.version, range, after: after), to: lock.slot, bytes: min(bytes, Limits.piecePayloadMax)) {
             [unowned self] in
             guard case .answer(.piece(let piece?)) = $0, failure == nil else { return fail($0) }
-            if !piece.isLast { read(range, after: piece.end, under: lock, bytes: bytes, take) }
-            if !piece.entries.isEmpty { take(piece.entries.entries) }
+            if !piece.isLast { read(range, after: piece.end, under: lock, bytes: bytes, onEntries) }
+            if !piece.entries.isEmpty { onEntries(piece.entries.entries) }
         }
     }
 
-    /// A head goes before its pages, so these never are without an owner.
+    /// Stages each head before its pages, so that pages always have an owner.
     private func stage(keys: [KeyedEntry], from source: SlotLock.ID) {
         typealias Pages = (old: CollectionID, new: CollectionID, bytes: Int)
         var parts: [Slot: (changes: [LogEntry.KeyedChange], pages: [Pages])] = [:]
@@ -115,7 +116,7 @@ final class RelocationDriver {
             }
             var content = item.entry.content
             if let head = content.head, let old = head.id {
-                // The write of a lock gives no ids, so those of its version are free.
+                // The entry that takes a lock creates no collection, so the ids of its version are unused.
                 let new = CollectionID(version: version, number: collections)
                 collections &+= 1
                 content = content.renumbered(new)
@@ -139,11 +140,11 @@ final class RelocationDriver {
         }
     }
 
-    private func stage(_ changes: [LogEntry.KeyedChange], in slot: Slot, then goOn: @escaping () -> Void) {
+    private func stage(_ changes: [LogEntry.KeyedChange], in slot: Slot, then next: @escaping () -> Void) {
         var bytes = changes.reduce(0) { $0 + $1.key.count + 256 }
         for case .set(let content, _) in changes.map(\.change) { bytes += content.bytes.count }
         steps.add(.stage(versions[slot] ?? .zero, changes), to: slot, bytes: bytes) { [unowned self] in
-            if case .written = $0, failure == nil { goOn() } else { fail($0) }
+            if case .written = $0, failure == nil { next() } else { fail($0) }
         }
     }
 
@@ -164,7 +165,7 @@ final class RelocationDriver {
         }
     }
 
-    /// So that the client's next command does not wait, and counts of keys are right.
+    /// Answers once the locks are released, so that the client's next command does not wait and key counts are right.
     private func awaitEnd(of locks: [SlotLock.ID], _ outcome: Outcome) {
         var left: [SlotLock.ID] = []
         for lock in locks {
@@ -175,7 +176,7 @@ final class RelocationDriver {
 }
 
 extension RelocationStep.Standing {
-    /// Nil: the slot did not say.
+    /// Nil if the slot did not answer the question.
     init?(_ outcome: Outcome) {
         guard case .answer(.count(let number)) = outcome else { return nil }
         self.init(rawValue: number)

@@ -1,71 +1,74 @@
 import TorcBase
 import TorcModel
 
-/// Sends steps of a relocation or a cross-slot transaction, a bounded number and size at a time. The latest goes first, so what was read is staged before more is read.
+/// Sends the steps of a relocation or a cross-slot transaction, and bounds the number and size of those in flight. The newest
+/// step goes first, so data that was read is staged before more is read.
 final class StepSender {
     private static let countMax = 512
     private static let bytesMax = 4 * Limits.piecePayloadMax
 
     private unowned let coordinator: Coordinator
     private let consistency: Consistency
-    private var waiting: [(step: Operation, slot: Slot, bytes: Int, take: (Outcome) -> Void)] = []
-    private var underWay = (count: 0, bytes: 0)
-    private var goOn: (() -> Void)?
+    private var waiting: [(step: Operation, slot: Slot, bytes: Int, onOutcome: (Outcome) -> Void)] = []
+    private var inFlight = (count: 0, bytes: 0)
+    private var completion: (() -> Void)?
 
     init(_ coordinator: Coordinator, consistency: Consistency = .quorum) {
         (self.coordinator, self.consistency) = (coordinator, consistency)
     }
 
-    /// - Parameter bytes: of it or of its answer, about.
-    func add(_ step: RelocationStep, to slot: Slot, bytes: Int = 0, _ take: @escaping (Outcome) -> Void = { _ in }) {
-        waiting.append((.relocation(step), slot, bytes, take))
+    /// - Parameter bytes: the approximate size of the step or of its answer.
+    func add(_ step: RelocationStep, to slot: Slot, bytes: Int = 0, _ onOutcome: @escaping (Outcome) -> Void = { _ in }) {
+        add(.relocation(step), to: slot, bytes: bytes, onOutcome)
     }
 
-    func add(_ step: Operation, to slot: Slot, bytes: Int = 0, _ take: @escaping (Outcome) -> Void = { _ in }) {
-        waiting.append((step, slot, bytes, take))
+    func add(_ step: Operation, to slot: Slot, bytes: Int = 0, _ onOutcome: @escaping (Outcome) -> Void = { _ in }) {
+        waiting.append((step, slot, bytes, onOutcome))
     }
 
     func dropUnsent() { waiting = [] }
 
-    /// Sends what was added, and what is added when that is answered.
-    func run(then goOn: @escaping () -> Void) {
-        self.goOn = goOn
+    /// Sends all steps, including those that their callbacks add.
+    func run(then completion: @escaping () -> Void) {
+        self.completion = completion
         sendSome()
     }
 
     private func sendSome() {
-        while underWay.count < Self.countMax, underWay.bytes < Self.bytesMax, let (step, slot, bytes, take) = waiting.popLast() {
-            underWay = (underWay.count + 1, underWay.bytes + bytes)
+        while inFlight.count < Self.countMax, inFlight.bytes < Self.bytesMax,
+            let (step, slot, bytes, onOutcome) = waiting.popLast()
+        {
+            inFlight = (inFlight.count + 1, inFlight.bytes + bytes)
             coordinator.ask(step, of: [], in: slot, consistency: consistency) { [self] outcome in
-                take(outcome)
-                underWay = (underWay.count - 1, underWay.bytes - bytes)
+                onOutcome(outcome)
+                inFlight = (inFlight.count - 1, inFlight.bytes - bytes)
                 sendSome()
             }
         }
-        if underWay.count == 0 { goOn.take()?() }
+        if inFlight.count == 0 { completion.take()?() }
     }
 
-    /// Tells the other locks of a decision that is committed, and has the home forget it if all have heard.
-    /// - Parameter goOn: gets those that are still being worked off.
+    /// Commits the other participants' locks. Once all have acknowledged, the home deletes its decision record.
+    /// - Parameter completion: receives the locks that are still being resolved.
     func announce(
-        _ home: SlotLock.ID, to others: [SlotLock.ID], each hear: @escaping (Slot, Outcome) -> Void = { _, _ in },
-        then goOn: @escaping ([SlotLock.ID]) -> Void
+        _ home: SlotLock.ID, to others: [SlotLock.ID], each onOutcome: @escaping (Slot, Outcome) -> Void = { _, _ in },
+        then completion: @escaping ([SlotLock.ID]) -> Void
     ) {
-        var (ending, haveAllHeard) = ([SlotLock.ID](), true)
+        var (ending, isAcknowledgedByAll) = ([SlotLock.ID](), true)
         for lock in others {
             add(.commit(lock.version), to: lock.slot) {
-                hear(lock.slot, $0)
+                onOutcome(lock.slot, $0)
                 switch $0 {
                 case .written(_, _, .number(0)): break
-                // It is not open any more, and nothing but this decision could end it.
+                // The lock is no longer open, and only this decision could have ended it.
                 case .written, .refused(.interrupted): ending.append(lock)
-                default: haveAllHeard = false
+                default: isAcknowledgedByAll = false
                 }
             }
         }
         run { [unowned self] in
-            if haveAllHeard, !others.isEmpty || !home.version.isTicket { coordinator.lockWatch.forgetSoon(home) }
-            goOn(ending)
+            if isAcknowledgedByAll, !others.isEmpty || !home.version.isTicket { coordinator.lockRecovery.forgetSoon(home) }
+            completion(ending)
         }
     }
 }

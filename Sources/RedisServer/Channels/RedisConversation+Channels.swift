@@ -113,7 +113,7 @@ extension RedisConversation {
         guard let router = channels.router, router.hasPeers else { return confirm() }
         let sequence: UInt64 = answers.append(.question(ClosureJob { _ in }, 0))
         unconfirmedSubscriptions += 1
-        router.whenHeard { [self] in
+        router.whenAcknowledged { [self] in
             confirm()
             unconfirmedSubscriptions -= 1
             answers.answer(sequence) { _, _ in }

@@ -32,7 +32,7 @@ extension SlotLocks {
                 continue
             }
             if !budget.isSpent, replica.log.pendingCount < LongCommands.stagedEntriesMax {
-                // Where it is not this leader's to do now, `LockWatch` brings it up again.
+                // Where it is not this leader's to do now, `LockRecovery` brings it up again.
                 guard admission.isClear(replica, .forUnlocking) else {
                     continue
                 }

@@ -124,19 +124,19 @@ final class ChannelRouterTests: XCTestCase {
         var released = 0
         here.publish(bytes: ChannelPeer.window, on: news)
         here.router.whenRoom { released += 1 }
-        here.router.whenHeard { released += 1 }
+        here.router.whenAcknowledged { released += 1 }
         XCTAssertEqual(released, 0)
         here.router.onLinkClosed(with: there.id)
         here.router.onLinkOpened(with: there.id)
         XCTAssertEqual([released, here.publish(on: news)], [2, 0])
     }
 
-    func test_whenHeard_answersToEarlierOrUnsaidMarks_doNotCount() throws {
+    func test_whenAcknowledged_earlierOrUnsentMarks_doNotCount() throws {
         let (here, there) = try linked()
         var heard: [Int] = []
-        here.router.whenHeard { heard.append(1) }
+        here.router.whenAcknowledged { heard.append(1) }
         here.pass(to: there)
-        here.router.whenHeard { heard.append(2) }
+        here.router.whenAcknowledged { heard.append(2) }
         there.sent.append(.heard(.max))
         there.pass(to: here)
         XCTAssertEqual(heard, [1])
@@ -155,8 +155,8 @@ final class ChannelRouterTests: XCTestCase {
 
     func test_peer_silent_isNotWaitedForAndSentABoundedAmountUntilItAnswers() throws {
         let (here, there) = try linked()
-        here.publish(bytes: ChannelPeer.unheardMax, on: news)
-        for _ in 0..<ChannelPeer.patience {
+        here.publish(bytes: ChannelPeer.unacknowledgedMax, on: news)
+        for _ in 0..<ChannelPeer.timeoutTicks {
             XCTAssertFalse(here.router.hasRoom)
             here.router.onTick()
         }

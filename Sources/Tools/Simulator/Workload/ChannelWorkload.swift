@@ -98,7 +98,7 @@ final class ChannelWorkload {
             clients.subscriptions[topic] = subscription.subscribers > 0 ? subscription : nil
             clients.unconfirmedCount += 1
             process.channels.onInterest(in: topic, subscribers: subscription.subscribers)
-            process.channels.whenHeard { [unowned self] in
+            process.channels.whenAcknowledged { [unowned self] in
                 clients.unconfirmedCount -= 1
                 subscription.isConfirmed = true
                 // The first moment at which a message must arrive.

@@ -51,7 +51,7 @@ final class TrackingWorkload {
         #endif
         node.process?.channels.changes.onInvalidation = { cache.take($0) }
         node.process?.channels.changes.setTracking(true)
-        node.process?.channels.whenHeard { cache.isConfirmed = true }
+        node.process?.channels.whenAcknowledged { cache.isConfirmed = true }
         return cache
     }
 

@@ -3,33 +3,27 @@ import TorcModel
 import TorcReplication
 import TorcServing
 
-/// Ends what drivers have left in the slots that this node leads.
+/// Resolves the locks and decisions that failed drivers have left in the slots that this node leads.
 ///
-/// | what is there | what is done |
+/// | found | action |
 /// |---|---|
 /// | the open lock of a home whose driver is silent | it is aborted |
 /// | a decision whose driver is silent | it is announced |
 /// | any other open lock | its home is asked; it is aborted if that has neither its lock, its reservation nor its decision |
-/// | the same of a transaction whose home has decided | it is committed |
+/// | an open lock of a transaction whose home has decided | it is committed |
 ///
-/// Invariant: only a home goes by time.
-final class LockWatch {
+/// Invariant: only a home aborts on a timeout.
+final class LockRecovery: CoordinatorPart {
     private static let interval = Duration.milliseconds(100)
 
-    private unowned let coordinator: Coordinator
-    private var nextLookAt = Instant.zero
+    private var nextCheckAt = Instant.zero
     /// Homes that are being asked, and those whose decisions are being announced.
     private var asked = Set<SlotLock.ID>()
     private var announced = Set<SlotLock.ID>()
-    /// Decisions that all their slots have heard of.
+    /// Decisions that all participants have acknowledged.
     private var finished: [SlotLock.ID] = []
 
-    init(at coordinator: Coordinator) { self.coordinator = coordinator }
-
-    private var replicator: Replicator { coordinator.replicator }
-    private var service: ShardService { coordinator.service }
-
-    /// Nobody waits for that, so it shares the syncs of this node's next transaction, or waits for the tick.
+    /// Deleting a decision is not urgent, so it shares the syncs of this node's next transaction, or waits for the tick.
     func forgetSoon(_ home: SlotLock.ID) { finished.append(home) }
 
     func forgetFinished() {
@@ -40,8 +34,8 @@ final class LockWatch {
 
     func onTick() {
         forgetFinished()
-        guard service.slotLocks.hasLocks, replicator.now >= nextLookAt else { return }
-        nextLookAt = replicator.now + Self.interval
+        guard service.slotLocks.hasLocks, replicator.now >= nextCheckAt else { return }
+        nextCheckAt = replicator.now + Self.interval
         var inDoubt: [SlotLock.ID: [SlotLock.ID]] = [:]
         service.slotLocks.findAbandoned(decision: { announce($0, to: $1) }) { lock in
             if lock.home == lock.id || replicator.has(.unlockUnasked) {
@@ -62,10 +56,10 @@ final class LockWatch {
         }
     }
 
-    private func end(_ locks: [SlotLock.ID], commits: Bool, then goOn: @escaping () -> Void) {
+    private func end(_ locks: [SlotLock.ID], commits: Bool, then completion: @escaping () -> Void) {
         let steps = StepSender(coordinator)
         for lock in locks { steps.add(commits ? .commit(lock.version) : .abort(lock.version), to: lock.slot) }
-        steps.run(then: goOn)
+        steps.run(then: completion)
     }
 
     private func announce(_ home: SlotLock.ID, to others: [SlotLock.ID]) {

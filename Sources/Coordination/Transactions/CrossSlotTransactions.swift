@@ -1,0 +1,119 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcServing
+
+/// Starts and tracks the cross-slot transactions and relocations that this node coordinates.
+package final class CrossSlotTransactions: CoordinatorPart {
+    package struct Counts {
+        package var completed: UInt64 = 0
+        /// Attempts that lost a reservation, to an older transaction or to a failover.
+        package var retries: UInt64 = 0
+        /// Executions of their commands. Each round of fetches adds one.
+        package var runs: UInt64 = 0
+
+        package init() {}
+    }
+
+    /// Each thread needs its own Lua interpreter.
+    private static let threadsMax: Int = 16
+    private static let pollInterval: Duration = .milliseconds(1)
+    /// The most requests that share a driver. They all run in one turn.
+    private static let groupMax: Int = 32
+
+    /// Asked when a procedure that was sent to one slot turns out to need others. If it says no, the client gets the refusal.
+    package var mayEscalate: (Procedure) -> Bool = { _ in true }
+    package private(set) var counts: Counts = Counts()
+    let hotPages: HotPages = HotPages()
+    /// When to poll the drivers' threads again; nil if no driver is computing.
+    private(set) var pollAt: Instant?
+    private var drivers: [CrossSlotDriver] = []
+    private var relocations: [RelocationDriver] = []
+    /// The driver that last asked for each slot. New requests for the slot queue behind it.
+    private var queues: [Slot: CrossSlotDriver] = [:]
+    private var number: UInt64 = 0
+
+    var isAnyComputing: Bool { pollAt != nil }
+    var hasFreeThread: Bool { drivers.count { $0.thread != nil } < Self.threadsMax }
+
+    /// SCRIPT KILL.
+    /// - Returns: how many scripts were ended.
+    package func killScripts() -> Int { drivers.count { $0.kill() } }
+
+    func begin(_ operation: Operation, in slot: Slot, _ consistency: Consistency, token: UInt64, as name: ClientRequest?) {
+        let slot: Slot = if case .relocation(.whole(let relocation)) = operation { relocation.slots[0] } else { slot }
+        let request: CrossSlotRequest = CrossSlotRequest(
+            operation: operation, slot: slot, consistency: consistency, token: token, name: operation.isWrite ? name : nil)
+        // The inquiry replaced a procedure whose leaders kept failing, and found that the procedure had been refused.
+        if case .procedure(let procedure) = operation, procedure.isInquiry {
+            return conclude(request, with: .unavailable("the leader of slot \(slot) went away"))
+        }
+        guard coordinator.hasRoom else { return conclude(request, with: .busy(coordinator.lackOfRoom)) }
+        guard let driver = queues[slot], request.mayShare else { return begin(together: [request]) }
+        driver.addFollower(request)
+    }
+
+    /// Starts a driver for every `groupMax` requests.
+    func begin(together requests: [CrossSlotRequest]) {
+        for start in stride(from: 0, to: requests.count, by: Self.groupMax) {
+            number += 1
+            let id: TransactionID = TransactionID(
+                startedAt: replicator.wallTime, request: RequestID(origin: coordinator.origin, number: number))
+            let driver: CrossSlotDriver = CrossSlotDriver(Array(requests[start...].prefix(Self.groupMax)), id, at: coordinator)
+            drivers.append(driver)
+            driver.beginAttempt()
+        }
+    }
+
+    /// - Parameter positions: the log position of each slot.
+    func conclude(_ request: CrossSlotRequest, with outcome: Outcome, positions: [Slot: Version] = [:]) {
+        if case .relocation(.whole(let relocation)) = request.operation, outcome == .refused(.relocationTooLarge) {
+            return relocate(relocation, token: request.token)
+        }
+        coordinator.conclude(
+            request.token, request.operation, in: request.slot, request.consistency, with: request.clientOutcome(outcome),
+            servedBy: replicator.me.node, positions: positions)
+    }
+
+    /// A slot's leader has refused the procedure without doing anything, since it reached for a key of another slot.
+    /// - Returns: whether it goes on as a cross-slot transaction.
+    func escalate(_ procedure: Procedure, in slot: Slot, _ consistency: Consistency, token: UInt64, as name: ClientRequest?)
+        -> Bool
+    {
+        guard procedure.database == .zero, !procedure.spansSlots, mayEscalate(procedure) else { return false }
+        var spanning: Procedure = procedure
+        spanning.spansSlots = true
+        begin(.procedure(spanning), in: slot, consistency, token: token, as: name)
+        return true
+    }
+
+    func relocate(_ relocation: Relocation, token: UInt64) {
+        let driver: RelocationDriver = RelocationDriver(relocation, at: coordinator) { [unowned self] in
+            coordinator.replies.complete(token, with: $0, servedBy: replicator.me.node)
+        }
+        relocations.append(driver)
+        driver.begin()
+    }
+
+    func pollThreads() {
+        for driver in drivers where driver.isComputing { driver.pollThread() }
+        pollAt = drivers.contains(where: \.isComputing) ? replicator.now + Self.pollInterval : nil
+    }
+
+    func onTick() {
+        relocations.removeAll(where: \.isOver)
+        for driver in relocations { driver.onTick() }
+        coordinator.lockRecovery.onTick()
+        drivers.removeAll(where: \.isOver)
+        for driver in drivers { driver.onTick() }
+    }
+
+    // MARK: For the drivers
+
+    func noteRun() { counts.runs += 1 }
+    func noteRetry() { counts.retries += 1 }
+    func noteCompleted(_ count: Int) { counts.completed += UInt64(count) }
+    func pollSoon() { pollAt = replicator.now }
+    func openQueue(at slot: Slot, behind driver: CrossSlotDriver) { queues[slot] = driver }
+    func closeQueue(at slot: Slot, behind driver: CrossSlotDriver) { if queues[slot] === driver { queues[slot] = nil } }
+}
