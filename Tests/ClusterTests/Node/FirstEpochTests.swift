@@ -1,13 +1,13 @@
-import TorcTestSupport
 import TorcBase
 import TorcModel
 import TorcTestStore
+import TorcTestSupport
 import TorcWire
 import XCTest
 
 @testable import TorcCluster
-@testable import TorcServing
 @testable import TorcReplication
+@testable import TorcServing
 
 /// Whole nodes that found their ring from one list.
 final class FirstEpochTests: XCTestCase {

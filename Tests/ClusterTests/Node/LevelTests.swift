@@ -1,5 +1,5 @@
-import TorcTestSupport
 import TorcModel
+import TorcTestSupport
 import TorcWire
 import XCTest
 

@@ -1,13 +1,13 @@
-import TorcTestSupport
 import TorcBase
 import TorcModel
 import TorcTestStore
+import TorcTestSupport
 import TorcWire
 import XCTest
 
 @testable import TorcCluster
-@testable import TorcReplication
 @testable import TorcMembership
+@testable import TorcReplication
 @testable import TorcStore
 
 final class RingNodeTests: XCTestCase {

@@ -1,13 +1,13 @@
-import TorcTestSupport
-@testable import TorcControl
 import TorcModel
+import TorcTestSupport
 import TorcWire
 import XCTest
 
 @testable import TorcCluster
-@testable import TorcServing
-@testable import TorcReplication
+@testable import TorcControl
 @testable import TorcMembership
+@testable import TorcReplication
+@testable import TorcServing
 
 /// What all nodes of a ring go by, whatever their flags say.
 final class SettingsTests: XCTestCase {

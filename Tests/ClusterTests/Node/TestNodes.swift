@@ -1,8 +1,8 @@
-import TorcTestSupport
 import Synchronization
 import TorcBase
 import TorcModel
 import TorcTestStore
+import TorcTestSupport
 import TorcWire
 
 @testable import TorcCluster

@@ -1,7 +1,8 @@
-@testable import TorcControl
 import TorcBase
 import TorcModel
 import XCTest
+
+@testable import TorcControl
 
 final class InquiriesTests: XCTestCase {
     private let nodes = ["a", "b", "c"].compactMap { NodeID($0) }

@@ -1,7 +1,7 @@
-import TorcTestSupport
 import TorcBase
 import TorcMembership
 import TorcModel
+import TorcTestSupport
 
 extension RingRecord {
     /// One of few records of few nodes, so that every pair of fields collides and differs often. Two of the

@@ -1,6 +1,6 @@
-import TorcTestSupport
 import TorcBase
 import TorcModel
+import TorcTestSupport
 import XCTest
 
 @testable import TorcMembership
