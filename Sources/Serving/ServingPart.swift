@@ -15,6 +15,18 @@ package class ServingPart {
     init(_ replicator: Replicator) { (self.replicator, store, census) = (replicator, replicator.store, replicator.census) }
 
     final func attach(to service: ShardService) { owner = Unmanaged.passUnretained(service) }
+
+    /// Attaches a part that only this part uses.
+    final func attached<Part: ServingPart>(_ part: Part) -> Part {
+        part.attach(to: service)
+        return part
+    }
+
+    /// - Returns: nil if the store has failed, which stops the node.
+    final func readStore<Value>(_ read: () throws(StoreError) -> Value?) -> Value? {
+        do { return try read() } catch { replicator.fail(error) }
+        return nil
+    }
 }
 
 extension ServingPart: PartAccess {
@@ -64,12 +76,9 @@ extension PartAccess {
     var reservations: Reservations { service.reservations }
     var participant: Participant { service.participant }
     var backupCuts: BackupCuts { service.backupCuts }
-    var backupReader: BackupReader { service.backupReader }
-    var expirer: Expirer { service.expirer }
     var collector: GarbageCollector { service.collector }
     var flushCollector: FlushCollector { service.flushCollector }
     var memory: MemoryLimits { service.memory }
     var evictor: Evictor { service.evictor }
-    var sampler: VictimSampler { service.sampler }
     var accesses: AccessTracker { service.accesses }
 }

@@ -54,7 +54,7 @@ extension ShardService: ReplicationDelegate {
 
     package func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot) {
         watchHistory.noteRemoval(of: name, old.version, in: slot)
-        if memory.notesAccesses { memory.noteRemovalForCaches(of: name, old, in: slot) }
+        if memory.notesAccesses { memory.noteRemoval(of: name, old, in: slot) }
     }
 
     package func onSoonerExpiry(in replica: Replica) { expirer.noteUrgency(of: replica) }

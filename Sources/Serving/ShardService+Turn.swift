@@ -5,7 +5,8 @@ extension ShardService {
     /// To be called about every 50 ms.
     package func onTick() {
         replicator.beginTick()
-        expirer.runUpkeep()
+        keyspace.watchFlushes()
+        expirer.onTick()
         accesses.onTick()
         if memory.hasMemoryLimits { evictor.onTick() }
         replicator.integrity.stopCorruptCopies()
@@ -24,7 +25,7 @@ extension ShardService {
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
-        if keyEvents.hasUntoldEvents { return replicator.now }
+        if keyEvents.hasUnpublishedEvents { return replicator.now }
         return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(memory.hasMemoryLimits ? evictor.nextStepAt : nil)
             .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommands.nextStepAt)
     }
@@ -35,9 +36,9 @@ extension ShardService {
         if replicator.isBeyondMemory { parking.resume() }
         if memory.hasMemoryLimits { evictor.step() }
         if isDue(collector.nextStepAt) { collector.step() }
-        if isDue(slotLocks.nextStepAt) { slotLocks.workOffLocks() }
+        if isDue(slotLocks.nextStepAt) { slotLocks.resolveLocks() }
         if isDue(longCommands.nextStepAt) { longCommands.step() }
-        if keyEvents.hasUntoldEvents { keyEvents.publish() }
+        if keyEvents.hasUnpublishedEvents { keyEvents.publish() }
         replicator.runTimers()
         guard hasWork || !replicator.isQuiet || replicator.isAwaitingStore else { return }
         replicator.beginFlush()

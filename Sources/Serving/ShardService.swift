@@ -10,7 +10,7 @@ package final class ShardService {
     package let settings: ServingSettings
     /// The ring's settings, as this node last heard them.
     package var parameters: Parameters = Parameters() {
-        didSet { if parameters != oldValue { memory.followCacheParameters() } }
+        didSet { if parameters != oldValue { memory.onParametersChanged() } }
     }
     /// Why the ring cannot yet do what needs that level; nil if it can.
     package var obstacle: (FeatureLevel) -> String? = { _ in nil }
@@ -38,13 +38,11 @@ package final class ShardService {
     package let reservations: Reservations
     let participant: Participant
     let backupCuts: BackupCuts
-    let backupReader: BackupReader
     package let expirer: Expirer
     let collector: GarbageCollector
     let flushCollector: FlushCollector
     package let memory: MemoryLimits
     let evictor: Evictor
-    let sampler: VictimSampler
     let accesses: AccessTracker
 
     package init(_ replicator: Replicator, settings: ServingSettings) {
@@ -68,13 +66,11 @@ package final class ShardService {
         reservations = Reservations(replicator)
         participant = Participant(replicator)
         backupCuts = BackupCuts(replicator)
-        backupReader = BackupReader(replicator)
         expirer = Expirer(replicator)
         collector = GarbageCollector(replicator)
         flushCollector = FlushCollector(replicator)
         memory = MemoryLimits(replicator)
         evictor = Evictor(replicator)
-        sampler = VictimSampler(replicator)
         accesses = AccessTracker(replicator)
         executor = Executor(replicator, writeSets)
         inPlaceReads = InPlaceReads(replicator, admission, keyspace, memory)
@@ -85,7 +81,7 @@ package final class ShardService {
             admission, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads, writePath, writeSets, earlyAnswers,
             executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
-            participant, backupCuts, backupReader, expirer, collector, flushCollector, memory, evictor, sampler, accesses,
+            participant, backupCuts, expirer, collector, flushCollector, memory, evictor, accesses,
         ]
         for part in parts { part.attach(to: self) }
         replicator.delegate = self

@@ -49,7 +49,7 @@ package final class RedisNode {
     /// Whether DEBUG is served: for tests.
     package var allowsDebug = false
     /// Where the latest pages that this node gave end.
-    var places = PlaceMemory()
+    var places = CursorCache()
     var counters = CommandCounters()
     var rate = CommandRate()
     var inputRate: CommandRate = CommandRate()

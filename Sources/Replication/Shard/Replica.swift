@@ -71,7 +71,7 @@ package final class Replica {
     /// The leader's stream has skipped past the end of this log, so the missing entries must be fetched.
     var hasGap = false { didSet { unsettle() } }
     var isDigestCheckDue = false
-    /// Whether it waits in `ExpiryRound`.
+    /// True while the slot is queued for expiry.
     package var isExpiring = false
     var isProgressDirty = false
     var isRecordDirty = false

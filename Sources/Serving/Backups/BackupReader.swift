@@ -7,9 +7,15 @@ import TorcStore
 ///
 /// A page has at least one entry, and otherwise at most `chunkBytesMax`. The log since the first page is kept while the backlog has room.
 /// Its changes bring all pages to one moment, however long they took.
-package final class BackupReader: ServingPart {
+final class BackupReader: ServingPart {
+    /// As many pages are looked through for one that leaves out what is known.
+    private static let looksMax = 4
+    /// What a look at a write costs, beside its keys and values.
+    private static let stepBytes = 16
+
     /// - Returns: nil: the store failed.
-    func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, of replica: Replica, _ state: SlotState) -> SlotAnswer? {
+    func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, of replica: Replica, at cut: Cut?) -> SlotAnswer? {
+        guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
         let version = state.version
         let goesOn = known.map { $0 <= version && replica.descends(from: $0) } ?? false
         if key == nil, goesOn, known == version {
@@ -17,7 +23,7 @@ package final class BackupReader: ServingPart {
         }
         // It began with what is known, and the slot has been set back since.
         if key != nil, known != nil, !goesOn { return .piece(nil) }
-        do throws(StoreError) {
+        return readStore { () throws(StoreError) in
             var piece: SlotPiece
             if let known, goesOn {
                 let page = try newer(than: known, behind: key, of: replica, state)
@@ -34,9 +40,6 @@ package final class BackupReader: ServingPart {
             }
             if key != nil || !piece.isLast { keepLog(of: replica) }
             return .piece(piece)
-        } catch {
-            replicator.fail(error)
-            return nil
         }
     }
 
@@ -84,9 +87,6 @@ package final class BackupReader: ServingPart {
         SlotPiece.carries(entry.key, in: slot) && marker?.hides(entry.key, entry.version, in: slot) != true
     }
 
-    /// As many pages are looked through for one that leaves out what is known.
-    private static let looksMax = 4
-
     /// What was written since `known`, and which of the other entries are still there.
     private func newer(
         than known: Version, behind key: [UInt8]?, of replica: Replica, _ state: SlotState
@@ -108,16 +108,14 @@ package final class BackupReader: ServingPart {
         return (entries, kept, false)
     }
 
-    /// What a look at a write costs, beside its keys and values.
-    private static let stepBytes = 16
-
     private func keepLog(of replica: Replica) {
         replica.keptUntil = max(replica.keptUntil, now + Supplier.pin)
     }
 
     /// What is now under the keys that were written since `version`, as many as go into a piece.
     /// - Returns: nil: the store failed.
-    func changes(since version: Version, of replica: Replica, _ state: SlotState) -> SlotAnswer? {
+    func changes(since version: Version, of replica: Replica, at cut: Cut?) -> SlotAnswer? {
+        guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
         // A snapshot may be older than the log.
         if version == state.version {
             return .piece(SlotPiece(slot: replica.slot, kind: .changes, isLast: true, version: version))

@@ -49,15 +49,14 @@ extension Participant {
             var lock: SlotLock = SlotLock(id, home: home, for: nil)
             lock.intent = effects.isStaged ? .staged : .changes(effects.changes)
             slotLocks.put(lock, in: draft, of: replica)
-            lockTable.reservation(in: replica)?.isPrepared = true
+            lockTable.reservation(in: replica)?.onPrepared()
         } else if slotLocks.openLock(id.version, of: replica)?.intent != .staged {
             return false
         }
         if effects.isStaged {
             for change in StagedEffect.staging(effects.changes, in: id.slot, at: draft.version) { draft.make(change) }
         }
-        lockTable.reservation(in: replica)?.events += effects.events
-        lockTable.reservation(in: replica)?.heardAt = now
+        lockTable.reservation(in: replica)?.add(effects.events, at: now)
         return true
     }
 

@@ -8,7 +8,7 @@ import TorcWire
 ///
 /// Invariant: a fetch is answered without asking the members. What it has shown counts only after a later step under the same ticket has
 /// been committed or confirmed.
-package final class Participant: ServingPart {
+final class Participant: ServingPart {
     /// Strings from this size on are sent only on demand.
     private static let elidedBytesMin: Int = 16 << 10
     private static let namesPerWalkMax: Int = 512
@@ -22,8 +22,7 @@ package final class Participant: ServingPart {
             guard let fetched = self.fetch(fetch, from: origin, replica, isAttempt: isAttempt) else { return }
             outcome = fetched
         case .renew(let owner): reservations.renew(owner)
-        case .release(let ticket):
-            if reservations.reservation(ticket, of: replica) != nil { reservations.end(ticket, of: replica) }
+        case .release(let ticket): reservations.release(ticket, of: replica)
         case .validate(let ticket) where reservations.reservation(ticket, of: replica) != nil:
             reservations.end(ticket, of: replica)
             guard has(.validateUnconfirmed) else {
@@ -44,7 +43,8 @@ package final class Participant: ServingPart {
         guard failure == nil else { return .unavailable(responder.failureReason) }
         guard !integrity.stopIfCorrupt(replica) else { return .refused(.interrupted) }
         let held: Reservation = known ?? reservations.reserve(replica, for: fetch.owner, from: origin)
-        (held.heardAt, held.isBrief, answer.ticket) = (now, fetch.isBrief, held.ticket)
+        held.onFetch(isBrief: fetch.isBrief, at: now)
+        answer.ticket = held.ticket
         return .answer(.fetched(answer))
     }
 

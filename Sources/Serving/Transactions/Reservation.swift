@@ -13,13 +13,22 @@ final class Reservation {
     let owner: TransactionID
     let coordinator: NodeID
     let since: Instant
-    var heardAt: Instant
-    var isPrepared: Bool = false
-    var isBrief: Bool = false
+    private(set) var heardAt: Instant
+    private(set) var isPrepared: Bool = false
+    private(set) var isBrief: Bool = false
     /// Told when the lock is committed. A new leader does not know them.
-    var events: [NameEvent] = []
+    private(set) var events: [NameEvent] = []
 
     init(_ ticket: Version, for owner: TransactionID, at coordinator: NodeID, now: Instant) {
         (self.ticket, self.owner, self.coordinator, since, heardAt) = (ticket, owner, coordinator, now, now)
+    }
+
+    func renew(at now: Instant) { heardAt = now }
+    func onFetch(isBrief: Bool, at now: Instant) { (self.isBrief, heardAt) = (isBrief, now) }
+    func onPrepared() { isPrepared = true }
+
+    func add(_ newEvents: [NameEvent], at now: Instant) {
+        events += newEvents
+        heardAt = now
     }
 }

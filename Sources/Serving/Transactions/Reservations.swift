@@ -11,7 +11,7 @@ import TorcWire
 /// and the oldest transaction always gets on.
 package final class Reservations: ServingPart {
     /// Slots that may have a reservation.
-    private(set) var shards: ShardSet = ShardSet()
+    private var shards: ShardSet = ShardSet()
     private(set) var ticketCount: UInt64 = 0
     /// Transactions that have renewed their reservations since the last tick.
     private var renewed: Set<TransactionID> = []
@@ -47,6 +47,11 @@ package final class Reservations: ServingPart {
         return new
     }
 
+    /// Ends the reservation unless it is prepared.
+    func release(_ ticket: Version, of replica: Replica) {
+        if reservation(ticket, of: replica) != nil { end(ticket, of: replica) }
+    }
+
     /// Also of a prepared one, whose lock has ended.
     func end(_ ticket: Version, of replica: Replica) {
         guard lockTable.reservation(in: replica)?.ticket == ticket else { return }
@@ -65,8 +70,7 @@ package final class Reservations: ServingPart {
     /// The link to a coordinator has closed.
     func endAll(of node: NodeID) {
         for replica in shards.map(replica) {
-            guard let held = lockTable.reservation(in: replica), held.coordinator == node, !held.isPrepared else { continue }
-            end(held.ticket, of: replica)
+            if let held = lockTable.reservation(in: replica), held.coordinator == node { release(held.ticket, of: replica) }
         }
     }
 
@@ -81,7 +85,7 @@ package final class Reservations: ServingPart {
                 shards.remove(replica.shard)
                 continue
             }
-            if renewed.contains(held.owner) { held.heardAt = now }
+            if renewed.contains(held.owner) { held.renew(at: now) }
             if !held.isPrepared || !lockTable.hasStoredLock(replica), !isReservedActively(replica) {
                 end(held.ticket, of: replica)
             }

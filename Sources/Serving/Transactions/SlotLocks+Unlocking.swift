@@ -13,53 +13,15 @@ extension SlotLocks {
         lock.state = state
         if let intent = lock.intent { return participant.end(intent, of: lock, replica, draft) }
         if state == .committed { backupCuts.markRelocation(in: draft, isCommit: true) }
-        locks.noteEnding(replica.shard, now: now)
+        noteEnding(in: replica)
         return workOff(lock, replica, draft, &budget)
     }
 
-    /// What waits for the slot goes on at the end of the turn.
-    func noteUnlocked(_ replica: Replica) {
-        if blockedClients.areAny(in: replica.slot) { blockedClients.hurry() }
-        if !admission.waiting(in: replica).isEmpty { locks.noteFreed(now: now) }
-    }
-
-    func workOffLocks() {
-        let ending: (shards: ShardSet, isAnyFreed: Bool) = locks.takeEnding()
-        var (budget, isAnyFree) = (WalkBudget(service.settings), ending.isAnyFreed)
-        for replica in ending.shards.map(replica) where replica.leadership != nil {
-            if !lockTable.hasStoredLock(replica) {
-                isAnyFree = true
-                continue
-            }
-            if !budget.isSpent, replica.log.pendingCount < LongCommands.stagedEntriesMax {
-                // Where it is not this leader's to do now, `LockRecovery` brings it up again.
-                guard admission.isClear(replica, .forUnlocking) else {
-                    continue
-                }
-                if let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }), lock.state != .open {
-                    if lock.relocation == nil {
-                        longCommands.workOffEffects(under: lock, replica)
-                    } else {
-                        workOffRelocation(lock, replica, &budget)
-                    }
-                    guard failure == nil else { return }
-                } else if replica.log.pendingCount == 0 {
-                    continue
-                }
-            }
-            locks.noteEnding(replica.shard, now: now)
-        }
-        if isAnyFree { admission.resumeBlocked() }
-    }
-
-    private func workOffRelocation(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
+    func resolveRelocation(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
         guard replica.log.pendingCount == 0, let version = replica.nextVersion else { return }
         let draft = writeSets.begin(version, of: replica).draft
         _ = workOff(lock, replica, draft, &budget)
-        writeSets.finish(of: replica)
-        let change = draft.change
-        draft.end()
-        if failure == nil, !integrity.stopIfCorrupt(replica) { replicator.propose(change, in: replica) }
+        propose(draft, in: replica)
     }
 
     /// - Returns: whether that was all.

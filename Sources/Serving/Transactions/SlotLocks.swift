@@ -10,11 +10,16 @@ import TorcWire
 /// and a step acts only through the open lock that it names. A corrupt lock or decision is never acted on, because the home may have
 /// committed: the slot stays locked until the record is repaired.
 package final class SlotLocks: ServingPart {
-    var locks = Locks()
-
-    var nextStepAt: Instant? { locks.nextStepAt }
-    /// The slot's lock is decided, and has to be worked off.
-    func noteEnding(in replica: Replica) { locks.noteEnding(replica.shard, now: now) }
+    /// Shards that may have a lock or a decision. A new leader rebuilds this state from the stored records.
+    private var shards: ShardSet = ShardSet()
+    /// Shards whose lock is committed or aborted, but not resolved yet.
+    private var ending: ShardSet = ShardSet()
+    /// True if requests wait for a shard that has become free.
+    private var isAnyFreed: Bool = false
+    /// When each lock or decision was first seen here, or last renewed by its driver.
+    private var heardAt: [SlotLock.ID: Instant] = [:]
+    /// When `resolveLocks` is due; nil if it has no work.
+    private(set) var nextStepAt: Instant?
 
     /// After all writes in the log. Nil also if it is corrupt (`hasCorruptEntry`).
     /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
@@ -46,34 +51,76 @@ package final class SlotLocks: ServingPart {
     /// For every slot once in a second, and where somebody waits.
     func noticeLock(in replica: Replica) {
         if replica.leadership != nil, lockTable.hasStoredLock(replica) || replica.tally.spaces.decisions > 0 {
-            locks.shards.insert(replica.shard)
+            shards.insert(replica.shard)
         }
     }
 
-    package var hasLocks: Bool { !locks.shards.isEmpty }
+    package var hasLocks: Bool { !shards.isEmpty }
 
     /// Reports the decisions and open locks in the slots led here whose coordinator has been silent for `failoverAfter`.
     package func findAbandoned(decision: (_ home: SlotLock.ID, _ others: [SlotLock.ID]) -> Void, lock onLock: (SlotLock) -> Void)
     {
-        let (shards, heardAt): (ShardSet, [SlotLock.ID: Instant]) = (locks.shards, locks.heardAt)
-        (locks.shards, locks.heardAt) = (ShardSet(), [:])
+        let previous: [SlotLock.ID: Instant] = exchange(&heardAt, with: [:])
         // A transaction takes milliseconds, and neither asking its home nor announcing its decision can do harm.
         func isAbandoned(_ id: SlotLock.ID, isAborted: Bool = false) -> Bool {
-            locks.heardAt[id] = heardAt[id] ?? now
-            let patience: Duration = settings.failoverAfter + (id.version.isTicket ? replicator.sizeAllowance.span : .zero)
-            return now.since(heardAt[id] ?? now) >= (id.version.isTicket && !isAborted ? patience / 8 : patience)
+            heardAt[id] = previous[id] ?? now
+            let timeout: Duration = settings.failoverAfter + (id.version.isTicket ? replicator.sizeAllowance.span : .zero)
+            return now.since(previous[id] ?? now) >= (id.version.isTicket && !isAborted ? timeout / 8 : timeout)
         }
-        for replica in shards.map(replica) {
+        for replica in exchange(&shards, with: ShardSet()).map(replica) {
             noticeLock(in: replica)
             guard admission.isClear(replica, .forLockRecovery) else { continue }
             for (home, others) in decisions(of: replica) where isAbandoned(home) { decision(home, others) }
             guard let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }) else { continue }
             if lock.state != .open {
-                locks.noteEnding(replica.shard, now: now)
+                noteEnding(in: replica)
             } else if !lock.isOfLongCommand, isAbandoned(lock.id, isAborted: lock.home == lock.id) {
                 onLock(lock)
             }
         }
+    }
+
+    // MARK: Resolving
+
+    /// Schedules the resolution of a lock that is committed or aborted.
+    func noteEnding(in replica: Replica) {
+        ending.insert(replica.shard)
+        nextStepAt = nextStepAt ?? now + .milliseconds(1)
+    }
+
+    /// What waits for the slot goes on at the end of the turn.
+    func noteUnlocked(_ replica: Replica) {
+        if blockedClients.areAny(in: replica.slot) { blockedClients.retryDeferred() }
+        if !admission.waiting(in: replica).isEmpty { (isAnyFreed, nextStepAt) = (true, now) }
+    }
+
+    func resolveLocks() {
+        nextStepAt = nil
+        var (budget, isAnyFree) = (WalkBudget(service.settings), exchange(&isAnyFreed, with: false))
+        for replica in exchange(&ending, with: ShardSet()).map(replica) where replica.leadership != nil {
+            if !lockTable.hasStoredLock(replica) {
+                isAnyFree = true
+                continue
+            }
+            if !budget.isSpent, replica.log.pendingCount < LongCommands.stagedEntriesMax {
+                // Where it is not this leader's to do now, `LockRecovery` brings it up again.
+                guard admission.isClear(replica, .forUnlocking) else {
+                    continue
+                }
+                if let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }), lock.state != .open {
+                    if lock.relocation == nil {
+                        longCommands.resolveEffects(under: lock, replica)
+                    } else {
+                        resolveRelocation(lock, replica, &budget)
+                    }
+                    guard failure == nil else { return }
+                } else if replica.log.pendingCount == 0 {
+                    continue
+                }
+            }
+            noteEnding(in: replica)
+        }
+        if isAnyFree { admission.resumeBlocked() }
     }
 
     // MARK: Steps
@@ -81,13 +128,13 @@ package final class SlotLocks: ServingPart {
     func compute(_ step: RelocationStep, _ version: Version, _ replica: Replica) -> Computation {
         let draft = writeSets.begin(version, of: replica).draft
         defer { draft.end() }
-        let answer = take(step, replica, draft) ?? .refused(.interrupted)
+        let answer = apply(step, replica, draft) ?? .refused(.interrupted)
         writeSets.finish(of: replica)
         return Computation(change: draft.change, answer: answer)
     }
 
     /// - Returns: nil: the slot's lock is another than it needs.
-    private func take(_ step: RelocationStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
+    private func apply(_ step: RelocationStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
         switch step {
         case .whole, .read, .ask: return nil
         case .lock(let relocation, let home):
@@ -95,16 +142,13 @@ package final class SlotLocks: ServingPart {
             return lockTable.isLocked(replica) ? nil : lock(replica, for: relocation, home: home, draft)
         case .stage(let version, let changes):
             guard openLock(version, of: replica) != nil else { return nil }
-            for item in changes {
-                guard case .set(let content, let expiry) = item.change else { continue }
-                draft.put(content, expiry: expiry, at: item.key.withUnsafeBytes(draft.unread))
-            }
+            for item in changes { if case .set = item.change { draft.make(item) } }
         case .commit(let version, let others):
             guard let lock = openLock(version, of: replica) else { return has(.decideWithoutTheLock) ? .written() : nil }
             recordDecision(of: lock.id, others: others, in: draft)
             return .written(number: end(lock, as: .committed, replica, draft) ? 0 : 1)
         case .abort(let version):
-            if reservations.reservation(version, of: replica) != nil { reservations.end(version, of: replica) }
+            reservations.release(version, of: replica)
             guard let lock = openLock(version, of: replica) else { return nil }
             _ = end(lock, as: .aborted, replica, draft)
         case .forget(let version): draft.remove(draft.entry(SlotLock.ID(slot: replica.slot, version: version).nameOfDecision))
@@ -171,7 +215,7 @@ package final class SlotLocks: ServingPart {
                     version: version, entries: entries, kept: KeptEntries(through: entries.isEmpty ? next : nil)))
         case .ask(let version, let isDriver):
             let id = SlotLock.ID(slot: replica.slot, version: version)
-            if isDriver, locks.heardAt[id] != nil { locks.heardAt[id] = now }
+            if isDriver, heardAt[id] != nil { heardAt[id] = now }
             answer = .count(standing(of: id, replica).rawValue)
         default: answer = .piece(nil)
         }

@@ -7,7 +7,7 @@ import TorcReplication
 ///
 /// Invariant: the marker goes only when one leader has walked over the whole database under it. Its count of keys plays no part in
 /// that, so a wrong count cannot bring a key back.
-package final class FlushCollector: ServingPart {
+final class FlushCollector: ServingPart {
     /// How far the walk under one marker has come.
     private struct Walk {
         let flush: Version
@@ -31,7 +31,7 @@ package final class FlushCollector: ServingPart {
     /// When `step` is due; nil if this node leads no slot with a marker.
     private(set) var nextStepAt: Instant?
 
-    func wake(at now: Instant) { nextStepAt = nextStepAt ?? now + Self.pause }
+    func wake() { nextStepAt = nextStepAt ?? now + Self.pause }
 
     func step() {
         let led: [Replica] = census.flushing.map(replica).filter { $0.leadership != nil && $0.isTrusted }
@@ -55,7 +55,7 @@ package final class FlushCollector: ServingPart {
         guard !integrity.hasCorruptEntry(replica) else { return true }
         guard marker.hides(name, entry, in: replica.slot) else { return false }
         marker.forget(name, entry)
-        _ = enter(Self.removal(of: name, entry.content.head, in: replica.slot), leaving: marker, in: replica)
+        _ = enter(.removal(of: name, entry.content.head, in: replica.slot), leaving: marker, in: replica)
         return true
     }
 
@@ -82,7 +82,7 @@ package final class FlushCollector: ServingPart {
     ) -> (changes: [LogEntry.KeyedChange], next: [UInt8]?) {
         let slot: Slot = replica.slot
         let verifies: Bool = integrity.verifiesData(of: replica)
-        let isInMemory: Bool = name.withUnsafeBytes { store.look(in: slot, at: $0) { _ in } }
+        let isInMemory: Bool = name.withUnsafeBytes { !cold.isCold($0, in: slot) }
         var (changes, left, isBeyond): ([LogEntry.KeyedChange], Int, Bool) = ([], work, false)
         let next: [UInt8]? = keyspace.walkNames(in: slot, after: name, countMax: work) { view in
             isBeyond = Space(of: view.key, in: slot) != .database
@@ -93,21 +93,12 @@ package final class FlushCollector: ServingPart {
             guard !verifies || integrity.verify(view.key, in: replica) else { return false }
             let head: CollectionHead? = view.isCollection ? CollectionHead(view.value) : nil
             marker.forget(bytes: view.key.count + view.value.count, head: head, expires: view.expiry != nil)
-            changes += Self.removal(of: Array(view.key), head, in: slot)
+            changes += [LogEntry.KeyedChange].removal(of: Array(view.key), head, in: slot)
             left -= isInMemory ? Self.workPerRemoval : Self.workPerColdRemoval
             left -= (view.key.count + view.value.count) / Self.bytesPerWork
             return left > 0 && changes.count < service.settings.flushedKeysPerWriteMax
         }
         return (changes, isBeyond ? nil : next)
-    }
-
-    private static func removal(of name: [UInt8], _ head: CollectionHead?, in slot: Slot) -> [LogEntry.KeyedChange] {
-        var changes: [LogEntry.KeyedChange] = [LogEntry.KeyedChange(key: name, change: .delete)]
-        if let id = head?.id {
-            changes.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil)))
-        }
-        if head?.hasExpiringFields == true { changes.append(FieldTimer.removal(for: name, in: slot)) }
-        return changes
     }
 
     /// - Parameter marker: nil removes it.

@@ -6,46 +6,64 @@ import TorcReplication
 ///
 /// Invariants: nothing replaces a head unseen, so the write that takes its id away names that as garbage (`Draft.noteGarbage`); that entry
 /// goes with the last page and not before, so the next leader goes on with it.
-package final class GarbageCollector: ServingPart {
+final class GarbageCollector: ServingPart {
+    private struct Item {
+        let slot: Slot
+        /// The table shows the remaining work once this version is committed.
+        var behind: Version
+        /// The last garbage marker that was collected or skipped.
+        var after: [UInt8]?
+    }
+
+    /// The pause between steps leaves most of the time to clients.
+    private static let pause: Duration = .milliseconds(2)
     /// In one step: some tenths of a millisecond.
     private static let removalsMax = 256
     /// So many bytes of a page count as one more.
     private static let bytesPerRemoval = 8 << 10
-
     private static let removalsPerDiskRead = 16
 
-    private var round: GarbageRound = GarbageRound()
-
+    /// The slots with garbage, served round-robin.
+    private var queue: Deque<Item> = Deque()
+    private var queued: SlotSet = SlotSet()
     /// When `step` is due; nil if there is no garbage.
-    var nextStepAt: Instant? { round.nextStepAt }
+    private(set) var nextStepAt: Instant?
 
     /// False once the slot has only garbage that must stay for now.
-    func hasWork(in slot: Slot) -> Bool { round.contains(slot) }
+    func hasWork(in slot: Slot) -> Bool { queued.contains(slot) }
 
     /// The write of that version leaves garbage.
-    func note(_ slot: Slot, behind version: Version) { round.note(slot, behind: version) }
+    func note(_ slot: Slot, behind version: Version) { enqueue(Item(slot: slot, behind: version)) }
+
+    private func enqueue(_ item: Item) {
+        guard !queued.contains(item.slot) else { return }
+        queued.insert(item.slot)
+        queue.append(item)
+        nextStepAt = nextStepAt ?? .zero
+    }
 
     /// Called for each led slot once a second, to find garbage that no write here has reported.
     func notice(_ replica: Replica) {
         guard replica.leadership != nil, replica.tally.spaces.garbage > 0 else { return }
-        round.note(replica.slot, behind: replica.log.position)
+        note(replica.slot, behind: replica.log.position)
     }
 
     func step() {
         var left = Self.removalsMax
-        for _ in 0..<min(round.count, Self.removalsMax) where left > 0 {
-            guard var item = round.next(), case let replica = replica(item.slot), replica.leadership != nil else {
-                continue
-            }
+        for _ in 0..<min(queue.count, Self.removalsMax) where left > 0 {
+            guard var item = queue.popFirst() else { break }
+            queued.remove(item.slot)
+            guard case let replica = replica(item.slot), replica.leadership != nil else { continue }
             let isReady =
                 admission.admitsUpkeep(in: replica) && (item.behind <= replica.log.commit || replica.log.pendingCount == 0)
-            if !isReady || collect(&item, of: replica, &left) { round.add(item) }
+            if !isReady || collect(&item, of: replica, &left) { enqueue(item) }
         }
-        round.endStep(now: now, wasIdle: left == Self.removalsMax)
+        let wasIdle: Bool = left == Self.removalsMax
+        nextStepAt = queue.isEmpty ? nil : now + Self.pause * (wasIdle ? 5 : 1)
     }
 
     /// - Returns: whether there may be more.
-    private func collect(_ item: inout GarbageRound.Item, of replica: Replica, _ left: inout Int) -> Bool {
+    private func collect(_ item: inout Item, of replica: Replica, _ left: inout Int) -> Bool {
         var changes: [LogEntry.KeyedChange] = []
         var mayBeMore = true
         while left > 0 {
@@ -89,11 +107,10 @@ package final class GarbageCollector: ServingPart {
         let prefix = id.name(in: .pages, of: replica.slot)
         var isBeyond = false
         // Every member looks for what it removes, and may have to ask its disk.
-        let cost = prefix.withUnsafeBytes { store.look(in: replica.slot, at: $0) { _ in } } ? 1 : Self.removalsPerDiskRead
+        let cost = prefix.withUnsafeBytes { cold.isCold($0, in: replica.slot) } ? Self.removalsPerDiskRead : 1
         let next = keyspace.walkNames(
             in: replica.slot, after: prefix, countMax: min(max(left / cost, 1), service.settings.garbagePagesMax)
-        ) {
-            view in
+        ) { view in
             isBeyond = !view.key.starts(with: prefix)
             guard !isBeyond else { return false }
             changes.append(.init(key: Array(view.key), change: .delete))

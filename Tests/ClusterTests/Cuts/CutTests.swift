@@ -31,7 +31,7 @@ final class CutTests: XCTestCase {
         return piece?.entries.entries.map { String(decoding: $0.entry.value, as: UTF8.self) }
     }
 
-    private var keptBytes: Int { ring.nodes.hosts.reduce(0) { $0 + ($1.node?.service.backupCuts.cuts.bytes ?? 0) } }
+    private var keptBytes: Int { ring.nodes.hosts.reduce(0) { $0 + ($1.node?.service.backupCuts.snapshotBytes ?? 0) } }
 
     func test_transaction_duringABackup_isLeftOutWithAllThatFollowsIt() {
         set("old")

@@ -150,7 +150,7 @@ final class RedisJobsTests: RedisTestCase {
         var cursor = "0"
         var found: [String] = []
         repeat {
-            redis.places = PlaceMemory()
+            redis.places = CursorCache()
             let words = reply(to: "SCAN \(cursor) COUNT 7", from: client).split(separator: " ").map(String.init)
             cursor = words[2]
             found += words.filter { $0.hasPrefix("k") }
@@ -169,7 +169,7 @@ final class RedisJobsTests: RedisTestCase {
         }
         let last = try XCTUnwrap(words.last)
         table[Slot(key: Array(last.utf8))]?[Array(last.utf8)] = nil
-        redis.places = PlaceMemory()
+        redis.places = CursorCache()
         var found = Set(words.filter { $0.hasPrefix("k") })
         found.formUnion(keys(in: reply(to: "SCAN \(words[2]) COUNT 1000", from: client)))
         XCTAssertEqual(found, Set(all))

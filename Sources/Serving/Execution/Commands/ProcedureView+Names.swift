@@ -115,13 +115,9 @@ extension ProcedureView {
         return page.next == nil ? page.names : nil
     }
 
-    func mark(of name: [UInt8]) -> KeyMark? { service.keyQueries.places.keep(name, in: slot) ? KeyMark(of: name) : nil }
+    func mark(of name: [UInt8]) -> KeyMark? { service.keyQueries.mark(of: name, in: slot) }
 
-    func resume(at mark: KeyMark) -> [UInt8]? {
-        guard let name = service.keyQueries.places.key(of: mark, in: slot) else { return nil }
-        service.keyQueries.places.pass(name, in: slot)
-        return name
-    }
+    func resume(at mark: KeyMark) -> [UInt8]? { service.keyQueries.resume(at: mark, in: slot) }
 
     func keyCount() -> Int {
         var changed: Set<[UInt8]> = []
@@ -145,7 +141,7 @@ extension ProcedureView {
 
     func randomName() -> [UInt8]? {
         for _ in 0..<KeyQueries.drawsMax {
-            guard let name = service.keyQueries.drawName(of: replica) else { break }
+            guard let name = service.keyQueries.randomName(of: replica) else { break }
             if Space(of: name, in: slot) == .database, has(name) { return name }
         }
         var page: NamePage = names(withPrefix: prefixOfKeys, after: nil, countMax: 1_000)

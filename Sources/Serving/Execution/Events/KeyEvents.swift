@@ -8,6 +8,13 @@ import TorcWire
 ///
 /// Invariant: only the leader that computed a write publishes its events, at most once, in log order, and after the commit.
 package final class KeyEvents: ServingPart {
+    /// The events of a write in the log.
+    private struct PendingEvents {
+        let replica: Replica
+        let version: Version
+        var events: ArraySlice<NameEvent>
+    }
+
     /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
     package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
     package private(set) var notesEvents = false
@@ -15,7 +22,7 @@ package final class KeyEvents: ServingPart {
     package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
     private var pendingEvents: [PendingEvents] = []
     /// True if some of them are committed, and wait only for the next turn.
-    private(set) var hasUntoldEvents: Bool = false
+    private(set) var hasUnpublishedEvents: Bool = false
     var areAnyPending: Bool { !pendingEvents.isEmpty }
 
     /// Of one write. The rest, and the slot's later events, follow in the next turns.
@@ -36,15 +43,11 @@ package final class KeyEvents: ServingPart {
         return old.isExpired(at: wallTime) ? [NameEvent(kind: .expired, name: set.name), new, set] : [set]
     }
 
-    func noteExpiry(of name: [UInt8], _ version: Version, in replica: Replica) {
-        if notesEvents { note([NameEvent(kind: .expired, name: name)], version, in: replica) }
-    }
-
     func publish() {
         let all = pendingEvents
         var cutShort: SlotSet = SlotSet()
         pendingEvents = []
-        defer { hasUntoldEvents = !cutShort.isEmpty }
+        defer { hasUnpublishedEvents = !cutShort.isEmpty }
         for var item in all {
             let replica = item.replica
             guard !cutShort.contains(replica.slot) else {
@@ -70,11 +73,4 @@ package final class KeyEvents: ServingPart {
     func discardEvents(of replica: Replica) {
         pendingEvents.removeAll { $0.replica === replica && $0.version > replica.log.position }
     }
-}
-
-/// The events of a write in the log.
-struct PendingEvents {
-    let replica: Replica
-    let version: Version
-    var events: ArraySlice<NameEvent>
 }

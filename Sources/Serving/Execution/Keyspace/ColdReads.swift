@@ -9,7 +9,7 @@ import TorcWire
 ///
 /// Invariant: nothing of an attempt that has missed a key is logged, applied or shown. A request changes nothing before `WriteSets.finish`,
 /// so there is nothing to undo.
-package final class ColdReads: ServingPart {
+final class ColdReads: ServingPart {
     /// True during an attempt: a cold key is then noted in `missedKeys` and reads as missing.
     private(set) var isAttempting: Bool = false
     /// The cold keys of the latest attempt. If there are any, its result is wrong.

@@ -7,23 +7,40 @@ extension KeyQueries {
     /// Entries that are looked at to count what has expired.
     private static let countedMax = 20_000
     /// The same, where their names have to be looked at.
-    static let sortedMax = 2_000
+    private static let sortedMax = 2_000
 
     func countExpiries(in slot: Slot) -> Int {
         store.expiryCount(in: slot, through: Timestamp(milliseconds: .max))
             + (replicator.coldStore?.coldExpiryCount(in: slot) ?? 0)
     }
 
-    func keysOfZero(in replica: Replica) -> UInt64 {
-        replica.tally.keysOfZero.less(expirer.expiredKeys(of: replica, at: wallTime).zero)
+    /// Of database 0, and of the one that lives in the slot.
+    private func expiredKeys(of replica: Replica, at time: Timestamp) -> (zero: UInt64, database: UInt64) {
+        let slot = replica.slot
+        guard census.expiries.mayHaveExpired(slot, at: time) else { return (0, 0) }
+        let count = store.expiryCount(in: slot, through: time)
+        guard count > 0, !replica.tally.spaces.isEmpty else { return (UInt64(count), 0) }
+        let expired =
+            (try? store.expiries(in: slot, from: replica.soonestExpiry, countMax: min(count, Self.sortedMax))) ?? []
+        var spaces = expired.map { Space(of: $0.key, in: slot) }
+        // The marker counts those that are flushed too.
+        if let marker = keyspace.committedFlush(in: slot) {
+            for (index, expiry) in expired.enumerated()
+            where keyspace.tableEntry(expiry.key, in: slot).map({ marker.hides(expiry.key, $0, in: slot) }) == true {
+                spaces[index] = .flush
+            }
+        }
+        return (UInt64(spaces.count { $0 == nil }), UInt64(spaces.count { $0 == .database }))
     }
 
-    func keyCounts(of replica: Replica) -> (zero: KeyCounts, database: KeyCounts) { keyCounts(of: replica, at: wallTime) }
+    func keysOfZero(in replica: Replica) -> UInt64 {
+        replica.tally.keysOfZero.less(expiredKeys(of: replica, at: wallTime).zero)
+    }
 
     func keyCounts(of replica: Replica, at time: Timestamp) -> (zero: KeyCounts, database: KeyCounts) {
         let all = census.expiries[replica.slot] ?? countExpiries(in: replica.slot)
         census.expiries[replica.slot] = all
-        let expired = all > 0 ? expirer.expiredKeys(of: replica, at: time) : (zero: 0, database: 0)
+        let expired = all > 0 ? expiredKeys(of: replica, at: time) : (zero: 0, database: 0)
         let spaces = replica.tally.spaces
         let flushed: FlushMarker? = keyspace.committedFlush(in: replica.slot)
         let expiring = UInt64(all).less(UInt64(spaces.expiring) + UInt64(spaces.replies) + UInt64(spaces.timers))
@@ -52,7 +69,7 @@ extension KeyQueries {
 
     /// Of the databases in one slot that this node leads.
     package func databasesLed() -> [(database: Database, counts: KeyCounts)] {
-        filledDatabases.map { ($0.database, keyCounts(of: $0.replica).database) }
+        filledDatabases.map { ($0.database, keyCounts(of: $0.replica, at: wallTime).database) }
     }
 
     /// Of database 0, in the slots that this node leads.
@@ -70,7 +87,7 @@ extension KeyQueries {
             }
             let replica = replica(slot)
             left -= Int(clamping: replica.tally.keysOfZero)
-            let counts = keyCounts(of: replica).zero
+            let counts = keyCounts(of: replica, at: wallTime).zero
             sum.keys = sum.keys.less(replica.tally.keysOfZero - counts.keys)
             sum.expiring += counts.expiring
         }

@@ -7,9 +7,10 @@ import TorcWire
 
 /// Lists, counts and samples keys, for SCAN, DBSIZE, RANDOMKEY and INFO. One call reads a bounded part of the table.
 package final class KeyQueries: ServingPart {
-    let places = PlaceMemory()
-    private var slotDraw = SlotDraw()
+    private let cursors: CursorCache = CursorCache()
+    private var slotSampler = SlotSampler()
 
+    static let drawsMax: Int = 100
     private static let keyBytesMax = 1 << 20
     private static let entriesMax = 10_000
 
@@ -21,7 +22,7 @@ package final class KeyQueries: ServingPart {
         let flushVersion: Version = space == .database ? keyspace.committedFlush(in: slot)?.version ?? .zero : .zero
         guard flushVersion == .zero || total > 0 else { return failure == nil ? .keys([], after: nil, total: 0) : nil }
         guard countMax > 0 else { return .keys([], after: after, total: total) }
-        if let after { places.pass(after, in: slot) }
+        if let after { cursors.pass(after, in: slot) }
         var keys: [[UInt8]] = []
         var bytesLeft = Self.keyBytesMax
         var next = after
@@ -43,52 +44,54 @@ package final class KeyQueries: ServingPart {
             }
             // Keys of database 0 lie before the spaces and behind them.
             if met != space { next = space == nil ? met?.end(in: slot) : nil }
-        } while next.map { met != space || !places.keep($0, in: slot) } ?? false
+        } while next.map { met != space || !cursors.keep($0, in: slot) } ?? false
         return failure == nil ? .keys(keys, after: next, total: total) : nil
     }
 
+    /// The cursor mark for a page that ends at `name`; nil if that mark stands for another key.
+    func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { cursors.keep(name, in: slot) ? KeyMark(of: name) : nil }
+
+    /// The key after which a scan resumes; nil if its cursor is not cached.
+    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? {
+        guard let name = cursors.key(of: mark, in: slot) else { return nil }
+        cursors.pass(name, in: slot)
+        return name
+    }
+
     /// Which key `mark` stands for: among the places that are known here, else in the slot, a piece of it each time.
-    func place(of mark: KeyMark, after: [UInt8]?, in replica: Replica) -> SlotAnswer? {
-        if after == nil, let key = places.key(of: mark, in: replica.slot) {
+    func key(of mark: KeyMark, after: [UInt8]?, in replica: Replica) -> SlotAnswer? {
+        if after == nil, let key = cursors.key(of: mark, in: replica.slot) {
             return .keys([key], after: nil, total: replica.keys)
         }
         var found: [UInt8]?
-        do throws(StoreError) {
+        return readStore { () throws(StoreError) in
             let next = try store.forEach(in: replica.slot, after: after, countMax: Self.entriesMax) { view in
                 if KeyMark(of: view.key) == mark { found = Array(view.key) }
                 return found == nil
             }
             return .keys(found.map { [$0] } ?? [], after: found == nil ? next : nil, total: replica.keys)
-        } catch {
-            replicator.fail(error)
-            return nil
         }
     }
 
     /// A key of the slots that this node leads, each as likely as any other; none where chance meets only what has
     /// expired.
     func randomKey() -> SlotAnswer? {
-        slotDraw.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replica($0).tally.keysOfZero }
+        slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replica($0).tally.keysOfZero }
         for _ in 0..<Self.drawsMax {
-            guard let slot = slotDraw.draw(using: &replicator.random) else { break }
-            guard let key = drawName(of: replica(slot)), Database(of: key, in: slot) == .zero,
+            guard let slot = slotSampler.draw(using: &replicator.random) else { break }
+            guard let key = randomName(of: replica(slot)), Database(of: key, in: slot) == .zero,
                 keyspace.visibleEntry(key, in: slot) != nil
             else { continue }
-            return .keys([key], after: nil, total: slotDraw.total)
+            return .keys([key], after: nil, total: slotSampler.total)
         }
-        return failure == nil ? .keys([], after: nil, total: slotDraw.total) : nil
+        return failure == nil ? .keys([], after: nil, total: slotSampler.total) : nil
     }
 
     /// Of any entry of the slot, those of the ring itself too.
-    func drawName(of replica: Replica) -> [UInt8]? {
+    func randomName(of replica: Replica) -> [UInt8]? {
         let count = Int(clamping: replica.keys) + (replica.slot == RingHistory.slot ? 2 : 0)
-        do {
-            return try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &replicator.random) }
-        } catch {
-            replicator.fail(error)
-            return nil
+        return readStore { () throws(StoreError) in
+            try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &replicator.random) }
         }
     }
-
-    static let drawsMax = 100
 }

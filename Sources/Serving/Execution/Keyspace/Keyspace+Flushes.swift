@@ -70,7 +70,7 @@ extension Keyspace {
         }
         if draft.hasFlushed {
             census.flushing.insert(slot)
-            flushCollector.wake(at: now)
+            flushCollector.wake()
             blockedClients.noteChangeOfAll(in: slot)
         }
         return true
@@ -103,8 +103,7 @@ extension Keyspace {
 
     /// The keys of the slot's database in the table that no flush hides, expired ones included.
     func unflushedKeys(of replica: Replica) -> UInt64 {
-        let all: UInt64 = UInt64(replica.tally.spaces.keys)
-        return all - min(all, committedFlush(in: replica.slot)?.keys ?? 0)
+        UInt64(replica.tally.spaces.keys).less(committedFlush(in: replica.slot)?.keys ?? 0)
     }
 
     /// Every tick: finds the markers that an earlier leader has left, and forgets the slots that have none any more.
@@ -112,11 +111,10 @@ extension Keyspace {
         guard !census.flushing.isEmpty else { return }
         for replica in census.flushing.map(replica) {
             if replica.tally.spaces.flushMarkers > 0 {
-                if replica.leadership != nil { flushCollector.wake(at: now) }
+                if replica.leadership != nil { flushCollector.wake() }
             } else if replica.lastPending(of: FlushMarker.name(in: replica.slot)) == nil, !lockTable.isLocked(replica) {
                 census.flushing.remove(replica.slot)
             }
         }
     }
-
 }

@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcStore
 import TorcWire
 
 /// Reads keys as clients see them: from the table or behind the pending writes, without what has expired or was flushed.
@@ -44,7 +45,7 @@ package final class Keyspace: ServingPart {
                     budget.skip()
                 } else {
                     see(view)
-                    budget.take(view)
+                    budget.charge(view)
                 }
                 return !budget.isSpent
             }
@@ -65,12 +66,12 @@ package final class Keyspace: ServingPart {
 
     /// As `Store.forEach`; where the store fails there is no more.
     func walkNames(in slot: Slot, after: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool) -> [UInt8]? {
-        do {
-            return try store.forEach(in: slot, after: after, countMax: countMax, body)
-        } catch {
-            replicator.fail(error)
-            return nil
-        }
+        readStore { () throws(StoreError) in try store.forEach(in: slot, after: after, countMax: countMax, body) }
+    }
+
+    /// Verifies the table's entry if the shard's reads are verified. A mismatch sets `hasCorruptEntry`.
+    func isIntact(_ name: [UInt8], in replica: Replica) -> Bool {
+        !integrity.verifiesData(of: replica) || integrity.verify(name, in: replica)
     }
 
     func visibleEntry(_ key: [UInt8], in slot: Slot) -> Entry? { visibleEntry(key, in: slot, at: wallTime) }
@@ -82,9 +83,7 @@ package final class Keyspace: ServingPart {
 
     /// As `latestEntry`, for a write or its answer. Nil also if the entry is corrupt: the caller must check `hasCorruptEntry`.
     func verifiedEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
-        let isFromTable = replica.lastPending(of: key) == nil
-        return isFromTable && integrity.verifiesData(of: replica) && !integrity.verify(key, in: replica)
-            ? nil : latestEntry(key, of: replica)
+        replica.lastPending(of: key) != nil || isIntact(key, in: replica) ? latestEntry(key, of: replica) : nil
     }
 
     /// What is under the key after all writes in the log, committed or not.
@@ -101,7 +100,6 @@ package final class Keyspace: ServingPart {
 
     /// A corrupt value would reach every copy of the slots that the transaction writes.
     func verifiedEntryOrExpired(_ name: [UInt8], of replica: Replica) -> Entry? {
-        let mustVerify: Bool = replica.lastPending(of: name) == nil && integrity.verifiesData(of: replica)
-        return mustVerify && !integrity.verify(name, in: replica) ? nil : latestEntryOrExpired(name, of: replica)
+        replica.lastPending(of: name) != nil || isIntact(name, in: replica) ? latestEntryOrExpired(name, of: replica) : nil
     }
 }

@@ -17,7 +17,7 @@ struct WalkBudget {
     /// A flushed key costs little, since nothing is done with it.
     mutating func skip() { bytes -= Limits.piecePayloadMax / 16_384 }
 
-    mutating func take(_ view: EntryView) {
+    mutating func charge(_ view: EntryView) {
         entries -= weight?(view) ?? 1
         bytes -= view.key.count + view.value.count
     }

@@ -12,10 +12,10 @@ final class GatedView: SlotView {
     private let view: ProcedureView
     private let gate: Gate
     let draft: Draft
-    /// A command that began with room is not refused halfway. `roomNeeded` is checked before its effects are logged.
+    /// A command that began with room is not refused halfway. `capacityNeeded` is checked before its effects are logged.
     private lazy var hadRoom: Bool = gate.pass { view.hasRoom } ?? true
     /// A write that needs as much room as its commands do; nil if they only remove data.
-    private(set) var roomNeeded: Write?
+    private(set) var capacityNeeded: Write?
 
     /// - Parameter view: one whose draft reads through the same gate.
     init(_ view: ProcedureView, behind gate: Gate) { (self.view, self.gate, draft) = (view, gate, view.draft) }
@@ -45,7 +45,7 @@ final class GatedView: SlotView {
 
     func shortage(for write: Write) -> String? {
         if let reason = hadRoom ? nil : gate.pass({ view.shortage(for: write) }) ?? nil { return reason }
-        if roomNeeded == nil || write.action != .keep { roomNeeded = write }
+        if capacityNeeded == nil || write.action != .keep { capacityNeeded = write }
         return nil
     }
 

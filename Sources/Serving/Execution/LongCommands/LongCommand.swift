@@ -32,7 +32,7 @@ final class LongCommand {
     /// True if a planned change of the slot's members waits for the end.
     var delaysTransfer: Bool = false
     /// A write that all members must have room for until the decision; nil if the command only removes data.
-    var roomNeeded: Write?
+    var capacityNeeded: Write?
     /// How long it has been queued and running, without pauses of the process.
     private(set) var runTime: Duration = .zero
     private var steppedAt: Instant

@@ -13,7 +13,7 @@ extension LongCommands {
     /// Entries of one command that may be uncommitted. A member may get them all in one turn.
     static let stagedEntriesMax: Int = 2
 
-    func enterEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
+    func appendEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
         guard let version = replica.nextVersion else { return requeue(in: replica) }
         guard command.effects.count <= 1 else {
             let id: SlotLock.ID = SlotLock.ID(slot: replica.slot, version: version)
@@ -66,7 +66,7 @@ extension LongCommands {
     }
 
     /// Enters the next piece of staged effects, or their removal.
-    func workOffEffects(under lock: SlotLock, _ replica: Replica) {
+    func resolveEffects(under lock: SlotLock, _ replica: Replica) {
         // A walk does not see what is pending. Once it has begun, pending entries change only what it has passed.
         guard replica.log.pendingCount < (lock.after == nil ? 1 : Self.stagedEntriesMax),
             let version = replica.nextVersion

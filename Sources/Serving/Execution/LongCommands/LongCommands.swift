@@ -12,7 +12,7 @@ package final class LongCommands: ServingPart {
     /// The slots with a long command, in the order of their next steps.
     private(set) var shards: [ShardID] = []
     private(set) var nextStepAt: Instant?
-    private(set) var pauses: [ShardID: UpkeepPause] = [:]
+    private var pauses: [ShardID: UpkeepPause] = [:]
 
     /// Each has a thread, a draft and an interpreter.
     private static let runningMax: Int = 16
@@ -60,8 +60,8 @@ package final class LongCommands: ServingPart {
             return requeue(in: replica)
         }
         // It is not run again: its own staged effects may be what has filled the member.
-        if !command.isDecided, let write = command.roomNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
-            return end(command, replica, leadership) {
+        if !command.isDecided, let write = command.capacityNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
+            return end(command, replica) {
                 responder.respond(
                     .outcome(.full(reason)), to: command.request.number, at: command.origin)
             }
@@ -73,11 +73,11 @@ package final class LongCommands: ServingPart {
             if command.runTime > scriptTimeLimit { return command.phase = .computed(.refused(.procedureTooSlow)) }
             if command.isRunning { advance(command) } else { start(command, replica) }
         case .computed(let answer) where !command.procedure.isWrite:
-            end(command, replica, leadership) {
+            end(command, replica) {
                 readPath.awaitConfirmation(
                     of: command.request, from: command.origin, replica, outcome: executor.outcome(ofRead: answer, replica))
             }
-        case .computed(let answer): if leadership.phase == .open { enterEffects(of: command, answer, replica, leadership) }
+        case .computed(let answer): if leadership.phase == .open { appendEffects(of: command, answer, replica, leadership) }
         case .staging(let answer, let lock):
             if leadership.phase == .open { stage(command, answer, under: lock, replica, leadership) }
         case .applying(let answer):
@@ -99,7 +99,7 @@ package final class LongCommands: ServingPart {
 
     // MARK: Running
 
-    func start(_ command: LongCommand, _ replica: Replica) {
+    private func start(_ command: LongCommand, _ replica: Replica) {
         if memory.hasMemoryLimits, command.allowsRemovals, evictor.catchUp(in: command.procedure.database) { return }
         let (procedure, gate): (Procedure, Gate) = (command.procedure, Gate())
         guard commands.count(where: \.isRunning) < Self.runningMax, let runner = executor.runner?.makeRunner(behind: gate)
@@ -143,14 +143,14 @@ package final class LongCommands: ServingPart {
         return (answer, fits ? nil : service.settings.stagedChangesMax)
     }
 
-    func advance(_ command: LongCommand) {
+    private func advance(_ command: LongCommand) {
         guard case .running(let run, let own) = command.phase else { return }
         switch writeSets.showing(own, { run.advance(by: service.settings.slice) }) {
         case .reading: command.dueAt = now + service.settings.slicePause
         case .computing: break
         case .finished(let result):
             (command.phase, command.effects, command.events) = (.computed(result.answer), result.effects, result.events[...])
-            (command.roomNeeded, command.dueAt) = (result.roomNeeded, now)
+            (command.capacityNeeded, command.dueAt) = (result.capacityNeeded, now)
         }
     }
 
@@ -171,13 +171,13 @@ package final class LongCommands: ServingPart {
 
     /// Answers once all that is in the log is committed.
     func answer(_ command: LongCommand, with answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
-        end(command, replica, leadership) {
+        end(command, replica) {
             writePath.wait(replica.log.position, wallTime, answer, command.request, from: command.origin, replica, leadership)
         }
     }
 
     /// Frees the slot for the requests that have waited.
-    func end(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership, answering: () -> Void) {
+    private func end(_ command: LongCommand, _ replica: Replica, answering: () -> Void) {
         removeLongCommand(in: replica)
         answering()
         // Before the next request, which may be long too.

@@ -8,14 +8,14 @@ struct LongResult {
     /// In pieces of one log entry each, the first one last.
     private(set) var effects: [[LogEntry.KeyedChange]] = []
     private(set) var events: [NameEvent] = []
-    private(set) var roomNeeded: Write?
+    private(set) var capacityNeeded: Write?
 
     init(_ answer: WriteAnswer) { self.answer = answer }
 
     /// - Parameter countMax: the changes in one piece; nil if all must go into one.
     init(_ answer: WriteAnswer, changesOf view: GatedView, countMax: Int?) {
         let draft: Draft = view.draft
-        (self.answer, events, roomNeeded) = (answer, draft.events ?? [], view.roomNeeded)
+        (self.answer, events, capacityNeeded) = (answer, draft.events ?? [], view.capacityNeeded)
         var (piece, bytes): ([LogEntry.KeyedChange], Int) = ([], 0)
         // A flush comes first: the keys that the command has left are set after it.
         if draft.hasFlushed {

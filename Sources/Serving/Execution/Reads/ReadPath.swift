@@ -7,6 +7,7 @@ import TorcWire
 /// Computes reads, and keeps their results until a majority has confirmed the leader and the writes that they show are committed.
 package final class ReadPath: ServingPart {
     private var reads: RoundQueue<WaitingRead> = RoundQueue()
+    private lazy var backupReader: BackupReader = attached(BackupReader(replicator))
     private let inPlace: InPlaceReads
     private var hasLateGroups: Bool = false
     /// Whether something that a read waits for may have happened.
@@ -104,16 +105,14 @@ package final class ReadPath: ServingPart {
         case .names(let space, let after, let countMax, let withExpired):
             return keyQueries.keys(in: space, after: after, countMax: Int(countMax), withExpired: withExpired, of: replica)
         case .holders(let version): return .count(UInt64(holders(of: version, in: replica)))
-        case .place(let mark, let after): return keyQueries.place(of: mark, after: after, in: replica)
+        case .place(let mark, let after): return keyQueries.key(of: mark, after: after, in: replica)
         case .randomKey: return keyQueries.randomKey()
         // Without confirmations no slot is known to be empty.
         case .emptySlots: return .slots(SlotSet().words)
         case .page(let after, let known, let takesLarge, let cut):
-            guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
-            return backupReader.page(after: after, known: known, takesLarge: takesLarge, of: replica, state)
+            return backupReader.page(after: after, known: known, takesLarge: takesLarge, of: replica, at: cut)
         case .changes(let version, let cut):
-            guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
-            return backupReader.changes(since: version, of: replica, state)
+            return backupReader.changes(since: version, of: replica, at: cut)
         case .openCut: return .count(backupCuts.openCut())
         case .closeCut(let number): return .count(number)
         }

@@ -9,7 +9,7 @@ import TorcWire
 ///
 /// The node that serves a read records it. With the next tick it tells the slot's members: 11 bytes for a key, about once a second at
 /// most. A member that has started, or got its copy, asks another one for all that it knows. Nothing of this is logged or on disk.
-package final class AccessTracker: ServingPart {
+final class AccessTracker: ServingPart {
     /// A slot's records on their way to a member that asked for them.
     private struct Transfer {
         let node: NodeID
@@ -114,9 +114,8 @@ package final class AccessTracker: ServingPart {
         (replica(slot).configuration?.members ?? []).lazy.filter { [me = me] in $0 != me }
     }
 
-    private func mayTell(_ node: NodeID) -> Bool {
-        memory.takesCacheMessages(node) && replicator.unsentBytes(to: node) < Self.unsentBytesMax
-    }
+    private func isLinked(_ node: NodeID) -> Bool { replicator.session(with: node) != nil }
+    private func maySend(to node: NodeID) -> Bool { isLinked(node) && replicator.unsentBytes(to: node) < Self.unsentBytesMax }
 
     private func sendNews() {
         var lists: [NodeID: [KeyAccess]] = [:]
@@ -127,7 +126,7 @@ package final class AccessTracker: ServingPart {
             }
         }
         news.removeAll(keepingCapacity: true)
-        for (node, list) in lists.sorted(by: { $0.key < $1.key }) where mayTell(node) {
+        for (node, list) in lists.sorted(by: { $0.key < $1.key }) where maySend(to: node) {
             send(.cache(.accesses(list)), to: node)
         }
     }
@@ -135,7 +134,7 @@ package final class AccessTracker: ServingPart {
     private func askForRecords() {
         var lists: [NodeID: [Slot]] = [:]
         for slot in wanted.take() {
-            guard let source = otherMembers(of: slot).first(where: { memory.takesCacheMessages($0.node) }) else { continue }
+            guard let source = otherMembers(of: slot).first(where: { isLinked($0.node) }) else { continue }
             lists[source.node, default: []].append(slot)
             asked.insert(slot)
         }
@@ -145,8 +144,8 @@ package final class AccessTracker: ServingPart {
     /// Serves one member in a tick, each in turn.
     private func continueTransfer() {
         var transfer: Transfer = transfers.removeFirst()
-        guard memory.takesCacheMessages(transfer.node) else { return }
-        guard mayTell(transfer.node) else { return transfers.append(transfer) }
+        guard isLinked(transfer.node) else { return }
+        guard maySend(to: transfer.node) else { return transfers.append(transfer) }
         var list: [KeyAccess] = []
         while list.count < Self.transferredPerTickMax, let slot = transfer.slot ?? transfer.slots.removeFirst() {
             guard let table = table(of: slot), transfer.nextPart < table.partCount else {

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcEngine
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -8,7 +9,7 @@ import TorcWire
 ///
 /// Invariant: a removal enters the log only for a key of a database whose policy allows it, judged by what the key holds after all
 /// writes before it. The pages of a collection become garbage in the same entry.
-package final class Evictor: ServingPart {
+final class Evictor: ServingPart {
     /// How fast the keys of a pool come at this node.
     private struct Pace {
         /// Without those that are being evicted.
@@ -33,10 +34,11 @@ package final class Evictor: ServingPart {
     /// Rounds for which a report counts.
     private static let reportRounds: Int = 4
 
+    private lazy var sampler: VictimSampler = attached(VictimSampler(replicator))
     private var meter: UsageMeter = UsageMeter()
     private var random: Random = Random(seed: 0)
     private var parameters: Parameters = Parameters()
-    private(set) var pools: [MemoryPool] = []
+    private var pools: [MemoryPool] = []
     /// By the number of a database, its index in `pools`.
     private var poolIndices: [Int?] = Array(repeating: nil, count: Database.count)
 
@@ -76,6 +78,7 @@ package final class Evictor: ServingPart {
         return pools[index].isFull || policy.isVolatile && pools[index].isStarved
     }
 
+    var hasPools: Bool { !pools.isEmpty }
     var isAnyPoolFull: Bool { pools.contains { $0.isFull || $0.isStarved } }
 
     /// When `step` is due. Under load a turn comes sooner, and the removals share its sync.
@@ -147,7 +150,7 @@ package final class Evictor: ServingPart {
         // Other leaders refuse writes because of bytes that are reported as not evictable.
         if !isRound { findExpiringKeysOfZero() }
         lastReport = report
-        for node in peers where memory.takesCacheMessages(node) { send(.cache(.usage(lastReport)), to: node) }
+        for node in peers where replicator.session(with: node) != nil { send(.cache(.usage(lastReport)), to: node) }
     }
 
     private var report: [PoolUsage] { pools.filter(\.isSpread).map(\.report) }
@@ -262,25 +265,26 @@ package final class Evictor: ServingPart {
     private func remove(_ victims: [Victim], of database: Database, in slot: Slot) -> Int {
         let replica: Replica = replica(slot)
         // A corrupt head could name the pages of another collection, and a corrupt expiry make a key volatile.
-        guard !integrity.verifiesData(of: replica) || victims.allSatisfy({ integrity.verify($0.name, in: replica) }),
-            !integrity.hasCorruptEntry(replica), failure == nil
+        guard victims.allSatisfy({ keyspace.isIntact($0.name, in: replica) }), !integrity.hasCorruptEntry(replica), failure == nil
         else { return 0 }
         var changes: [LogEntry.KeyedChange] = victims.map { LogEntry.KeyedChange(key: $0.name, change: .delete) }
-        for id in victims.compactMap(\.pages) where !has(.evictHeadsAlone) {
-            changes.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: slot), change: .set(value: [], expiry: nil)))
-        }
+        if !has(.evictHeadsAlone) { changes += victims.compactMap { $0.pages?.garbageMarker(in: slot) } }
         for victim in victims where victim.hasTimer { changes.append(FieldTimer.removal(for: victim.name, in: slot)) }
         guard
             let version = replicator.propose(changes.count == 1 ? .delete : .several(changes), key: victims[0].name, in: replica)
         else { return 0 }
-        memory.announceEviction(of: victims, version, in: replica)
+        if keyEvents.notesEvents {
+            keyEvents.note(victims.map { NameEvent(kind: .evicted, name: $0.name) }, version, in: replica)
+        }
+        for victim in victims where victim.isCollection {
+            victim.name.withUnsafeBytes { blockedClients.noteChange(of: $0, in: slot) }
+        }
+        if victims.contains(where: { $0.pages != nil }) { collector.note(slot, behind: version) }
 
         let gone: DatabaseUsage = DatabaseUsage(
             database: database, keys: UInt64(victims.count), bytes: victims.reduce(0) { $0 + $1.bytes })
         meter.noteEviction(of: gone, version, in: replica)
-        if let index = usage.firstIndex(where: { $0.database == database }) {
-            (usage[index].keys, usage[index].bytes) = (usage[index].keys.less(gone.keys), usage[index].bytes.less(gone.bytes))
-        }
+        usage.subtract(gone)
         evictedKeys[Int(database.number)] &+= gone.keys
         return victims.count
     }

@@ -10,24 +10,12 @@ package final class MemoryLimits: ServingPart {
     private(set) var hasMemoryLimits: Bool = false
     private(set) var notesAccesses: Bool = false
     package private(set) var isAnyDatabaseFull: Bool = false
-    var lookups: LookupCounts = LookupCounts()
+    private var lookups: LookupCounts = LookupCounts()
 
-    func takesCacheMessages(_ node: NodeID) -> Bool { replicator.session(with: node) != nil }
-
-    func announceEviction(of victims: [Victim], _ version: Version, in replica: Replica) {
-        if keyEvents.notesEvents {
-            keyEvents.note(victims.map { NameEvent(kind: .evicted, name: $0.name) }, version, in: replica)
-        }
-        for victim in victims where victim.isCollection {
-            victim.name.withUnsafeBytes { blockedClients.noteChange(of: $0, in: replica.slot) }
-        }
-        if victims.contains(where: { $0.pages != nil }) { collector.note(replica.slot, behind: version) }
-    }
-
-    func followCacheParameters() {
+    func onParametersChanged() {
         evictor.onParameters(service.parameters)
         accesses.onParameters(service.parameters)
-        hasMemoryLimits = !evictor.pools.isEmpty && !replicator.isGateway
+        hasMemoryLimits = evictor.hasPools && !replicator.isGateway
         notesAccesses = (0...UInt8.max).contains { service.parameters.tracksAccesses(in: Database(number: $0)) }
         isAnyDatabaseFull = false
         if hasMemoryLimits { review() }
@@ -49,10 +37,38 @@ package final class MemoryLimits: ServingPart {
 
     /// An entry leaves the table, here as on every member.
     @inline(never)
-    func noteRemovalForCaches(of name: [UInt8], _ entry: Entry, in slot: Slot) {
+    func noteRemoval(of name: [UInt8], _ entry: Entry, in slot: Slot) {
         name.withUnsafeBytes { accesses.noteRemoval(of: $0, in: slot) }
         if hasMemoryLimits { evictor.noteRemoval(of: name, entry, in: slot) }
     }
+
+    // MARK: Accesses
+
+    /// A GET has found `view`.
+    @inline(__always)
+    func noteRead(_ name: UnsafeRawBufferPointer, in slot: Slot, found view: EntryView?) {
+        lookups.note(name, in: slot, isHit: view != nil)
+        if notesAccesses, let view { noteAccess(to: name, in: slot, writtenAt: view.timestamp) }
+    }
+
+    /// The same for an entry that was copied. An attempt that has missed a cold key is repeated, and counts then.
+    /// - Returns: `entry`.
+    func noteRead(_ name: [UInt8], in slot: Slot, found entry: Entry?) -> Entry? {
+        name.withUnsafeBytes { name in
+            guard !cold.hasMissed, Database(of: name, in: slot) != nil else { return }
+            lookups.note(name, in: slot, isHit: entry != nil)
+            if notesAccesses, let entry { noteAccess(to: name, in: slot, writtenAt: entry.timestamp) }
+        }
+        return entry
+    }
+
+    @inline(never)
+    func noteAccess(to name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) {
+        guard let database = Database(of: name, in: slot), service.parameters.tracksAccesses(in: database) else { return }
+        accesses.noteAccess(to: name, in: slot, writtenAt: writtenAt)
+    }
+
+    func noteLookups(_ count: Int, misses: Int, in database: Database) { lookups.note(count, misses: misses, in: database) }
 
     // MARK: Refusing
 
@@ -110,6 +126,9 @@ package final class MemoryLimits: ServingPart {
     }
 }
 
-extension ProcedureView {
-    func memoryRefusal(in database: Database) -> String? { service.memory.refusal(in: database) }
+extension Parameters {
+    /// Tracking costs every read, so it is done only in a database that has a policy or a bound.
+    fileprivate func tracksAccesses(in database: Database) -> Bool {
+        self[database].policy != .noEviction || self[database].maxmemory ?? maxmemory > 0
+    }
 }

@@ -10,6 +10,13 @@ struct DatabaseUsage {
     var bytes: UInt64
 }
 
+extension [DatabaseUsage] {
+    mutating func subtract(_ usage: DatabaseUsage) {
+        guard let index = firstIndex(where: { $0.database == usage.database }) else { return }
+        (self[index].keys, self[index].bytes) = (self[index].keys.less(usage.keys), self[index].bytes.less(usage.bytes))
+    }
+}
+
 /// Measures the databases by the tallies of their slots.
 ///
 /// A key counts with its name, its value, its pages and `bytesPerKey`. What is on its way out does not count, or it would be made room
@@ -72,10 +79,7 @@ struct UsageMeter {
         }
         if zero.keys > 0 { all.insert(zero, at: 0) }
         for index in all.indices { all[index].bytes += all[index].keys * Tally.bytesPerKey }
-        for item in pending {
-            guard let index = all.firstIndex(where: { $0.database == item.usage.database }) else { continue }
-            (all[index].keys, all[index].bytes) = (all[index].keys.less(item.usage.keys), all[index].bytes.less(item.usage.bytes))
-        }
+        for item in pending { all.subtract(item.usage) }
         return all
     }
 

@@ -10,7 +10,7 @@ import TorcStore
 /// from a few cursors that go round it. Rare keys with a ttl are found by the store's index of expiries.
 ///
 /// Invariant: no pending write changes a key that is returned, so it is in the slot's order what it is in the table.
-package final class VictimSampler: ServingPart {
+final class VictimSampler: ServingPart {
     private struct Cursors {
         var names: [[UInt8]?] = []
         var next: Int = 0
@@ -30,9 +30,8 @@ package final class VictimSampler: ServingPart {
     /// How often a sample that was read in order may be extended by its own size.
     private static let extensionsMax: Int = 8
 
-    private var coldStore: (any ColdStore)? { replicator.coldStore }
     private var random: Random = Random(seed: 0)
-    private var slotDraw: SlotDraw = SlotDraw()
+    private var slotSampler: SlotSampler = SlotSampler()
     private var cursors: [Slot: Cursors] = [:]
     private var histories: [Database: RankHistory] = [:]
 
@@ -81,14 +80,14 @@ package final class VictimSampler: ServingPart {
         if database.slot == nil { weighSlots() }
         let diskWorkMax: Int = diskWork + Self.diskWorkPerSampleMax
         var failuresLeft: Int = database.slot == nil ? count : Self.cursorsMax
-        while found.count < count, failuresLeft > 0, let slot = database.slot ?? slotDraw.draw(using: &random) {
+        while found.count < count, failuresLeft > 0, let slot = database.slot ?? slotSampler.draw(using: &random) {
             let (replica, before): (Replica, Int) = (replica(slot), found.count)
             if admission.admitsEviction(in: replica) { draw(from: replica) } else { wasHindered = true }
             if found.count == before { failuresLeft -= 1 }
             if diskWork >= diskWorkMax, found.count >= Self.costlySampleMin { break }
         }
         // The slots that had keys when they were weighed may all have been emptied since.
-        if found.isEmpty, database.slot == nil, slotDraw.discardCounts(before: now) {
+        if found.isEmpty, database.slot == nil, slotSampler.discardCounts(before: now) {
             return sample(count, of: database, by: policy)
         }
         return Self.ranked(found)
@@ -100,9 +99,9 @@ package final class VictimSampler: ServingPart {
     }
 
     private func weighSlots() {
-        slotDraw.update(slotDraw.total, at: now, replicator.ledSlots) { slot in
+        slotSampler.update(slotSampler.total, at: now, replicator.ledSlots) { slot in
             let replica: Replica = replica(slot)
-            return policy.isVolatile ? keyQueries.keyCounts(of: replica).zero.expiring : replica.tally.keysOfZero
+            return policy.isVolatile ? keyQueries.keyCounts(of: replica, at: wallTime).zero.expiring : replica.tally.keysOfZero
         }
     }
 
@@ -118,16 +117,13 @@ package final class VictimSampler: ServingPart {
 
     /// No entry has this name, which the store can tell only if all of the slot is in memory.
     private func isAllInMemory(_ slot: Slot) -> Bool {
-        Space.pages.name(of: [], in: slot).withUnsafeBytes { store.look(in: slot, at: $0) { _ in } }
+        Space.pages.name(of: [], in: slot).withUnsafeBytes { !cold.isCold($0, in: slot) }
     }
 
     private func randomName(in replica: Replica) -> [UInt8]? {
         let count: Int = Int(clamping: replica.keys) + Int(replica.tally.spaces.pages)
-        do {
-            return try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &random) }
-        } catch {
-            replicator.fail(error)
-            return nil
+        return readStore { () throws(StoreError) in
+            try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &random) }
         }
     }
 
@@ -187,7 +183,7 @@ package final class VictimSampler: ServingPart {
 
     /// `Store.expiries` leaves cold keys out. Those that expire soonest are brought into memory for a later sample.
     private func fetchColdExpiries(in slot: Slot) {
-        guard let coldStore, coldStore.soonestColdExpiry(in: slot) != nil else { return }
+        guard let coldStore = replicator.coldStore, coldStore.soonestColdExpiry(in: slot) != nil else { return }
         wasHindered = true
         guard !coldStore.isFetchingExpired(in: slot) else { return }
         coldStore.fetchExpired(in: slot, through: Timestamp(milliseconds: .max), countMax: 4 * Self.runLength)

@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -9,7 +10,7 @@ import TorcStore
 /// removed, and no order depends on a clock: members apply the delete, they do not decide it.
 ///
 /// It costs nothing while nothing expires: the store has an index by expiry, and of each slot its soonest is
-/// known. Every slot is looked at once in a second (`ExpiryRound`), so an expired entry is gone about a second later; those of
+/// known. Every slot is looked at once in a second, so an expired entry is gone about a second later; those of
 /// databases and large ones in every tick. A flood takes longer: in one tick up to `slotsMax` slots are read, and up to `entriesMax`
 /// entries removed, be they of one slot or of many.
 ///
@@ -17,7 +18,8 @@ import TorcStore
 ///
 /// A `FieldTimer` that expires is not just deleted: the host removes the expired fields of its hash, about `fieldsMax` in one tick.
 package final class Expirer: ServingPart {
-    private static let tick = Duration.milliseconds(50)
+    /// At 20 ticks a second, this visits every slot once a second.
+    private static let slotsPerTick: Int = Slot.count / 20 + 1
     /// Slots from which something is removed in one tick.
     private static let slotsMax = 512
     private static let entriesMax: Int = 2_048
@@ -28,47 +30,49 @@ package final class Expirer: ServingPart {
     private static let fieldsMax: Int = 1_024
 
     private var coldStore: (any ColdStore)? { replicator.coldStore }
-    private var expiries: ExpiryRound = ExpiryRound()
+    private var round: ShardCursor = ShardCursor()
+    /// Slots that are visited in every tick.
+    private var urgent: SlotSet = SlotSet()
+    /// Slots with expired entries, in the order in which they are served.
+    private var queue: [Slot] = []
     /// Slots whose expired cold entries are being fetched, and how many at most. They count as `isExpiring`.
     private var fetching: [(slot: Slot, count: Int)] = []
     /// What is left of `fieldsMax` in this tick.
     private var fieldsLeft: Int = 0
+    /// The entries that this node has removed since it started.
+    package private(set) var expiredKeys: UInt64 = 0
 
-    var removed: UInt64 { expiries.removed }
-
-    /// - Parameters:
-    ///   - led: the slots that this node leads.
-    ///   - visit: is called about once a second with each of them whose tally `needsUpkeep`.
-    func onTick(led: SlotSet, visit: (Replica) -> Void) {
+    /// The round over the slots also finds the garbage and the locks that an earlier leader has left.
+    func onTick() {
         fieldsLeft = Self.fieldsMax
-        var slots: SlotSet = led
-        slots.formUnion(expiries.urgent)
+        var slots: SlotSet = replicator.ledSlots
+        slots.formUnion(urgent)
         let time: Timestamp = wallTime
         // Most slots need nothing, which is seen without fetching their replicas from memory.
-        for slot in expiries.next(tick: Self.tick, of: slots)
-        where census.expiries.mayHaveExpired(slot, at: time) || census.housekept.contains(slot) || expiries.urgent.contains(slot)
-        {
+        for slot in round.next(Self.slotsPerTick, of: slots)
+        where census.expiries.mayHaveExpired(slot, at: time) || census.housekept.contains(slot) || urgent.contains(slot) {
             let replica: Replica = replica(slot)
             noteUrgency(of: replica)
-            visit(replica)
+            collector.notice(replica)
+            slotLocks.noticeLock(in: replica)
             noticeExpired(in: replica)
         }
-        for slot in expiries.urgent where census.expiries.mayHaveExpired(slot, at: wallTime) {
+        for slot in urgent where census.expiries.mayHaveExpired(slot, at: wallTime) {
             noticeExpired(in: replica(slot))
         }
         if !fetching.isEmpty { removeFetched() }
-        guard !expiries.isEmpty else { return }
-        var taken = 0
+        guard !queue.isEmpty else { return }
+        var served = 0
         var left = Self.entriesMax
-        let turn = expiries.first(Self.slotsMax).map(replica)
-        for replica in turn where left > 0 && fieldsLeft > 0 {
+        let batch = queue.prefix(Self.slotsMax).map(replica)
+        for replica in batch where left > 0 && fieldsLeft > 0 {
             replica.isExpiring = false
-            let share: Int = left / (turn.count - taken)
+            let share: Int = left / (batch.count - served)
             left -= max(removeExpired(of: replica, share: share), fetchExpired(of: replica, share: share))
-            taken += 1
+            served += 1
         }
-        expiries.removeFirst(taken)
-        for replica in turn.prefix(taken) { noticeExpired(in: replica) }
+        queue.removeFirst(served)
+        for replica in batch.prefix(served) { noticeExpired(in: replica) }
     }
 
     /// - Returns: how many entries were asked for.
@@ -100,22 +104,22 @@ package final class Expirer: ServingPart {
     /// Not every slot: a small one is read whole to find what expires.
     func noteUrgency(of replica: Replica) {
         if replica.leadership != nil, replica.tally.expiresUrgently {
-            expiries.urgent.insert(replica.slot)
+            urgent.insert(replica.slot)
         } else {
-            expiries.urgent.remove(replica.slot)
+            urgent.remove(replica.slot)
         }
     }
 
     private func noticeExpired(in replica: Replica) {
         guard !replica.isExpiring, replica.soonestExpiry <= wallTime, admission.admitsUpkeep(in: replica) else { return }
         replica.isExpiring = true
-        expiries.append(replica.slot)
+        queue.append(replica.slot)
     }
 
     /// - Returns: how many entries were looked at.
     private func removeExpired(of replica: Replica, share: Int) -> Int {
         guard admission.admitsUpkeep(in: replica) else { return 0 }
-        do {
+        return readStore { () throws(StoreError) in
             var found = try store.expiries(in: replica.slot, from: replica.soonestExpiry, countMax: Self.shareMin)
             if share > Self.shareMin, found.count == Self.shareMin, let last = found.last, last.at <= wallTime {
                 let count = min(share, store.expiryCount(in: replica.slot, through: wallTime))
@@ -124,41 +128,28 @@ package final class Expirer: ServingPart {
             for expiry in found.prefix(while: { $0.at <= wallTime }) { remove(expiry, from: replica) }
             replica.soonestExpiry = min(found.first?.at ?? .max, coldStore?.soonestColdExpiry(in: replica.slot) ?? .max)
             return found.count
-        } catch {
-            replicator.fail(error)
-            return 0
-        }
+        } ?? 0
     }
 
     private func remove(_ expiry: Expiry, from replica: Replica) {
         // What is pending may be this very removal, or a newer value.
         let isPending = replica.lastPending(of: expiry.key) != nil
         guard !isPending || has(.removeNewerValues) else { return }
-        guard
-            !integrity.verifiesData(of: replica) || has(.expireCorruptEntries)
-                || integrity.verify(expiry.key, in: replica)
-        else { return }
-        let present = keyspace.tableEntry(expiry.key, of: replica)
-        guard present?.expiry == expiry.at, failure == nil else {
-            return
-        }
+        guard has(.expireCorruptEntries) || keyspace.isIntact(expiry.key, in: replica) else { return }
+        guard let entry = keyspace.tableEntry(expiry.key, of: replica), entry.expiry == expiry.at, failure == nil else { return }
         if Space(of: expiry.key, in: replica.slot) == .timers {
             if fieldsLeft > 0 { fieldsLeft -= expireFields(timer: expiry.key, in: replica, budget: fieldsLeft) }
             return
         }
-        if let present, flushCollector.removeIfHidden(expiry.key, present, of: replica) { return }
-        var owned: [LogEntry.KeyedChange] = []
-        if let id = present?.content.head?.id, !has(.expireHeadsAlone) {
-            owned.append(LogEntry.KeyedChange(key: id.name(in: .garbage, of: replica.slot), change: .set(value: [], expiry: nil)))
-        }
-        if present?.content.head?.hasExpiringFields == true {
-            owned.append(FieldTimer.removal(for: expiry.key, in: replica.slot))
-        }
-        let change: LogEntry.Change =
-            owned.isEmpty ? .delete : .several([LogEntry.KeyedChange(key: expiry.key, change: .delete)] + owned)
-        guard let version = replicator.propose(change, key: expiry.key, in: replica) else { return }
-        announceExpiry(of: expiry.key, isCollection: present?.isCollection == true, version, in: replica)
-        expiries.noteRemoval()
+        if flushCollector.removeIfHidden(expiry.key, entry, of: replica) { return }
+        var head: CollectionHead? = entry.content.head
+        if has(.expireHeadsAlone) { head?.id = nil }
+        let changes: [LogEntry.KeyedChange] = head == nil ? [] : .removal(of: expiry.key, head, in: replica.slot)
+        guard let version = replicator.propose(changes.count > 1 ? .several(changes) : .delete, key: expiry.key, in: replica)
+        else { return }
+        if keyEvents.notesEvents { keyEvents.note([NameEvent(kind: .expired, name: expiry.key)], version, in: replica) }
+        if entry.isCollection { expiry.key.withUnsafeBytes { blockedClients.noteChange(of: $0, in: replica.slot) } }
+        expiredKeys &+= 1
     }
 }
 

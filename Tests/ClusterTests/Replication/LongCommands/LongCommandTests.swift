@@ -206,7 +206,7 @@ final class LongCommandTests: XCTestCase {
             let before = keys.count
             service.keyEvents.publish()
             mostAtOnce = max(mostAtOnce, keys.count - before)
-        } while service.keyEvents.hasUntoldEvents
+        } while service.keyEvents.hasUnpublishedEvents
         XCTAssertEqual(keys, expected)
         XCTAssertEqual(mostAtOnce, 1_024)
     }

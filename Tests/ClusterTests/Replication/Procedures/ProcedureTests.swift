@@ -108,7 +108,7 @@ final class ProcedureTests: XCTestCase {
             return token
         }
         submit(commands("rpush q" + (0..<20).map { " job\($0)" }.joined()), at: hosts[0])
-        XCTAssertEqual(hosts[0].node?.service.blockedClients.waiters.woken.count, 20, "in the turn of the push")
+        XCTAssertEqual(hosts[0].node?.service.blockedClients.wokenCount, 20, "in the turn of the push")
         let jobs = tokens.map { replies(to: $0) }
         XCTAssertEqual(Set(jobs.prefix(20).compactMap(\.self)).count, 20)
         XCTAssertEqual(jobs.suffix(10).compactMap(\.self), [])

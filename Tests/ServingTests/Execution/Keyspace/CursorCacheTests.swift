@@ -3,12 +3,12 @@ import XCTest
 
 @testable import TorcServing
 
-final class PlaceMemoryTests: XCTestCase {
+final class CursorCacheTests: XCTestCase {
     private let slot = Slot(key: [1])
     private func key(_ number: Int) -> [UInt8] { Array("key\(number)".utf8) }
 
     func test_place_isKnownByItsMark_inItsSlotOnly() {
-        let memory = PlaceMemory()
+        let memory = CursorCache()
         XCTAssertTrue(memory.keep(key(1), in: slot))
         XCTAssertTrue(memory.keep(key(1), in: slot))
         XCTAssertEqual(memory.key(of: KeyMark(of: key(1)), in: slot), key(1))
@@ -18,7 +18,7 @@ final class PlaceMemoryTests: XCTestCase {
 
     /// Somebody reads slowly while others walk over everything.
     func test_place_thatNobodyWentOnFrom_outlivesThosePassed() {
-        let memory = PlaceMemory(keptMax: 100, passedMax: 10)
+        let memory = CursorCache(keptMax: 100, passedMax: 10)
         XCTAssertTrue(memory.keep(key(0), in: slot))
         for number in 1..<10_000 {
             XCTAssertTrue(memory.keep(key(number), in: slot))

@@ -4,7 +4,7 @@ import TorcModel
 /// Draws slots by chance, each as often as it has keys.
 ///
 /// To look at thousands of slots takes part of a millisecond: so while keys come and go the counts may be a moment old.
-struct SlotDraw {
+struct SlotSampler {
     private static let ageMax = Duration.milliseconds(100)
 
     private var slots: [Slot] = []

@@ -8,7 +8,7 @@ import TorcModel
 ///
 /// Invariants: a mark stands for one key of its slot at a time; there are no more places than twice `keptMax` and `passedMax`
 /// together. What nobody has gone on from yet is kept longest: to a place that was passed only who missed the answer comes back.
-package final class PlaceMemory {
+package final class CursorCache {
     private struct Name: Hashable {
         let slot: Slot
         let mark: KeyMark
