@@ -21,10 +21,10 @@ final class BackupCuts: ServingPart {
     func hasSnapshot(of slot: Slot) -> Bool { cuts.hasSnapshot(of: slot) }
 
     private static let cutRenewalInterval: Duration = .seconds(1)
-    /// A higher number than the ring's time plus this is no cut of this ring, and would make later backups choose theirs above it.
+    /// A cut further ahead of the ring's time is ignored. It cannot be this ring's, and would force later cuts above it.
     private static let cutLeadMillisecondsMax: UInt64 = 24 * 3_600 * 1_000
 
-    // MARK: Knowing of cuts
+    // MARK: Spreading cuts
 
     /// A transaction that reserves a slot now comes after every cut up to this one. The node's start and the opening of a link
     /// count as cuts, since this node or that peer may have forgotten any earlier one in a restart.
@@ -42,7 +42,8 @@ final class BackupCuts: ServingPart {
         return cut.number
     }
 
-    /// A backup asks this node. The peers hear of its cut before they confirm the read, so the slot's next leader knows of it too.
+    /// Records the cut that a backup reads at. Peers learn of it before they confirm the read, so the slot's next leader knows it
+    /// too.
     func note(_ cut: Cut) {
         guard cut.number <= max(cuts.latest, wallTime.milliseconds + Self.cutLeadMillisecondsMax) else { return }
         var cut: Cut = cut
@@ -51,33 +52,33 @@ final class BackupCuts: ServingPart {
         let isNews: Bool = cuts.note(cut, now: now)
         // A lease would confirm the read before any peer has heard.
         if isNews, confirmations.usesLeases { for node in replicator.connectedPeers { confirmations.wantAnswer(from: node) } }
-        guard let known = cuts[cut.number], isNews || now.since(known.toldAt) >= Self.cutRenewalInterval else { return }
-        known.toldAt = now
-        tellPeers(of: [known.cut])
+        guard let known = cuts[cut.number], isNews || now.since(known.sentAt) >= Self.cutRenewalInterval else { return }
+        known.sentAt = now
+        broadcast([known.cut])
     }
 
-    /// News is passed on at once, so it arrives everywhere before a transaction that knows it.
+    /// A new cut is forwarded at once, so it reaches every node before any transaction that knows it.
     func onCuts(latest: UInt64, _ heard: [Cut]) {
         cuts.latest = max(cuts.latest, latest)
         let news: [Cut] = heard.filter { cuts.note($0, now: now) }
-        if !news.isEmpty { tellPeers(of: news) }
+        if !news.isEmpty { broadcast(news) }
     }
 
-    /// This node has met a mark with that number.
+    /// Called when this node sees a mark with that number.
     private func raiseLatestCut(to number: UInt64) {
         guard number > cuts.latest else { return }
         cuts.latest = number
-        tellPeers(of: [])
+        broadcast([])
     }
 
     func exchangeCuts(with node: NodeID) {
         cuts.uncountedSince = now
-        if cuts.latest > 0 { tell(node, of: cuts.known.map(\.cut)) }
+        if cuts.latest > 0 { sendCuts(cuts.known.map(\.cut), to: node) }
     }
 
-    private func tellPeers(of list: [Cut]) { for node in replicator.connectedPeers { tell(node, of: list) } }
+    private func broadcast(_ list: [Cut]) { for node in replicator.connectedPeers { sendCuts(list, to: node) } }
 
-    private func tell(_ node: NodeID, of list: [Cut]) {
+    private func sendCuts(_ list: [Cut], to node: NodeID) {
         guard !replicator.isGateway, !has(.keepCutsSecret) else { return }
         send(.cuts(latest: cuts.latest, list), to: node)
     }
@@ -93,13 +94,14 @@ final class BackupCuts: ServingPart {
         draft.put(name, mark.write)
     }
 
-    /// A relocation agrees on no number, so each slot marks itself, at the lock and again at the commit. A cut that one leader knows at the
-    /// lock is known to all at the commit, so the relocation comes after it. Of a cut that came in between, that cannot be said.
+    /// A relocation's slots agree on no cut number, so each marks itself at the lock and again at the commit. A cut that one
+    /// leader knows at the lock is known to all at the commit, so the relocation comes after it. A cut that opens in between has
+    /// no such order.
     func markRelocation(in draft: Draft, isCommit: Bool) {
         raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft)
     }
 
-    /// Nil if it is corrupt.
+    /// Nil if the mark is corrupt.
     private func committedMark(of replica: Replica) -> UInt64? {
         let name: [UInt8] = CutMark.name(in: replica.slot)
         guard keyspace.isIntact(name, in: replica) else { return nil }
@@ -109,8 +111,8 @@ final class BackupCuts: ServingPart {
 
 /// Keeps slots as they were at the open cuts.
 ///
-/// Invariant: a slot that is marked with a cut is read at it only from a snapshot that began before the mark. Where there is none the read
-/// is refused, and the backup begins again at a later cut. So a snapshot may be dropped at any time.
+/// Invariant: once a slot is marked with a cut, reads at that cut use only a snapshot that began before the mark. Without one the
+/// read is refused, and the backup restarts at a later cut. So a snapshot may be dropped at any time.
 extension BackupCuts {
     /// Every member does this before it applies an entry, so a backup survives a failover.
     /// - Parameter previous: the version that the table has.
@@ -126,9 +128,9 @@ extension BackupCuts {
             }
             guard let snapshot = known.snapshots[slot] else { continue }
             let bytesBefore: Int = snapshot.bytes
-            let isSound: Bool = snapshot.through == previous && keepOriginals(changedBy: entry, in: snapshot, replica)
+            let isValid: Bool = snapshot.through == previous && keepOriginals(changedBy: entry, in: snapshot, replica)
             cuts.bytes += snapshot.bytes - bytesBefore
-            guard !isSound || cuts.bytes > service.settings.snapshotBytesMax else { continue }
+            guard !isValid || cuts.bytes > service.settings.snapshotBytesMax else { continue }
             cuts.bytes -= snapshot.bytes
             known.snapshots[slot] = nil
         }
@@ -136,20 +138,20 @@ extension BackupCuts {
 
     /// - Returns: false if the table is being repaired, or is ahead of its log.
     private func keepOriginals(changedBy entry: LogEntry, in snapshot: SlotSnapshot, _ replica: Replica) -> Bool {
-        var isSound: Bool = !replica.isCorrupt
+        var isValid: Bool = !replica.isCorrupt
         entry.forEachKey { key in
             guard SlotPiece.carries(key, in: replica.slot), case let name = Array(key) else { return }
             snapshot.keep(name) {
                 let original: Entry? = keyspace.tableEntry(name, of: replica)
-                if original?.version ?? .zero > snapshot.version || store.isCorrupt(key, in: replica.slot) { isSound = false }
+                if original?.version ?? .zero > snapshot.version || store.isCorrupt(key, in: replica.slot) { isValid = false }
                 return original
             }
         }
         snapshot.through = entry.version
-        return isSound
+        return isValid
     }
 
-    /// Every tick.
+    /// Drops expired cuts and stale snapshots.
     func onTick() {
         guard !cuts.known.isEmpty else { return }
         var pruned: Cuts = cuts

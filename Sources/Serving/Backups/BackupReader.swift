@@ -3,35 +3,35 @@ import TorcModel
 import TorcReplication
 import TorcStore
 
-/// Gives a backup the pieces of a slot (`SlotPiece`).
+/// Reads a slot for a backup, one `SlotPiece` at a time.
 ///
-/// A page has at least one entry, and otherwise at most `chunkBytesMax`. The log since the first page is kept while the backlog has room.
-/// Its changes bring all pages to one moment, however long they took.
+/// A page has at least one entry, and otherwise at most `chunkBytesMax`. The log since the first page is kept as long as it fits
+/// the backlog. Replaying it brings all pages to the same version, however long the reads took.
 final class BackupReader: ServingPart {
-    /// As many pages are looked through for one that leaves out what is known.
-    private static let looksMax = 4
-    /// What a look at a write costs, beside its keys and values.
+    /// The most table runs to scan for a page that skips known or flushed entries.
+    private static let runsMax = 4
+    /// The cost of visiting a log entry, apart from its keys and values.
     private static let stepBytes = 16
 
-    /// - Returns: nil: the store failed.
+    /// - Returns: nil if the store failed.
     func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, of replica: Replica, at cut: Cut?) -> SlotAnswer? {
         guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
         let version = state.version
-        let goesOn = known.map { $0 <= version && replica.descends(from: $0) } ?? false
-        if key == nil, goesOn, known == version {
+        let isIncremental = known.map { $0 <= version && replica.descends(from: $0) } ?? false
+        if key == nil, isIncremental, known == version {
             return .piece(SlotPiece(slot: replica.slot, kind: .same, isLast: true, version: version))
         }
-        // It began with what is known, and the slot has been set back since.
-        if key != nil, known != nil, !goesOn { return .piece(nil) }
+        // The backup began as an incremental one, but the slot has been rolled back since.
+        if key != nil, known != nil, !isIncremental { return .piece(nil) }
         return readStore { () throws(StoreError) in
             var piece: SlotPiece
-            if let known, goesOn {
-                let page = try newer(than: known, behind: key, of: replica, state)
+            if let known, isIncremental {
+                let page = try newer(than: known, after: key, of: replica, state)
                 piece = SlotPiece(
                     slot: replica.slot, kind: key == nil ? .firstNewer : .nextNewer, isLast: page.isLast, version: version,
                     entries: page.entries, kept: page.kept)
             } else {
-                let (run, isLast) = try keys(behind: key, of: replica, state)
+                let (run, isLast) = try keys(after: key, of: replica, state)
                 piece = SlotPiece(
                     slot: replica.slot, kind: key == nil ? .first : .next, isLast: isLast, version: version, entries: run)
             }
@@ -43,7 +43,7 @@ final class BackupReader: ServingPart {
         }
     }
 
-    private func run(behind key: [UInt8]?, in slot: Slot, _ state: SlotState) throws(StoreError) -> (EntryRun, isLast: Bool) {
+    private func run(after key: [UInt8]?, in slot: Slot, _ state: SlotState) throws(StoreError) -> (EntryRun, isLast: Bool) {
         func readTable(after name: [UInt8]?) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
             try store.run(of: slot, after: name, bytesMax: settings.chunkBytesMax)
         }
@@ -51,7 +51,8 @@ final class BackupReader: ServingPart {
         return try snapshot.run(after: key, bytesMax: settings.chunkBytesMax, readTable: readTable)
     }
 
-    /// Behind which name to go on. Replies, ids of garbage and the keys of a flushed database may be many, and none is wanted.
+    /// The name after which to resume. Skips stored replies, garbage markers, timers and a flushed database, which can all be
+    /// large.
     private func end(of run: EntryRun, in slot: Slot, _ state: SlotState) -> [UInt8]? {
         guard let name = run.lastKey, let space = Space(of: name, in: slot),
             space == .replies || space == .garbage || space == .timers
@@ -61,12 +62,12 @@ final class BackupReader: ServingPart {
     }
 
     private func keys(
-        behind key: [UInt8]?, of replica: Replica, _ state: SlotState
+        after key: [UInt8]?, of replica: Replica, _ state: SlotState
     ) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
         let marker: FlushMarker? = state.flush
         var (after, flushedRuns): ([UInt8]?, Int) = (key, 0)
         while true {
-            let (run, isLast) = try run(behind: after, in: replica.slot, state)
+            let (run, isLast) = try run(after: after, in: replica.slot, state)
             var (keys, others) = (EntryRun(), 0)
             run.forEach { if !carries($0, in: replica.slot, under: marker) { others += 1 } }
             guard others > 0 else { return (run, isLast) }
@@ -75,8 +76,8 @@ final class BackupReader: ServingPart {
             after = end(of: run, in: replica.slot, state)
             guard let name = run.lastKey, after == name, Space(of: name, in: replica.slot) == .database else { continue }
             flushedRuns += 1
-            guard flushedRuns == Self.looksMax else { continue }
-            // The next page begins behind the last entry of this one, so it needs one: a flushed key, as if it had expired.
+            guard flushedRuns == Self.runsMax else { continue }
+            // The next page starts after this page's last entry, so there must be one. Send a flushed key, marked as expired.
             let longAgo: Timestamp = Timestamp(milliseconds: 1)
             let entry: Entry = Entry(value: [], version: .zero, timestamp: longAgo, expiry: longAgo)
             return (EntryRun([KeyedEntry(key: name, entry: entry)]), false)
@@ -87,15 +88,15 @@ final class BackupReader: ServingPart {
         SlotPiece.carries(entry.key, in: slot) && marker?.hides(entry.key, entry.version, in: slot) != true
     }
 
-    /// What was written since `known`, and which of the other entries are still there.
+    /// The entries written since `known`, and a summary of the older ones that still exist.
     private func newer(
-        than known: Version, behind key: [UInt8]?, of replica: Replica, _ state: SlotState
+        than known: Version, after key: [UInt8]?, of replica: Replica, _ state: SlotState
     ) throws(StoreError) -> (entries: EntryRun, kept: KeptEntries, isLast: Bool) {
         var entries = EntryRun()
         var kept = KeptEntries(through: key)
         var after = key
-        for _ in 0..<Self.looksMax {
-            let (run, isLast) = try run(behind: after, in: replica.slot, state)
+        for _ in 0..<Self.runsMax {
+            let (run, isLast) = try run(after: after, in: replica.slot, state)
             run.forEach { entry in
                 guard carries(entry, in: replica.slot, under: state.flush) else { return }
                 if entry.version <= known { kept.append(entry) } else { entries.append(entry) }
@@ -112,8 +113,8 @@ final class BackupReader: ServingPart {
         replica.keptUntil = max(replica.keptUntil, now + Supplier.pin)
     }
 
-    /// What is now under the keys that were written since `version`, as many as go into a piece.
-    /// - Returns: nil: the store failed.
+    /// The current values of the keys written since `version`, as many as fit in a piece.
+    /// - Returns: nil if the store failed.
     func changes(since version: Version, of replica: Replica, at cut: Cut?) -> SlotAnswer? {
         guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
         // A snapshot may be older than the log.
@@ -123,7 +124,7 @@ final class BackupReader: ServingPart {
         guard version < state.version, replica.log.reaches(version) else { return .piece(nil) }
         // The log does not name the keys of a flush until they are removed.
         guard state.flush?.version ?? .zero <= version else { return .piece(nil) }
-        var told = version
+        var reached = version
         var keys = Set<[UInt8]>()
         var removed: [[UInt8]] = []
         var entries = EntryRun()
@@ -137,18 +138,19 @@ final class BackupReader: ServingPart {
                 guard key.withUnsafeBytes({ SlotPiece.carries($0, in: replica.slot) }), !keys.contains(key) else { return }
                 let current: () -> Entry? = { self.keyspace.tableEntry(key, of: replica) }
                 let entry: Entry? = if let snapshot = state.snapshot { snapshot.entry(key, orElse: current) } else { current() }
-                // What was written later comes with that: so a piece has little more than one write.
+                // A key that was overwritten is sent with the later write, so a piece exceeds its limit by about one write at
+                // most.
                 guard entry.map({ $0.version <= version }) ?? true else { return }
                 keys.insert(key)
                 if let entry { entries.append(KeyedEntry(key: key, entry: entry)) } else { removed.append(key) }
                 bytes += 32 + key.count + (entry?.value.count ?? 0)
             }
-            told = replica.log[index].version
+            reached = replica.log[index].version
         }
         guard failure == nil else { return nil }
-        let isLast = told == state.version
+        let isLast = reached == state.version
         if !isLast { keepLog(of: replica) }
         return .piece(
-            SlotPiece(slot: replica.slot, kind: .changes, isLast: isLast, version: told, removed: removed, entries: entries))
+            SlotPiece(slot: replica.slot, kind: .changes, isLast: isLast, version: reached, removed: removed, entries: entries))
     }
 }

@@ -1,31 +1,31 @@
 import TorcBase
 import TorcModel
 
-/// What a node knows of the backups that are running, and the snapshots that it keeps for them. All of it is in memory.
+/// The cuts of the running backups, and the snapshots that this node keeps for them. Nothing here is persisted.
 struct Cuts {
     final class Known {
         var cut: Cut
         var heardAt: Instant
-        var toldAt: Instant
+        var sentAt: Instant
         var snapshots: [Slot: SlotSnapshot] = [:]
 
-        init(_ cut: Cut, now: Instant) { (self.cut, heardAt, toldAt) = (cut, now, now) }
+        init(_ cut: Cut, now: Instant) { (self.cut, heardAt, sentAt) = (cut, now, now) }
     }
 
     private static let countMax: Int = 16
-    /// A backup that has not asked for this long is taken to have died.
+    /// A backup that is silent for this long is presumed dead.
     private static let lifetime: Duration = .seconds(300)
 
     /// Transactions that reserve a slot here come after every cut up to this number.
     var latest: UInt64 = 0
     /// When the latest link opened or the node started, unless `latest` has been raised to that time already.
     var uncountedSince: Instant?
-    /// Closed ones stay for their lifetime, so that a late message does not open them again.
+    /// Closed cuts stay until they expire, so that a late message cannot reopen them.
     private(set) var known: [Known] = []
-    /// The highest number that has left `known`. No cut up to it is news again, or nodes would pass old ones around for ever.
+    /// The highest number removed from `known`. Cuts up to it are ignored, or nodes would forward old ones forever.
     private var forgotten: UInt64 = 0
     private(set) var isAnyOpen: Bool = false
-    /// Of all snapshots.
+    /// The total size of the snapshots.
     var bytes: Int = 0
 
     init(now: Instant) { uncountedSince = now }
@@ -49,15 +49,15 @@ struct Cuts {
         return cut.isClosed
     }
 
-    /// Drops what no backup will ask for, and snapshots that fail the test.
-    mutating func prune(now: Instant, isSound: (Slot, SlotSnapshot) -> Bool) {
+    /// Drops expired cuts, the snapshots of slots that are already backed up, and invalid snapshots.
+    mutating func prune(now: Instant, isValid: (Slot, SlotSnapshot) -> Bool) {
         for item in known where now.since(item.heardAt) > Self.lifetime { forgotten = max(forgotten, item.cut.number) }
         known.removeAll { now.since($0.heardAt) > Self.lifetime }
         isAnyOpen = known.contains { !$0.cut.isClosed }
         bytes = 0
         for item in known {
             for (slot, snapshot) in item.snapshots {
-                if slot.index >= item.cut.slotsDone, isSound(slot, snapshot) {
+                if slot.index >= item.cut.slotsDone, isValid(slot, snapshot) {
                     bytes += snapshot.bytes
                 } else {
                     item.snapshots[slot] = nil

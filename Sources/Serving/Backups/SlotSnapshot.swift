@@ -3,11 +3,11 @@ import TorcStore
 
 /// A slot as it was at `version`, kept as the difference from its table: the original of every entry that has changed since.
 ///
-/// Invariant: it is right only if it has seen every write up to the table's, that is while `through` is the log's commit position.
+/// Invariant: the snapshot is valid only if it has seen every applied write, that is while `through` equals the commit position.
 final class SlotSnapshot {
     private struct Original {
         let name: [UInt8]
-        /// Nil if there was none.
+        /// Nil if the entry did not exist.
         let entry: Entry?
     }
 
@@ -17,7 +17,7 @@ final class SlotSnapshot {
     }
 
     private static let leafCountMax: Int = 256
-    /// About what an original takes beside its name and value.
+    /// The approximate memory of an original, apart from its name and value.
     private static let overheadBytes: Int = 160
 
     let version: Version
@@ -29,7 +29,7 @@ final class SlotSnapshot {
 
     init(at version: Version, flush: FlushMarker?) { (self.version, self.flush, through) = (version, flush, version) }
 
-    /// To be called before the table's entry changes.
+    /// Must be called before the table's entry changes.
     func keep(_ name: [UInt8], original read: () -> Entry?) {
         let position: Position = position(of: name)
         guard self[position]?.name != name else { return }
@@ -46,7 +46,7 @@ final class SlotSnapshot {
         return original.entry
     }
 
-    /// As `Store.run`, which `readTable` does for the table.
+    /// Like `Store.run`, for the snapshot. `readTable` supplies the runs of the current table.
     func run(
         after name: [UInt8]?, bytesMax: Int, readTable: ([UInt8]?) throws(StoreError) -> (entries: EntryRun, isLast: Bool)
     ) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
@@ -77,7 +77,7 @@ final class SlotSnapshot {
 
     // MARK: The sorted list
 
-    /// Of the first original that is not before `name`, or the end of the last leaf.
+    /// The position of the first original at or after `name`, or the end of the last leaf.
     private func position(of name: [UInt8]) -> Position {
         let leaf: Int = Self.firstIndex(below: leaves.count - 1) { leaves[$0].last?.name.lexicographicallyPrecedes(name) != true }
         let index: Int = Self.firstIndex(below: leaves[leaf].count) { !leaves[leaf][$0].name.lexicographicallyPrecedes(name) }

@@ -4,6 +4,6 @@ import TorcModel
 struct SlotState {
     let version: Version
     let flush: FlushMarker?
-    /// Nil if it is the table's.
+    /// Nil if the backup reads the current table.
     let snapshot: SlotSnapshot?
 }

@@ -78,7 +78,7 @@ extension Participant {
     }
 
     /// Commits or aborts the lock of a transaction.
-    /// - Returns: whether the lock goes with this write. Staged effects are worked off as those of a long command are.
+    /// - Returns: true if this write removes the lock. Staged effects are resolved later, like those of a long command.
     func end(_ intent: SlotLock.Intent, of lock: SlotLock, _ replica: Replica, _ draft: Draft) -> Bool {
         if lock.state == .committed { draft.events? += lockTable.reservation(in: replica)?.events ?? [] }
         reservations.end(lock.id.version, of: replica)

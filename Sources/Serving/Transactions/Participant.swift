@@ -6,8 +6,8 @@ import TorcWire
 
 /// One shard's side of a transaction across shards. This file has the steps that write nothing.
 ///
-/// Invariant: a fetch is answered without asking the members. What it has shown counts only after a later step under the same ticket has
-/// been committed or confirmed.
+/// Invariant: a fetch is answered without asking the members. Its result is valid only once a later step under the same ticket
+/// has been committed or confirmed.
 final class Participant: ServingPart {
     /// Strings from this size on are sent only on demand.
     private static let elidedBytesMin: Int = 16 << 10
@@ -74,7 +74,7 @@ final class Participant: ServingPart {
     private func item(_ name: [UInt8], of replica: Replica, isWhole: Bool) -> FetchAnswer.Item {
         var entry: Entry? = keyspace.verifiedEntryOrExpired(name, of: replica)
         guard Database(of: name, in: replica.slot) != nil else { return FetchAnswer.Item(name: name, entry: entry) }
-        // It is not left out, since whoever replaces it has to free its pages.
+        // Send a flushed key as expired, since a write that replaces it must free its pages.
         if let flushed = entry, keyspace.verifiedFlush(of: replica)?.hides(name, flushed, in: replica.slot) == true {
             let longAgo: Timestamp = Timestamp(milliseconds: 1)
             entry = Entry(flushed.content, version: .zero, timestamp: flushed.timestamp, expiry: longAgo)
@@ -103,7 +103,7 @@ final class Participant: ServingPart {
     private func addKeys(withPrefix prefix: [UInt8], after: [UInt8]?, _ replica: Replica, to answer: inout FetchAnswer) {
         let (list, slot): (NamePage, Slot) = (names(withPrefix: prefix, after: after, of: replica), replica.slot)
         answer.walked = list.names.filter { Database(of: $0, in: slot) == .zero }.map { FetchAnswer.Item(name: $0, entry: nil) }
-        // A space may hold a whole database.
+        // Skip the rest of a namespace, which may hold a whole database.
         answer.after = list.next.map { Space(of: $0, in: slot)?.end(in: slot) ?? $0 }
     }
 

@@ -2,7 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 
-/// A slot that its leader keeps still for one cross-slot transaction. It is in memory only, and costs no write.
+/// The leader's exclusive hold on a slot for one cross-slot transaction. It is in memory only, and costs no write.
 ///
 ///     reserved ── prepare ──▶ prepared, under a `SlotLock` ── commit or abort ──▶ (gone)
 ///        └── validate, release, decide; an older transaction, silence, a new leader ──▶ (gone)
@@ -16,7 +16,7 @@ final class Reservation {
     private(set) var heardAt: Instant
     private(set) var isPrepared: Bool = false
     private(set) var isBrief: Bool = false
-    /// Told when the lock is committed. A new leader does not know them.
+    /// Published when the lock is committed. They are lost if the leader changes.
     private(set) var events: [NameEvent] = []
 
     init(_ ticket: Version, for owner: TransactionID, at coordinator: NodeID, now: Instant) {

@@ -6,21 +6,21 @@ import TorcWire
 
 /// Grants and ends the reservations of cross-slot transactions (docs/design/cross-slot.md).
 ///
-/// Conflicts are settled by wound-wait (Rosenkrantz, Stearns, Lewis, 1978): an older transaction takes a younger one's reservation,
-/// and a younger one waits. Everybody waits for a prepared slot, whose transaction waits for no slot any more. So there is no deadlock,
-/// and the oldest transaction always gets on.
+/// Conflicts are settled by wound-wait (Rosenkrantz, Stearns, Lewis, 1978): an older transaction takes a younger one's
+/// reservation, and a younger one waits. All wait for a prepared slot, whose transaction needs no further slot. So there is no
+/// deadlock, and the oldest transaction always makes progress.
 package final class Reservations: ServingPart {
     /// Slots that may have a reservation.
     private var shards: ShardSet = ShardSet()
     private(set) var ticketCount: UInt64 = 0
     /// Transactions that have renewed their reservations since the last tick.
     private var renewed: Set<TransactionID> = []
-    /// Since when reservations have kept expiry or garbage collection out of a slot.
-    private var neglectedSince: [ShardID: Instant] = [:]
+    /// When reservations began to keep expiry or garbage collection out of each slot.
+    private var starvedSince: [ShardID: Instant] = [:]
     package private(set) var contention: Contention = Contention()
 
     /// After this long without expiry and garbage collection, a slot grants no reservation for up to a fifth of it.
-    private static let neglectMax: Duration = .seconds(1)
+    private static let starvationMax: Duration = .seconds(1)
 
     /// The reservation with that ticket, unless it is lost or prepared.
     func reservation(_ ticket: Version, of replica: Replica) -> Reservation? {
@@ -28,7 +28,7 @@ package final class Reservations: ServingPart {
     }
 
     /// Whether reservations have kept upkeep out of the slot for so long that no new one is granted.
-    func mustPause(in replica: Replica) -> Bool { neglectedSince[replica.shard].map { now.since($0) > Self.neglectMax } == true }
+    func mustPause(in replica: Replica) -> Bool { starvedSince[replica.shard].map { now.since($0) > Self.starvationMax } == true }
 
     func renew(_ owner: TransactionID) { renewed.insert(owner) }
     func noteWait(in slot: Slot) { contention.noteWait(in: slot) }
@@ -52,7 +52,7 @@ package final class Reservations: ServingPart {
         if reservation(ticket, of: replica) != nil { end(ticket, of: replica) }
     }
 
-    /// Also of a prepared one, whose lock has ended.
+    /// Ends the reservation even if it is prepared, for when its lock has ended.
     func end(_ ticket: Version, of replica: Replica) {
         guard lockTable.reservation(in: replica)?.ticket == ticket else { return }
         lockTable.set(reservation: nil, in: replica)
@@ -60,12 +60,12 @@ package final class Reservations: ServingPart {
         slotLocks.noteUnlocked(replica)
     }
 
-    /// True if the slot is held by a transaction whose coordinator is known to be at work.
+    /// True if the slot is reserved and the coordinator was heard from recently.
     func isReservedActively(_ replica: Replica) -> Bool {
-        lockTable.reservation(in: replica).map { now.since($0.heardAt) < reservationPatience } ?? false
+        lockTable.reservation(in: replica).map { now.since($0.heardAt) < timeout } ?? false
     }
 
-    private var reservationPatience: Duration { settings.failoverAfter * 3 / 4 + replicator.sizeAllowance.span }
+    private var timeout: Duration { settings.failoverAfter * 3 / 4 + replicator.sizeAllowance.span }
 
     /// The link to a coordinator has closed.
     func endAll(of node: NodeID) {
@@ -74,11 +74,11 @@ package final class Reservations: ServingPart {
         }
     }
 
-    /// Every tick.
+    /// Expires the reservations of silent coordinators, and tracks starved upkeep.
     func onTick() {
-        guard !shards.isEmpty || !neglectedSince.isEmpty else { return renewed = [] }
-        neglectedSince = neglectedSince.filter { shard, since in
-            now.since(since) < Self.neglectMax * 6 / 5 && longCommands.hasOverdueUpkeep(replica(shard))
+        guard !shards.isEmpty || !starvedSince.isEmpty else { return renewed = [] }
+        starvedSince = starvedSince.filter { shard, since in
+            now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(replica(shard))
         }
         for replica in shards.map(replica) {
             guard let held = lockTable.reservation(in: replica) else {
@@ -89,8 +89,8 @@ package final class Reservations: ServingPart {
             if !held.isPrepared || !lockTable.hasStoredLock(replica), !isReservedActively(replica) {
                 end(held.ticket, of: replica)
             }
-            if neglectedSince[replica.shard] == nil, longCommands.hasOverdueUpkeep(replica) {
-                neglectedSince[replica.shard] = now
+            if starvedSince[replica.shard] == nil, longCommands.hasOverdueUpkeep(replica) {
+                starvedSince[replica.shard] = now
             }
         }
         renewed = []

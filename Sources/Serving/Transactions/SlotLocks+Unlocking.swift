@@ -2,33 +2,33 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// A lock that is committed or aborted needs no other slot any more: its leader works it off, a piece with each write.
+/// Resolves a committed or aborted lock, one piece with each write. The leader needs no other slot for this.
 ///
-/// Invariants: how far that has come stands in the lock, so the next leader goes on; each key goes from its old value to its new one
-/// in one write, so a read at `one` finds either.
+/// Invariants: the lock records the progress, so the next leader can resume. Each key goes from its old value to its new one in a
+/// single write, so a read at `one` finds one or the other.
 extension SlotLocks {
-    /// - Returns: whether the lock goes with this write.
+    /// - Returns: true if this write removes the lock.
     func end(_ lock: SlotLock, as state: SlotLock.State, _ replica: Replica, _ draft: Draft) -> Bool {
         var (lock, budget) = (lock, WalkBudget(service.settings))
         lock.state = state
         if let intent = lock.intent { return participant.end(intent, of: lock, replica, draft) }
         if state == .committed { backupCuts.markRelocation(in: draft, isCommit: true) }
         noteEnding(in: replica)
-        return workOff(lock, replica, draft, &budget)
+        return resolve(lock, replica, draft, &budget)
     }
 
     func resolveRelocation(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
         guard replica.log.pendingCount == 0, let version = replica.nextVersion else { return }
         let draft = writeSets.begin(version, of: replica).draft
-        _ = workOff(lock, replica, draft, &budget)
+        _ = resolve(lock, replica, draft, &budget)
         propose(draft, in: replica)
     }
 
-    /// - Returns: whether that was all.
-    private func workOff(_ lock: SlotLock, _ replica: Replica, _ draft: Draft, _ budget: inout WalkBudget) -> Bool {
+    /// - Returns: true if the lock is fully resolved.
+    private func resolve(_ lock: SlotLock, _ replica: Replica, _ draft: Draft, _ budget: inout WalkBudget) -> Bool {
         var lock = lock
         while let range = lock.ranges.dropFirst(Int(lock.rangesDone)).first {
-            // A walk does not see what is pending.
+            // A walk does not see pending writes.
             guard !budget.isSpent, replica.log.pendingCount == 0 else {
                 draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
                 return false
@@ -46,7 +46,7 @@ extension SlotLocks {
 }
 
 extension Draft {
-    /// A key that has gone elsewhere, unless another is about to take its place.
+    /// Removes a key that has moved away, unless a staged key is about to replace it.
     fileprivate func vacate(_ name: [UInt8], by lock: SlotLock) {
         guard let database = Database(of: name, in: slot),
             !entry(Relocation.Place(database.key(of: name), in: database).stagedName).isThere
@@ -59,10 +59,10 @@ extension Draft {
         let staged = copy(of: entry(name))
         remove(entry(name))
         guard lock.state == .committed,
-            let place = Relocation.Place(stagedAs: name, in: slot, layout: lock.relocation?.layout ?? .sharded)
+            let location = Relocation.Place(stagedAs: name, in: slot, layout: lock.relocation?.layout ?? .sharded)
         else { return }
-        let target = place.name.withUnsafeBytes(unread)
-        // It has expired on its way.
+        let target = location.name.withUnsafeBytes(unread)
+        // The key expired in transit.
         guard let staged else { return remove(target) }
         put(staged.content, expiry: staged.expiry, at: target)
         if case .swap = lock.relocation { return }

@@ -21,7 +21,7 @@ package final class SlotLocks: ServingPart {
     /// When `resolveLocks` is due; nil if it has no work.
     private(set) var nextStepAt: Instant?
 
-    /// After all writes in the log. Nil also if it is corrupt (`hasCorruptEntry`).
+    /// The lock after all writes in the log. Also nil if it is corrupt (`hasCorruptEntry`).
     /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
     func lock(of replica: Replica, withChanges: Bool = false) -> SlotLock? {
         guard lockTable.hasStoredLock(replica), case let name = SlotLock.name(in: replica.slot),
@@ -48,7 +48,7 @@ package final class SlotLocks: ServingPart {
         lock(of: replica, withChanges: true).flatMap { $0.id.version == version && $0.state == .open ? $0 : nil }
     }
 
-    /// For every slot once in a second, and where somebody waits.
+    /// Called for each slot once a second, and whenever a request has to wait for the slot.
     func noticeLock(in replica: Replica) {
         if replica.leadership != nil, lockTable.hasStoredLock(replica) || replica.tally.spaces.decisions > 0 {
             shards.insert(replica.shard)
@@ -88,7 +88,7 @@ package final class SlotLocks: ServingPart {
         nextStepAt = nextStepAt ?? now + .milliseconds(1)
     }
 
-    /// What waits for the slot goes on at the end of the turn.
+    /// Resumes the slot's waiting requests at the end of the turn.
     func noteUnlocked(_ replica: Replica) {
         if blockedClients.areAny(in: replica.slot) { blockedClients.retryDeferred() }
         if !admission.waiting(in: replica).isEmpty { (isAnyFreed, nextStepAt) = (true, now) }
@@ -103,7 +103,7 @@ package final class SlotLocks: ServingPart {
                 continue
             }
             if !budget.isSpent, replica.log.pendingCount < LongCommands.stagedEntriesMax {
-                // Where it is not this leader's to do now, `LockRecovery` brings it up again.
+                // If the leader cannot resolve the lock now, `LockRecovery` will schedule it again.
                 guard admission.isClear(replica, .forUnlocking) else {
                     continue
                 }
@@ -133,7 +133,7 @@ package final class SlotLocks: ServingPart {
         return Computation(change: draft.change, answer: answer)
     }
 
-    /// - Returns: nil: the slot's lock is another than it needs.
+    /// - Returns: nil if the slot's lock is not the one that the step expects.
     private func apply(_ step: RelocationStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
         switch step {
         case .whole, .read, .ask: return nil
@@ -173,7 +173,7 @@ package final class SlotLocks: ServingPart {
     func put(_ lock: SlotLock, in draft: Draft, of replica: Replica) {
         draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
         lockTable.noteLock(at: draft.version, in: replica)
-        // The short ways of requests do not ask again.
+        // Turn off the fast paths, which do not check for locks.
         replica.unsettle()
         noticeLock(in: replica)
     }
@@ -182,7 +182,7 @@ package final class SlotLocks: ServingPart {
         if !others.isEmpty, !has(.forgetDecisions) { draft.put(home.nameOfDecision) { $0.write(others) } }
     }
 
-    /// About; 0 only where there is nothing. Nil: the one key that is to go is not there.
+    /// The approximate size; 0 only if there is no data. Nil if the single source key does not exist.
     private func size(of sources: [NameRange], _ replica: Replica, _ draft: Draft) -> UInt64? {
         let perKey = UInt64(Limits.relocationBytesPerKey)
         var keys: UInt64 = 0
@@ -198,7 +198,7 @@ package final class SlotLocks: ServingPart {
         return keys == 0 ? 0 : max(keys &* perKey, replica.bytes - flushedBytes)
     }
 
-    /// From the table: what is pending may never have happened.
+    /// Reads the table only, since pending writes may never commit.
     func read(_ step: RelocationStep, of replica: Replica) -> Outcome {
         let answer: SlotAnswer
         switch step {
@@ -235,7 +235,7 @@ package final class SlotLocks: ServingPart {
         return keyspace.tableEntry(id.nameOfDecision, of: replica) == nil ? .gone : .decided
     }
 
-    /// Some of those that are committed.
+    /// The committed decision records, as many as fit in one `WalkBudget`.
     private func decisions(of replica: Replica) -> [(home: SlotLock.ID, others: [SlotLock.ID])] {
         guard replica.tally.spaces.decisions > 0 else { return [] }
         var (found, budget) = ([(SlotLock.ID, [SlotLock.ID])](), WalkBudget(service.settings))

@@ -5,10 +5,10 @@ import TorcReplication
 /// Removes the keys that a `FlushMarker` hides, a few at a time, by ordinary writes of the slot's leader. A collection's head leaves
 /// its pages to the `GarbageCollector`.
 ///
-/// Invariant: the marker goes only when one leader has walked over the whole database under it. Its count of keys plays no part in
-/// that, so a wrong count cannot bring a key back.
+/// Invariant: the marker is removed only after one leader has walked the whole database under it. The marker's key count plays no
+/// part in that, so a wrong count cannot bring a key back.
 final class FlushCollector: ServingPart {
-    /// How far the walk under one marker has come.
+    /// The progress of the walk under one marker.
     private struct Walk {
         let flush: Version
         /// Removals of an earlier epoch may have been undone.
@@ -18,12 +18,12 @@ final class FlushCollector: ServingPart {
         var lastWrite: Version = .zero
     }
 
-    /// Between two steps: clients have most of the time.
+    /// The pause between steps leaves most of the time to clients.
     private static let pause: Duration = .milliseconds(2)
-    /// The work of one step over all slots, in looks at an entry.
+    /// The budget of one step over all slots. Visiting an entry costs 1.
     private static let workMax: Int = 8_192
     private static let workPerRemoval: Int = 16
-    /// Every member looks up what it removes, and may have to ask its disk.
+    /// Every member looks up each removed key, which may need a disk read.
     private static let workPerColdRemoval: Int = 128
     private static let bytesPerWork: Int = 512
 
@@ -48,14 +48,14 @@ final class FlushCollector: ServingPart {
         nextStepAt = isAnyLeft ? now + Self.pause : nil
     }
 
-    /// For whoever is about to remove a key for another reason, which a hidden key does not have any more.
+    /// Must be called before a key is expired, since a flushed key must not expire as well.
     /// - Returns: true if the key is hidden. It is then removed here, without an event.
     func removeIfHidden(_ name: [UInt8], _ entry: Entry, of replica: Replica) -> Bool {
         guard var marker = keyspace.verifiedFlush(of: replica) else { return false }
         guard !integrity.hasCorruptEntry(replica) else { return true }
         guard marker.hides(name, entry, in: replica.slot) else { return false }
         marker.forget(name, entry)
-        _ = enter(.removal(of: name, entry.content.head, in: replica.slot), leaving: marker, in: replica)
+        _ = append(.removal(of: name, entry.content.head, in: replica.slot), leaving: marker, in: replica)
         return true
     }
 
@@ -69,14 +69,14 @@ final class FlushCollector: ServingPart {
         let (changes, next) = removals(after: walk.after, in: replica, &marker, work: work)
         let isLast: Bool = next == nil || has(.dropFlushMarkersEarly)
         if isLast || !changes.isEmpty {
-            guard let version = enter(changes, leaving: isLast ? nil : marker, in: replica) else { return }
+            guard let version = append(changes, leaving: isLast ? nil : marker, in: replica) else { return }
             walk.lastWrite = version
         }
         walk.after = next ?? walk.after
         walks[slot] = isLast ? nil : walk
     }
 
-    /// - Returns: the changes that remove the next hidden keys, and where the walk goes on; nil at the end of the database.
+    /// - Returns: the changes that remove the next hidden keys, and the name to resume after (nil at the end of the database).
     private func removals(
         after name: [UInt8], in replica: Replica, _ marker: inout FlushMarker, work: Int
     ) -> (changes: [LogEntry.KeyedChange], next: [UInt8]?) {
@@ -88,7 +88,7 @@ final class FlushCollector: ServingPart {
             isBeyond = Space(of: view.key, in: slot) != .database
             guard !isBeyond else { return false }
             left -= 1
-            // A pending write of a hidden key has counted it off already.
+            // A pending write to a hidden key has already subtracted it from the marker.
             guard view.version < marker.version, replica.lastPending(of: view.key) == nil else { return left > 0 }
             guard !verifies || integrity.verify(view.key, in: replica) else { return false }
             let head: CollectionHead? = view.isCollection ? CollectionHead(view.value) : nil
@@ -103,7 +103,7 @@ final class FlushCollector: ServingPart {
 
     /// - Parameter marker: nil removes it.
     /// - Returns: the version of the write; nil if none was made.
-    private func enter(_ changes: [LogEntry.KeyedChange], leaving marker: FlushMarker?, in replica: Replica) -> Version? {
+    private func append(_ changes: [LogEntry.KeyedChange], leaving marker: FlushMarker?, in replica: Replica) -> Version? {
         guard !integrity.hasCorruptEntry(replica) else { return nil }
         let update: LogEntry.KeyedChange = LogEntry.KeyedChange(
             key: FlushMarker.name(in: replica.slot), change: marker.map { .set(value: $0.value, expiry: nil) } ?? .delete)

@@ -4,22 +4,22 @@ import TorcReplication
 
 /// Removes the pages of deleted collections at the leader, a few at a time, by ordinary deletes in the slot's order.
 ///
-/// Invariants: nothing replaces a head unseen, so the write that takes its id away names that as garbage (`Draft.noteGarbage`); that entry
-/// goes with the last page and not before, so the next leader goes on with it.
+/// Invariants: a write always reads the head that it replaces, and stores a garbage marker for the collection id that it drops
+/// (`Draft.noteGarbage`). The marker is removed only with the last page, so the next leader can resume.
 final class GarbageCollector: ServingPart {
     private struct Item {
         let slot: Slot
         /// The table shows the remaining work once this version is committed.
-        var behind: Version
+        var readyAt: Version
         /// The last garbage marker that was collected or skipped.
         var after: [UInt8]?
     }
 
     /// The pause between steps leaves most of the time to clients.
     private static let pause: Duration = .milliseconds(2)
-    /// In one step: some tenths of a millisecond.
+    /// Keeps a step within a few tenths of a millisecond.
     private static let removalsMax = 256
-    /// So many bytes of a page count as one more.
+    /// Each so many bytes of a page cost one more removal.
     private static let bytesPerRemoval = 8 << 10
     private static let removalsPerDiskRead = 16
 
@@ -33,7 +33,7 @@ final class GarbageCollector: ServingPart {
     func hasWork(in slot: Slot) -> Bool { queued.contains(slot) }
 
     /// The write of that version leaves garbage.
-    func note(_ slot: Slot, behind version: Version) { enqueue(Item(slot: slot, behind: version)) }
+    func note(_ slot: Slot, behind version: Version) { enqueue(Item(slot: slot, readyAt: version)) }
 
     private func enqueue(_ item: Item) {
         guard !queued.contains(item.slot) else { return }
@@ -55,7 +55,7 @@ final class GarbageCollector: ServingPart {
             queued.remove(item.slot)
             guard case let replica = replica(item.slot), replica.leadership != nil else { continue }
             let isReady =
-                admission.admitsUpkeep(in: replica) && (item.behind <= replica.log.commit || replica.log.pendingCount == 0)
+                admission.admitsUpkeep(in: replica) && (item.readyAt <= replica.log.commit || replica.log.pendingCount == 0)
             if !isReady || collect(&item, of: replica, &left) { enqueue(item) }
         }
         let wasIdle: Bool = left == Self.removalsMax
@@ -80,7 +80,7 @@ final class GarbageCollector: ServingPart {
             }
             item.after = name
         }
-        if !changes.isEmpty, let version = replicator.propose(.several(changes), in: replica) { item.behind = version }
+        if !changes.isEmpty, let version = replicator.propose(.several(changes), in: replica) { item.readyAt = version }
         return mayBeMore
     }
 
@@ -93,20 +93,20 @@ final class GarbageCollector: ServingPart {
         return found
     }
 
-    /// - Returns: whether nothing more is to be done about it now.
+    /// - Returns: true if this collection needs no more work for now.
     private func collect(
         _ id: CollectionID, named name: [UInt8], _ entry: Entry, of replica: Replica, _ left: inout Int,
         into changes: inout [LogEntry.KeyedChange]
     ) -> Bool {
         var reader = ByteReader(entry.value)
         if let time = try? Timestamp(from: &reader) {
-            // A restore is writing these pages. It learns by the empty value that it has taken too long.
+            // A restore is writing these pages. An empty value tells it that it has missed its deadline.
             if time <= wallTime { changes.append(.init(key: name, change: .set(value: [], expiry: nil))) }
             return true
         }
         let prefix = id.name(in: .pages, of: replica.slot)
         var isBeyond = false
-        // Every member looks for what it removes, and may have to ask its disk.
+        // Every member looks up each removed page, which may need a disk read.
         let cost = prefix.withUnsafeBytes { cold.isCold($0, in: replica.slot) } ? Self.removalsPerDiskRead : 1
         let next = keyspace.walkNames(
             in: replica.slot, after: prefix, countMax: min(max(left / cost, 1), service.settings.garbagePagesMax)

@@ -1,12 +1,12 @@
 import TorcModel
 
-/// Which databases have `durability=async`, as far as one node has heard.
+/// The databases with `durability=async`, according to this node's settings.
 package struct AsyncDatabases: Sendable {
-    /// The only thing that a request looks at while there are none.
+    /// While this is false, requests check nothing else.
     package private(set) var areAny: Bool = false
-    /// Whether a sharded database 0 is one.
+    /// True if database 0 is sharded and async.
     private(set) var includeZero: Bool = false
-    /// The slots of the one-slot databases among them.
+    /// The slots of the async databases that live in one slot.
     private(set) var slots: SlotSet = SlotSet()
 
     package init() {}
@@ -24,17 +24,17 @@ package struct AsyncDatabases: Sendable {
 
     func contains(_ database: Database) -> Bool { database.slot.map(slots.contains) ?? includeZero }
 
-    /// Whether the slot may have keys of one of them. It may have keys of a quorum database too.
+    /// True if the slot may hold keys of an async database. It may hold keys of a quorum database too.
     @inline(__always)
     package func mayHaveKeys(in slot: Slot) -> Bool { areAny && (includeZero || slots.contains(slot)) }
 
-    /// Whether a request is about keys of one of them, and about nothing else.
+    /// True if the request touches only keys of async databases.
     func cover(_ request: RequestView) -> Bool {
         if case .command(let command) = request.kind { return contains(command.database) }
         return Database(of: request.key, in: request.slot).map(contains) ?? false
     }
 
-    /// The same. The ring's own entries, scripts, relocations and listings belong to no database.
+    /// The same for an operation. Internal records, scripts, relocations and listings belong to no database.
     func cover(_ operation: Operation, key: [UInt8], in slot: Slot) -> Bool {
         func cover(_ names: some Collection<[UInt8]>) -> Bool {
             !names.isEmpty && names.allSatisfy { Database(of: $0, in: slot).map(contains) ?? false }

@@ -6,20 +6,20 @@ import TorcWire
 
 /// `durability=async`: the leader answers **early**, before a write is committed or a read is confirmed (docs/design/async.md).
 ///
-/// Only the moment of the answer changes. The write takes the usual way through the log, tables hold committed writes only, and every
-/// other request waits for what it always waits for.
+/// Only the time of the answer changes. The write goes through the log as usual, tables hold only committed writes, and all other
+/// requests wait as usual.
 ///
-/// Invariants: only a request that is about keys of an async database, and about nothing else, is answered early. A majority has
-/// confirmed this leader within the last `asyncLagMax`. A write is answered early only if all that was answered early more than
-/// `asyncLagMax` ago is committed.
+/// Invariants: a request is answered early only if it touches nothing but keys of async databases, and a majority has confirmed
+/// this leader within the last `asyncLagMax`. A write also requires that every write answered more than `asyncLagMax` ago is
+/// committed.
 package final class EarlyAnswers: ServingPart {
     package var asyncDatabases: AsyncDatabases = AsyncDatabases()
 
-    /// Beyond this, clients wait for the commit again. It is half of what stops expiry (`Admission.admitsUpkeep`).
+    /// Above these limits, clients wait for the commit again. They are half of those that stop expiry (`Admission.admitsUpkeep`).
     private static let pendingWritesMax: Int = Limits.pendingWritesPerSlotMax / 8
     private static let pendingBytesMax: Int = Limits.pendingBytesPerSlotMax / 8
 
-    // MARK: Which requests
+    // MARK: Eligibility
 
     @inline(__always)
     func allows(_ request: RequestView, in replica: Replica) -> Bool {
@@ -28,17 +28,17 @@ package final class EarlyAnswers: ServingPart {
 
     @inline(never)
     private func isEarly(_ request: RequestView, in replica: Replica) -> Bool {
-        (asyncDatabases.cover(request) || isCoveredDefectively(replica.slot))
+        (asyncDatabases.cover(request) || isCoveredByMutant(replica.slot))
             && allows(at: request.consistency, isWrite: request.isWrite, in: replica)
     }
 
     func allows(_ request: ForwardedRequest, in replica: Replica) -> Bool {
         asyncDatabases.areAny
-            && (asyncDatabases.cover(request.operation, key: request.key, in: request.slot) || isCoveredDefectively(replica.slot))
+            && (asyncDatabases.cover(request.operation, key: request.key, in: request.slot) || isCoveredByMutant(replica.slot))
             && allows(at: request.consistency, isWrite: request.operation.isWrite, in: replica)
     }
 
-    private func isCoveredDefectively(_ slot: Slot) -> Bool {
+    private func isCoveredByMutant(_ slot: Slot) -> Bool {
         has(.answerWholeSlotsEarly) && asyncDatabases.mayHaveKeys(in: slot)
     }
 
@@ -48,7 +48,7 @@ package final class EarlyAnswers: ServingPart {
         guard isWrite else {
             return confirmations.isInContact(leadership, of: replica, countsStopping: true) || has(.readEarlyOutOfContact)
         }
-        // What a node that stops has answered must be committed before it is gone.
+        // A stopping node must commit every acknowledged write before it exits.
         guard !replicator.isStopping, replica.log.pendingCount < Self.pendingWritesMax,
             replica.log.pendingBytes < Self.pendingBytesMax
         else {
@@ -59,7 +59,7 @@ package final class EarlyAnswers: ServingPart {
                 && leadership.earlyWindow.age(commit: replica.log.commit, now: now) < settings.asyncLagMax
     }
 
-    /// Every tick. It does not wait for requests, or the first one after a quiet moment would not be answered early.
+    /// Called every tick, even without requests, so that the first request after an idle period is answered early too.
     func renewContacts() {
         guard asyncDatabases.areAny, !replicator.isGateway, !replicator.isReader else { return }
         let members: [PeerConnection] =
@@ -85,26 +85,26 @@ package final class EarlyAnswers: ServingPart {
 
     // MARK: Reads
 
-    /// Answers a read of this node's own client from where it lies.
-    /// - Returns: what `hear` returned; nil if it was not called.
-    package func readEarly(_ request: RequestView, _ hear: (RequestView, Reception) -> Bool) -> Bool? {
+    /// Answers a local client's read without copying the value.
+    /// - Returns: the result of `deliver`; nil if it was not called.
+    package func readEarly(_ request: RequestView, _ deliver: (RequestView, Reception) -> Bool) -> Bool? {
         guard let replica = replicator.replicasByShard[request.slot.shard.index], !request.isWrite, allows(request, in: replica)
         else {
             return nil
         }
-        var takesMore: Bool?
-        _ = showEarly(request, of: replica) { takesMore = hear(request, .answered($0)) }
-        return takesMore
+        var wantsMore: Bool?
+        _ = showEarly(request, of: replica) { wantsMore = deliver(request, .answered($0)) }
+        return wantsMore
     }
 
-    /// Shows what a read finds after all writes in the log.
-    /// - Returns: false if it has to go the way of other requests, where it is answered early too.
-    func showEarly(_ request: RequestView, of replica: Replica, _ see: (AnswerView) -> Void) -> Bool {
+    /// Passes the read's result to `visit`, pending writes included.
+    /// - Returns: false if the read needs the general path, which also answers it early.
+    func showEarly(_ request: RequestView, of replica: Replica, _ visit: (AnswerView) -> Void) -> Bool {
         switch request.kind {
-        case .command(let command): return executor.showLatest(command, of: replica) { see(.reply($0)) }
+        case .command(let command): return executor.showLatest(command, of: replica) { visit(.reply($0)) }
         case .get:
             guard !keyspace.mayBeFlushing(request.slot), replica.lastPending(of: request.key) == nil else { return false }
-            return service.inPlaceReads.showCommitted(request) { see(.value($0)) }
+            return service.inPlaceReads.showCommitted(request) { visit(.value($0)) }
         case .set, .add, .other: return false
         }
     }

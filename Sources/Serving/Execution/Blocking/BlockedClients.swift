@@ -4,24 +4,24 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Blocking commands at the leader (docs/design/procedures.md#waiting). It takes nothing for them: it tells the first waiters of a line when their
-/// commands would be served, and their coordinators send them as any other. So nothing is ever popped for a node that is dead or asleep, and a
-/// waiter needs no rule of replication.
+/// The wait queues of blocking commands at the leader (docs/design/procedures.md#waiting). The leader pops nothing for a waiter.
+/// It wakes the first waiters of a queue when their commands would succeed, and their coordinators resend them as ordinary
+/// requests. So no element is popped for a dead or paused node, and waiters need no replication.
 ///
 /// Invariant: a key is due whenever the head of one of its queues may succeed and has not been woken. That is after a write to the key,
 /// and when a queue has a new head.
 package final class BlockedClients: ServingPart {
-    /// Those of one name.
+    /// The wait queues of one key.
     private final class KeyQueues {
         let slot: Slot
-        /// None is empty; each is in the order of `since`.
+        /// Each queue is non-empty and sorted by rank.
         var all: [(purpose: [UInt8], waiters: [Waiter])] = []
         var isDue = false
 
         init(in slot: Slot) { self.slot = slot }
     }
 
-    /// For so long one that was woken keeps those behind it waiting.
+    /// How long a woken waiter may hold up the waiters behind it.
     private static let wakeTimeout = Duration.milliseconds(200)
 
     private static let wokenAtOnceMax: Int = 128
@@ -32,9 +32,9 @@ package final class BlockedClients: ServingPart {
     private var slots = SlotSet()
     private var arrivals: UInt64 = 0
     private var due: [KeyQueues] = []
-    /// Due, where this node does not lead yet, or had no time.
+    /// Due keys that could not be checked, because the shard was not free or the turn was too long.
     private var deferred: [KeyQueues] = []
-    /// In the order in which they were; some have left since.
+    /// In order of waking. Some of these waiters have left since.
     private var woken = Deque<(waiter: Waiter, at: Instant)>()
 
     package var waiterCount: Int { waiters.count }
@@ -60,7 +60,7 @@ package final class BlockedClients: ServingPart {
         }
     }
 
-    /// Its connection has closed: it leaves them anew on the next one.
+    /// The link to the node has closed. It will register its waiters again on the next link.
     func forgetWaiters(of node: NodeID) {
         for waiter in all(of: node) { remove(waiter.id) }
     }
@@ -120,7 +120,7 @@ package final class BlockedClients: ServingPart {
     func retryDeferred() { due += exchange(&deferred, with: []) }
 
     func wakeWaiters() {
-        // One may be the first in thousands of lines.
+        // One waiter may head thousands of queues.
         var tried = Set<Waiter.ID>()
         for queues in exchange(&due, with: []) {
             queues.isDue = false
@@ -138,13 +138,13 @@ package final class BlockedClients: ServingPart {
             guard let first = queue.first, !first.isWoken, tried.insert(first.id).inserted else { continue }
             for waiter in served(in: queue, of: replica) { wake(waiter) }
         }
-        // What was read of a corrupt entry counts for nothing: the lines are looked at again after the repair.
+        // A result based on a corrupt entry is void. The queues are checked again after the repair.
         return !integrity.hasCorruptEntry(replica)
     }
 
-    /// Finds the waiters to wake by running their commands one after the other, in a draft that is thrown away.
+    /// Finds the waiters to wake by running their commands in order, on a write set that is then discarded.
     private func served(in queue: [Waiter], of replica: Replica) -> ArraySlice<Waiter> {
-        // The version is one that no page has yet.
+        // No page has this version yet.
         let view: ProcedureView = writeSets.begin(replica.nextVersion ?? .zero, of: replica)
         defer {
             view.draft.end()
@@ -158,10 +158,10 @@ package final class BlockedClients: ServingPart {
         guard let first = queue.first, isServed(first) else { return [] }
         // A command that only reads leaves everything to the next one.
         guard first.procedure.isWrite else { return queue[...] }
-        // A try that was too long for the loop is undone, so the next one would find the same element.
+        // An attempt that overran the turn is undone, so the next one would find the same element.
         let others: ArraySlice<Waiter> = queue.dropFirst().prefix(Self.wokenAtOnceMax - 1)
         let count: Int = 1 + others.prefix { executor.overrun == nil && !executor.isTurnLong() && isServed($0) }.count
-        // The tries of different nodes race each other. Except in a burst, the first waiter is to get the first element.
+        // Attempts from different nodes race each other. Except in a burst, the first waiter should get the first element.
         return count >= Self.burstMin ? queue.prefix(count) : queue.prefix(count).prefix { $0.id.node == first.id.node }
     }
 
@@ -172,7 +172,7 @@ package final class BlockedClients: ServingPart {
         send(.waiter(.wake(waiter.id.number)), to: waiter.id.node)
     }
 
-    /// Every tick. A node that does not come for what is there loses all its places in that slot, until it has tried again.
+    /// If a node ignores a wake-up, all its waiters in that slot are dequeued until it retries them.
     func onTick() {
         retryDeferred()
         while !woken.isEmpty, now.since(woken[0].at) >= Self.wakeTimeout,

@@ -1,10 +1,10 @@
 import TorcModel
 import TorcReplication
 
-/// What a leader gives the `ChangeListener`. A change is noted once the leader's reads show it, so a client that reads the key again finds
-/// the new value.
+/// Feeds the `ChangeListener`. A change is noted once the leader's reads show it, so a client that rereads the key gets the new
+/// value.
 extension KeyEvents {
-    /// The entry of that name has been written or removed. Must not be called while the store shows an entry.
+    /// The named entry was written or removed. Must not be called from inside a store callback.
     @inline(never)
     func noteChange(of name: UnsafeRawBufferPointer, by version: Version, in replica: Replica) {
         guard let changes, replica.leadership != nil else { return }
@@ -22,7 +22,7 @@ extension KeyEvents {
 
     @inline(never)
     func noteChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in replica: Replica) {
-        // The flush has told of the keys that it hides.
+        // The flush has already invalidated the keys that it hides.
         if new == nil, let old, keyspace.committedFlush(in: replica.slot)?.hides(name, old, in: replica.slot) == true { return }
         name.withUnsafeBytes { noteChange(of: $0, by: new?.version ?? version, in: replica) }
     }
@@ -33,6 +33,6 @@ extension KeyEvents {
         entry.forEachKey { noteChange(of: $0, by: entry.version, in: replica) }
     }
 
-    /// A failover commits and undoes writes while the slot has no leader to tell of them.
+    /// A failover commits and undoes writes while the slot has no leader to report them.
     func noteChangeOfLeader() { if !has(.keepCachesOverFailovers) { changes?.noteGap() } }
 }

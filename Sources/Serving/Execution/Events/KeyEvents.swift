@@ -15,17 +15,17 @@ package final class KeyEvents: ServingPart {
         var events: ArraySlice<NameEvent>
     }
 
-    /// Hears what committed writes of the slots that this node leads did to keys; nil: nobody does.
+    /// Receives the keyspace events of committed writes in the slots that this node leads. Nil if events are off.
     package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
     package private(set) var notesEvents = false
     /// Nil while no client in the ring tracks keys.
     package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
     private var pendingEvents: [PendingEvents] = []
-    /// True if some of them are committed, and wait only for the next turn.
+    /// True if committed events are left for the next turn.
     private(set) var hasUnpublishedEvents: Bool = false
     var areAnyPending: Bool { !pendingEvents.isEmpty }
 
-    /// Of one write. The rest, and the slot's later events, follow in the next turns.
+    /// The limit for one write. Its other events, and the slot's later ones, follow in the next turns.
     private static let eventsPerTurnMax: Int = 1_024
 
     func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
@@ -33,7 +33,7 @@ package final class KeyEvents: ServingPart {
         pendingEvents.append(PendingEvents(replica: replica, version: version, events: events[...]))
     }
 
-    /// The events of a bare SET that is about to be done.
+    /// The events of a plain SET that is about to run.
     func eventsOfSet(_ key: UnsafeRawBufferPointer, in replica: Replica) -> [NameEvent] {
         let set: NameEvent = NameEvent(kind: .set, name: Array(key))
         let new: NameEvent = NameEvent(kind: .new, name: set.name)
@@ -54,9 +54,9 @@ package final class KeyEvents: ServingPart {
                 pendingEvents.append(item)
                 continue
             }
-            let isOver = replica.epoch > item.version.epoch
-            guard item.version <= (isOver ? replica.bases[item.version.epoch + 1] ?? .zero : replica.log.commit) else {
-                if !isOver { pendingEvents.append(item) }
+            let hasEpochEnded = replica.epoch > item.version.epoch
+            guard item.version <= (hasEpochEnded ? replica.bases[item.version.epoch + 1] ?? .zero : replica.log.commit) else {
+                if !hasEpochEnded { pendingEvents.append(item) }
                 continue
             }
             for event in item.events.prefix(Self.eventsPerTurnMax) {

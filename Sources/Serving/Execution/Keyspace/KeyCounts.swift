@@ -1,4 +1,4 @@
-/// How many keys there are that have not expired, and how many of them will.
+/// The number of live keys, and how many of them have a TTL.
 package struct KeyCounts: Equatable, Sendable {
     package var keys: UInt64
     package var expiring: UInt64

@@ -6,7 +6,7 @@ import TorcStore
 extension KeyQueries {
     private static let sampledSlotsMax: Int = 32
     private static let sampleSize: Int = 64
-    /// For a slot in which few entries expire.
+    /// Bounds the search in a slot where few entries have a TTL.
     private static let expiryDrawsMax: Int = 1_024
 
     /// The mean time to live in milliseconds of the database's keys that expire, in the slots that this node leads; 0 without any.

@@ -1,29 +1,29 @@
 import TorcModel
 import TorcReplication
 
-/// How many keys there are. What has expired does not count, removed or not; only cold entries do, and some where thousands expire at
-/// the same time, until they are removed.
+/// Counts keys. Expired keys are left out even before their removal. The exceptions are cold keys, and some keys when thousands
+/// expire at once.
 extension KeyQueries {
-    /// Entries that are looked at to count what has expired.
+    /// The most entries to visit when counting expired keys.
     private static let countedMax = 20_000
-    /// The same, where their names have to be looked at.
-    private static let sortedMax = 2_000
+    /// The limit when each name must be read to find its database.
+    private static let classifiedMax = 2_000
 
     func countExpiries(in slot: Slot) -> Int {
         store.expiryCount(in: slot, through: Timestamp(milliseconds: .max))
             + (replicator.coldStore?.coldExpiryCount(in: slot) ?? 0)
     }
 
-    /// Of database 0, and of the one that lives in the slot.
+    /// The expired keys of a sharded database 0, and of the database that lives in the slot.
     private func expiredKeys(of replica: Replica, at time: Timestamp) -> (zero: UInt64, database: UInt64) {
         let slot = replica.slot
         guard census.expiries.mayHaveExpired(slot, at: time) else { return (0, 0) }
         let count = store.expiryCount(in: slot, through: time)
         guard count > 0, !replica.tally.spaces.isEmpty else { return (UInt64(count), 0) }
         let expired =
-            (try? store.expiries(in: slot, from: replica.soonestExpiry, countMax: min(count, Self.sortedMax))) ?? []
+            (try? store.expiries(in: slot, from: replica.soonestExpiry, countMax: min(count, Self.classifiedMax))) ?? []
         var spaces = expired.map { Space(of: $0.key, in: slot) }
-        // The marker counts those that are flushed too.
+        // Flushed keys are already counted by the marker.
         if let marker = keyspace.committedFlush(in: slot) {
             for (index, expiry) in expired.enumerated()
             where keyspace.tableEntry(expiry.key, in: slot).map({ marker.hides(expiry.key, $0, in: slot) }) == true {
@@ -52,8 +52,8 @@ extension KeyQueries {
         )
     }
 
-    /// Those that this node leads and that have entries.
-    private var filledDatabases: [(database: Database, replica: Replica)] {
+    /// The one-slot databases that this node leads and that have keys.
+    private var nonEmptyDatabases: [(database: Database, replica: Replica)] {
         ([.zeroInOneSlot] + Database.others).compactMap { database in
             guard let replica = database.slot.flatMap({ replicator.replicasByShard[$0.shard.index] }),
                 replica.tally.spaces.keys > 0,
@@ -64,15 +64,15 @@ extension KeyQueries {
     }
 
     var entriesOfZeroLed: UInt64 {
-        filledDatabases.reduce(census.counts.keysLed) { $0.less(UInt64($1.replica.tally.spaces.keys)) }
+        nonEmptyDatabases.reduce(census.counts.keysLed) { $0.less(UInt64($1.replica.tally.spaces.keys)) }
     }
 
-    /// Of the databases in one slot that this node leads.
+    /// The counts of the one-slot databases that this node leads.
     package func databasesLed() -> [(database: Database, counts: KeyCounts)] {
-        filledDatabases.map { ($0.database, keyCounts(of: $0.replica, at: wallTime).database) }
+        nonEmptyDatabases.map { ($0.database, keyCounts(of: $0.replica, at: wallTime).database) }
     }
 
-    /// Of database 0, in the slots that this node leads.
+    /// The counts of database 0, in the slots that this node leads.
     package func keysLed() -> KeyCounts {
         var sum = KeyCounts(keys: entriesOfZeroLed)
         var left = Self.countedMax

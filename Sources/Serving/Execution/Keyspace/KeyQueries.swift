@@ -14,8 +14,8 @@ package final class KeyQueries: ServingPart {
     private static let keyBytesMax = 1 << 20
     private static let entriesMax = 10_000
 
-    /// - Parameter space: nil: keys of database 0.
-    /// - Returns: nil: the store failed.
+    /// - Parameter space: nil for the keys of a sharded database 0.
+    /// - Returns: nil if the store failed.
     func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, withExpired: Bool, of replica: Replica) -> SlotAnswer? {
         let slot = replica.slot
         let total = space == nil ? keysOfZero(in: replica) : space == .database ? keyspace.unflushedKeys(of: replica) : 0
@@ -27,24 +27,24 @@ package final class KeyQueries: ServingPart {
         var bytesLeft = Self.keyBytesMax
         var next = after
         if let space, after.flatMap({ Space(of: $0, in: slot) }) != space { next = space.start(in: slot) }
-        var met = space
-        // A page ends where the cursor behind it can be told from others.
+        var seenSpace = space
+        // A page must end at a key whose mark collides with no cached cursor.
         repeat {
-            met = space
-            // Flushed keys take no place in the page, or a scan would need thousands of calls to get past them.
-            let looks: Int = flushVersion == .zero ? min(countMax, Self.entriesMax) - keys.count : Self.entriesMax
-            next = keyspace.walkNames(in: slot, after: next, countMax: max(looks, 1)) { view in
-                met = Space(of: view.key, in: slot)
-                guard met == space else { return false }
+            seenSpace = space
+            // Flushed keys do not count towards the page, or a scan would need thousands of calls to get past them.
+            let visitsMax: Int = flushVersion == .zero ? min(countMax, Self.entriesMax) - keys.count : Self.entriesMax
+            next = keyspace.walkNames(in: slot, after: next, countMax: max(visitsMax, 1)) { view in
+                seenSpace = Space(of: view.key, in: slot)
+                guard seenSpace == space else { return false }
                 guard view.version >= flushVersion else { return true }
                 bytesLeft -= view.key.count
                 guard space != nil || !OwnEntry.isName(view.key) else { return true }
                 if withExpired || !view.isExpired(at: wallTime) { keys.append(Array(view.key)) }
                 return bytesLeft > 0 && (flushVersion == .zero || keys.count < countMax)
             }
-            // Keys of database 0 lie before the spaces and behind them.
-            if met != space { next = space == nil ? met?.end(in: slot) : nil }
-        } while next.map { met != space || !cursors.keep($0, in: slot) } ?? false
+            // The keys of database 0 sort both before and after the namespaces.
+            if seenSpace != space { next = space == nil ? seenSpace?.end(in: slot) : nil }
+        } while next.map { seenSpace != space || !cursors.keep($0, in: slot) } ?? false
         return failure == nil ? .keys(keys, after: next, total: total) : nil
     }
 
@@ -58,7 +58,7 @@ package final class KeyQueries: ServingPart {
         return name
     }
 
-    /// Which key `mark` stands for: among the places that are known here, else in the slot, a piece of it each time.
+    /// Finds the key that `mark` stands for: in the cache, or else by searching a part of the slot in each call.
     func key(of mark: KeyMark, after: [UInt8]?, in replica: Replica) -> SlotAnswer? {
         if after == nil, let key = cursors.key(of: mark, in: replica.slot) {
             return .keys([key], after: nil, total: replica.keys)
@@ -73,8 +73,7 @@ package final class KeyQueries: ServingPart {
         }
     }
 
-    /// A key of the slots that this node leads, each as likely as any other; none where chance meets only what has
-    /// expired.
+    /// A uniformly random key of the slots that this node leads. There is none if every draw hits an expired key.
     func randomKey() -> SlotAnswer? {
         slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replica($0).tally.keysOfZero }
         for _ in 0..<Self.drawsMax {
@@ -87,7 +86,7 @@ package final class KeyQueries: ServingPart {
         return failure == nil ? .keys([], after: nil, total: slotSampler.total) : nil
     }
 
-    /// Of any entry of the slot, those of the ring itself too.
+    /// The name of a random entry of the slot, which may be an internal record.
     func randomName(of replica: Replica) -> [UInt8]? {
         let count = Int(clamping: replica.keys) + (replica.slot == RingHistory.slot ? 2 : 0)
         return readStore { () throws(StoreError) in

@@ -3,7 +3,7 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// What reads and writes do about a `FlushMarker` (docs/design/flush.md).
+/// How reads and writes honour a `FlushMarker` (docs/design/flush.md).
 ///
 /// Invariants, after every write of a slot: a key of its database whose version is below the marker's reads as missing, and the marker
 /// counts exactly those keys. The marker is an ordinary entry, so logs, copies and repairs need to know nothing of it.
@@ -12,7 +12,7 @@ extension Keyspace {
     @inline(__always)
     func mayBeFlushing(_ slot: Slot) -> Bool { !census.flushing.isEmpty && census.flushing.contains(slot) }
 
-    /// The marker in the table. Must not be called while the store shows an entry.
+    /// The marker in the table. Must not be called from inside a store callback.
     @inline(__always)
     func committedFlush(in slot: Slot) -> FlushMarker? { mayBeFlushing(slot) ? readCommittedFlush(in: slot) : nil }
 
@@ -21,7 +21,7 @@ extension Keyspace {
         tableEntry(FlushMarker.name(in: slot), in: slot).flatMap(FlushMarker.init)
     }
 
-    /// Whether the table has a hidden key under that name, as far as it can tell without a disk.
+    /// True if a flush hides the named key. Does not read the disk, so it is false for a cold key.
     @inline(never)
     func isFlushed(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         guard let marker = committedFlush(in: slot) else { return false }
@@ -36,7 +36,7 @@ extension Keyspace {
         return latestEntryOrExpired(FlushMarker.name(in: replica.slot), of: replica).flatMap(FlushMarker.init)
     }
 
-    /// The same for whoever removes or carries keys by it. If the marker is corrupt, `hasCorruptEntry` says so.
+    /// Like `latestFlush`, for callers that remove or move keys. A corrupt marker sets `hasCorruptEntry`.
     func verifiedFlush(of replica: Replica) -> FlushMarker? {
         guard mayBeFlushing(replica.slot) else { return nil }
         _ = verifiedEntry(FlushMarker.name(in: replica.slot), of: replica)

@@ -5,7 +5,7 @@ import TorcReplication
 import TorcStore
 import TorcWire
 
-/// Reads keys as clients see them: from the table or behind the pending writes, without what has expired or was flushed.
+/// Reads keys as clients see them, with or without the pending writes. Expired and flushed keys read as missing.
 package final class Keyspace: ServingPart {
     func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry? { tableEntry(key, in: replica.slot) }
 
@@ -15,16 +15,16 @@ package final class Keyspace: ServingPart {
         return replicator.tableEntry(key, in: slot)
     }
 
-    /// Shows entries of the table in their order, expired ones too, but no flushed keys.
-    /// - Returns: the name of the last; nil: there are no more.
-    func walk(_ range: NameRange, after: [UInt8]?, of replica: Replica, _ budget: inout WalkBudget, _ see: (EntryView) -> Void)
+    /// Visits the table's entries in name order. Includes expired entries, but not flushed keys.
+    /// - Returns: the name after which to resume; nil at the end of the range.
+    func walk(_ range: NameRange, after: [UInt8]?, of replica: Replica, _ budget: inout WalkBudget, _ visit: (EntryView) -> Void)
         -> [UInt8]?
     {
         let slot = replica.slot
         var (next, prefix) = (after, [UInt8]())
         switch range {
         case .name(let name):
-            if let entry = tableEntry(name, of: replica) { EntryRun([KeyedEntry(key: name, entry: entry)]).forEach(see) }
+            if let entry = tableEntry(name, of: replica) { EntryRun([KeyedEntry(key: name, entry: entry)]).forEach(visit) }
             return nil
         case .space(nil): break
         case .space(let space?): (next, prefix) = (after ?? space.start(in: slot), space.name(of: [], in: slot))
@@ -35,23 +35,23 @@ package final class Keyspace: ServingPart {
         let marker: FlushMarker? = range == .space(.database) && !has(.swapFlushedKeys) ? verifiedFlush(of: replica) : nil
         if marker != nil, replica.log.pendingCount == 0, unflushedKeys(of: replica) == 0 { return nil }
         repeat {
-            var (isBeyond, met) = (false, Space?.none)
+            var (isBeyond, seenSpace) = (false, Space?.none)
             next = walkNames(in: slot, after: next, countMax: budget.entries) { view in
-                (isBeyond, met) = (!view.key.starts(with: prefix), prefix.isEmpty ? Space(of: view.key, in: slot) : nil)
-                guard !isBeyond, met == nil else { return false }
-                // The ring's own records are no keys.
+                (isBeyond, seenSpace) = (!view.key.starts(with: prefix), prefix.isEmpty ? Space(of: view.key, in: slot) : nil)
+                guard !isBeyond, seenSpace == nil else { return false }
+                // Internal records are not keys.
                 guard !prefix.isEmpty || !OwnEntry.isName(view.key) else { return true }
                 if marker?.hides(view.key, view.version, in: slot) == true {
                     budget.skip()
                 } else {
-                    see(view)
+                    visit(view)
                     budget.charge(view)
                 }
                 return !budget.isSpent
             }
             if isBeyond { return nil }
-            // Keys of database 0 lie before the spaces and behind them.
-            if let met { next = met.end(in: slot) }
+            // The keys of database 0 sort both before and after the namespaces.
+            if let seenSpace { next = seenSpace.end(in: slot) }
         } while next != nil && !budget.isSpent
         return next
     }
@@ -64,7 +64,7 @@ package final class Keyspace: ServingPart {
             waiting: replicator.reporter.waiting(for: replica).map { NodeStatus.Waiting(what: $0.what, waitingFor: $0.why) })
     }
 
-    /// As `Store.forEach`; where the store fails there is no more.
+    /// Like `Store.forEach`. A store failure ends the walk.
     func walkNames(in slot: Slot, after: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool) -> [UInt8]? {
         readStore { () throws(StoreError) in try store.forEach(in: slot, after: after, countMax: countMax, body) }
     }
@@ -81,24 +81,25 @@ package final class Keyspace: ServingPart {
         return committedFlush(in: slot)?.hides(key, entry, in: slot) == true ? nil : entry
     }
 
-    /// As `latestEntry`, for a write or its answer. Nil also if the entry is corrupt: the caller must check `hasCorruptEntry`.
+    /// Like `latestEntry`, for a write or its answer. Also nil if the entry is corrupt, so the caller must check
+    /// `hasCorruptEntry`.
     func verifiedEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
         replica.lastPending(of: key) != nil || isIntact(key, in: replica) ? latestEntry(key, of: replica) : nil
     }
 
-    /// What is under the key after all writes in the log, committed or not.
+    /// The key's entry after all writes in the log, committed or not.
     func latestEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
         guard let entry = latestEntryOrExpired(key, of: replica), !entry.isExpired(at: wallTime) else { return nil }
         return mayBeFlushing(replica.slot) && latestFlush(of: replica)?.hides(key, entry, in: replica.slot) == true ? nil : entry
     }
 
-    /// Also what has expired or was flushed.
+    /// Like `latestEntry`, but includes expired and flushed entries.
     func latestEntryOrExpired(_ key: [UInt8], of replica: Replica) -> Entry? {
         guard let pending = replica.lastPending(of: key) else { return tableEntry(key, of: replica) }
         return pending.entry(of: key)
     }
 
-    /// A corrupt value would reach every copy of the slots that the transaction writes.
+    /// For cross-slot fetches, where a corrupt value would spread to every copy of the slots that the transaction writes.
     func verifiedEntryOrExpired(_ name: [UInt8], of replica: Replica) -> Entry? {
         replica.lastPending(of: name) != nil || isIntact(name, in: replica) ? latestEntryOrExpired(name, of: replica) : nil
     }

@@ -1,22 +1,22 @@
 import TorcBase
 import TorcModel
 
-/// Draws slots by chance, each as often as it has keys.
+/// Draws random slots, weighted by their key counts.
 ///
-/// To look at thousands of slots takes part of a millisecond: so while keys come and go the counts may be a moment old.
+/// Counting thousands of slots takes a good part of a millisecond, so the weights are cached and may be slightly stale.
 struct SlotSampler {
     private static let ageMax = Duration.milliseconds(100)
 
     private var slots: [Slot] = []
-    /// Of each of them, how many keys it and those before it have.
+    /// The running totals of the slots' key counts.
     private var sums: [UInt64] = []
     private var countedAt: Instant?
 
     private(set) var total: UInt64 = 0
 
     /// - Parameters:
-    ///   - total: how many keys all of them have.
-    ///   - keys: of a slot.
+    ///   - total: the number of keys in all slots.
+    ///   - keys: returns a slot's key count.
     mutating func update(_ total: UInt64, at now: Instant, _ all: SlotSet, keys: (Slot) -> UInt64) {
         let difference = max(total, self.total) - min(total, self.total)
         if let countedAt, now.since(countedAt) < Self.ageMax, difference <= self.total / 100 { return }
@@ -44,7 +44,7 @@ struct SlotSampler {
     func draw(using random: inout Random) -> Slot? {
         guard let last = sums.last else { return nil }
         let rank = UInt64.random(in: 0..<last, using: &random)
-        // The first whose sum is above it.
+        // Find the first slot whose running total exceeds the rank.
         var (low, high) = (0, sums.count - 1)
         while low < high {
             let middle = (low + high) / 2

@@ -2,11 +2,11 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// How much of a slot one step of a relocation goes through.
+/// Limits the entries and bytes that one step of a relocation visits.
 struct WalkBudget {
     private(set) var entries: Int
     private var bytes = Limits.piecePayloadMax
-    /// How much of the budget an entry uses. Without it, each uses 1.
+    /// The cost of an entry; 1 if nil.
     private var weight: ((EntryView) -> Int)?
 
     init(_ settings: ServingSettings) { entries = settings.relocationEntriesMax }

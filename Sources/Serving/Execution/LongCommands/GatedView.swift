@@ -4,20 +4,20 @@ import TorcModel
 
 /// A slot as the thread of a long command sees it: whatever is not in the command's own draft is fetched through the gate.
 ///
-/// Once the command is abandoned the slot looks empty. Nobody reads what is computed from that.
+/// Once the command is abandoned the slot looks empty, and its result is discarded.
 final class GatedView: SlotView {
-    /// Names that one pass lists.
+    /// The most names to list in one pass through the gate.
     private static let namesPerPass: Int = 256
 
     private let view: ProcedureView
     private let gate: Gate
     let draft: Draft
-    /// A command that began with room is not refused halfway. `capacityNeeded` is checked before its effects are logged.
-    private lazy var hadRoom: Bool = gate.pass { view.hasRoom } ?? true
-    /// A write that needs as much room as its commands do; nil if they only remove data.
+    /// A command that began with free capacity is not refused halfway. `capacityNeeded` is checked before its effects are logged.
+    private lazy var hadCapacity: Bool = gate.pass { view.hasRoom } ?? true
+    /// A write that needs the same capacity as the procedure; nil if the procedure only removes data.
     private(set) var capacityNeeded: Write?
 
-    /// - Parameter view: one whose draft reads through the same gate.
+    /// - Parameter view: its write set must read through the same gate.
     init(_ view: ProcedureView, behind gate: Gate) { (self.view, self.gate, draft) = (view, gate, view.draft) }
 
     deinit { draft.end() }
@@ -40,20 +40,20 @@ final class GatedView: SlotView {
     func use(of entry: DraftEntry) -> KeyUse { gate.pass { view.use(of: entry) } ?? KeyUse(idleMilliseconds: 0, frequency: 0) }
     func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
 
-    /// False, so that every command that needs room asks for it.
+    /// Always false, so that every command that adds data calls `shortage`.
     var hasRoom: Bool { false }
 
     func shortage(for write: Write) -> String? {
-        if let reason = hadRoom ? nil : gate.pass({ view.shortage(for: write) }) ?? nil { return reason }
+        if let reason = hadCapacity ? nil : gate.pass({ view.shortage(for: write) }) ?? nil { return reason }
         if capacityNeeded == nil || write.action != .keep { capacityNeeded = write }
         return nil
     }
 
     func memoryRefusal(in database: Database) -> String? {
-        hadRoom ? nil : gate.pass { view.memoryRefusal(in: database) } ?? nil
+        hadCapacity ? nil : gate.pass { view.memoryRefusal(in: database) } ?? nil
     }
 
-    /// Once the slot's pending writes are committed its table stands still, so the draft can be compared with it in several passes.
+    /// Once the pending writes are committed the table is stable, so the write set can be compared with it in several passes.
     func keyCount() -> Int {
         while gate.pass({ view.replica.log.pendingCount > 0 }) == true {}
         var changed: [[UInt8]] = []
@@ -74,7 +74,7 @@ final class GatedView: SlotView {
 
     func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage {
         var (names, next, left): ([[UInt8]], [UInt8]?, Int) = ([], after, countMax)
-        // Sorting the names that the draft has added needs nothing of the node.
+        // Sorting the new names does not touch the node, so it runs outside the gate.
         if draft.newNames == nil { gate.pass(view.beginNewNames) }
         draft.newNames?.update(from: draft)
         repeat {

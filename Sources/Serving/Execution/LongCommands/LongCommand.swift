@@ -9,9 +9,9 @@ final class LongCommand {
     ///     queued ──▶ running ──▶ computed ──▶ (answered: a read, a refusal, or effects that fit one log entry)
     ///                               └──▶ staging ──▶ applying ──▶ (answered)
     ///
-    /// Before `applying` nothing has taken effect, so the command can be dropped and its request taken up again.
+    /// Before `applying` nothing has taken effect, so the command can be dropped and its request readmitted.
     enum Phase {
-        /// The node runs as many long commands as it may, or eviction or upkeep has to catch up.
+        /// The node is at its limit of long commands, or eviction or upkeep has to catch up.
         case queued
         case running(SlicedRun<LongResult>, ProcedureView)
         case computed(WriteAnswer)
@@ -24,14 +24,14 @@ final class LongCommand {
     let origin: Origin
     let procedure: Procedure
     var phase: Phase = .queued
-    /// What is not in the log yet, in pieces of one log entry, the next one last.
+    /// The effects still to be logged, one piece for each log entry, in reverse order.
     var effects: [[LogEntry.KeyedChange]] = []
     /// The keyspace events that no log entry carries yet.
     var events: ArraySlice<NameEvent> = []
     var dueAt: Instant
-    /// True if a planned change of the slot's members waits for the end.
+    /// True if a planned reconfiguration waits for this command.
     var delaysTransfer: Bool = false
-    /// A write that all members must have room for until the decision; nil if the command only removes data.
+    /// A write that all members must have capacity for until the decision; nil if the command only removes data.
     var capacityNeeded: Write?
     /// How long it has been queued and running, without pauses of the process.
     private(set) var runTime: Duration = .zero
@@ -44,10 +44,10 @@ final class LongCommand {
     var isRunning: Bool { if case .running = phase { true } else { false } }
     var isDecided: Bool { if case .applying = phase { true } else { false } }
 
-    /// True until it has read anything. Watched keys were checked before it was queued.
+    /// True until the command reads anything. False if it watches keys, since those were checked before it was queued.
     var allowsRemovals: Bool { if case .queued = phase { procedure.expectations.isEmpty } else { false } }
 
-    /// True while a script of it may still be running.
+    /// True while one of its scripts may still be running.
     var runsScript: Bool {
         switch phase {
         case .queued, .running: !procedure.scripts.isEmpty

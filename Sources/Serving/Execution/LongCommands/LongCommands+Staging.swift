@@ -10,7 +10,7 @@ import TorcStore
 /// Invariants: no key changes before the decision is committed. After it every leader of the slot applies all staged effects before it
 /// serves anything, and no copy is read meanwhile. An open lock whose command is gone is aborted: only that command could have decided it.
 extension LongCommands {
-    /// Entries of one command that may be uncommitted. A member may get them all in one turn.
+    /// The most uncommitted entries of one command. A member may receive them all in one turn.
     static let stagedEntriesMax: Int = 2
 
     func appendEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
@@ -57,7 +57,7 @@ extension LongCommands {
 
     // MARK: Applying
 
-    /// The lock as it is to be worked off.
+    /// Returns the lock, marked as aborted if it is open and its long command is gone.
     func settled(_ lock: SlotLock, in replica: Replica) -> SlotLock {
         guard lock.isOfLongCommand, lock.state == .open, lockTable.longCommand(in: replica) == nil else { return lock }
         var lock: SlotLock = lock
@@ -65,9 +65,9 @@ extension LongCommands {
         return lock
     }
 
-    /// Enters the next piece of staged effects, or their removal.
+    /// Appends an entry that applies or discards the next piece of staged effects.
     func resolveEffects(under lock: SlotLock, _ replica: Replica) {
-        // A walk does not see what is pending. Once it has begun, pending entries change only what it has passed.
+        // A walk does not see pending writes. Once it has begun, they change only entries that it has passed.
         guard replica.log.pendingCount < (lock.after == nil ? 1 : Self.stagedEntriesMax),
             let version = replica.nextVersion
         else { return }
@@ -91,7 +91,7 @@ extension LongCommands {
         replicator.propose(draft.change, in: replica)
     }
 
-    /// Nil if they cannot be read. The node then stops, since it must not apply a part of a command.
+    /// Nil if the effects cannot be decoded. The node then stops, since it must not apply part of a command.
     private func effects(stagedAs items: [KeyedEntry], in slot: Slot) -> [LogEntry.KeyedChange]? {
         var effects: [LogEntry.KeyedChange] = []
         do throws(DecodeError) {
@@ -106,7 +106,7 @@ extension LongCommands {
         }
     }
 
-    /// A kept reply gets its whole lifetime from now on.
+    /// Restarts the TTL of a stored reply.
     private func renewed(_ item: LogEntry.KeyedChange, in slot: Slot) -> LogEntry.KeyedChange {
         guard Space(of: item.key, in: slot) == .replies, case .set(let content, _) = item.change else { return item }
         return LogEntry.KeyedChange(key: item.key, change: .set(content, expiry: executor.expiryOfReplies))

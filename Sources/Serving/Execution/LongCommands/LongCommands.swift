@@ -4,26 +4,26 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Runs procedures that have used up their share of a turn once more, from the start and in slices (docs/design/long-commands.md).
+/// Reruns procedures that have exceeded their share of a turn, from the start and in slices (docs/design/long-commands.md).
 ///
-/// Invariant: from the start of a long command to its answer the leader takes up no other request of the slot (`isLocked`). From the
-/// first slice on it removes nothing by itself either. So all slices see one state of the slot, and the command is one step in its order.
+/// Invariant: from the start of a long command to its answer, the leader admits no other request for the slot (`isLocked`). From
+/// the first slice on it does no upkeep there either. So all slices see the same state, and the command is atomic.
 package final class LongCommands: ServingPart {
     /// The slots with a long command, in the order of their next steps.
     private(set) var shards: [ShardID] = []
     private(set) var nextStepAt: Instant?
     private var pauses: [ShardID: UpkeepPause] = [:]
 
-    /// Each has a thread, a draft and an interpreter.
+    /// Each running command needs a thread, a write set and an interpreter.
     private static let runningMax: Int = 16
-    /// How often the loop looks at a command that computes without the node, or waits for something.
+    /// How often the loop polls a command that is waiting, or computing on its own thread.
     private static let pollInterval: Duration = .milliseconds(1)
-    /// Expired keys may be this late without a pause for them.
+    /// Expiry may lag this much before long commands pause for it.
     private static let expiryLagMilliseconds: UInt64 = 500
     /// SCRIPT KILL spares scripts that have only just begun.
     package static let killableAfter: Duration = .milliseconds(100)
 
-    /// True if the attempt to run the request on the loop has just been given up.
+    /// True if the request has just been abandoned on the loop for taking too long.
     func hasOverrun(_ request: ForwardedRequest) -> Bool {
         guard executor.overrun == request.slot, case .procedure(let procedure) = request.operation else { return false }
         return procedure.mayRunLong
@@ -39,7 +39,7 @@ package final class LongCommands: ServingPart {
         nextStepAt = now
     }
 
-    /// One step of one command in each turn; the commands take turns.
+    /// Advances one command in each turn, round-robin.
     func step() {
         if let command = commands.first(where: { $0.dueAt <= now }), case let replica = replica(command.request.slot),
             let leadership = replica.leadership
@@ -59,7 +59,7 @@ package final class LongCommands: ServingPart {
         guard failure == nil, command.isDecided || replica.isTrusted && !replica.isSealed && !replica.isDisputed else {
             return requeue(in: replica)
         }
-        // It is not run again: its own staged effects may be what has filled the member.
+        // Fail instead of retrying: the command's own staged effects may have filled the member.
         if !command.isDecided, let write = command.capacityNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
             return end(command, replica) {
                 responder.respond(
@@ -105,7 +105,8 @@ package final class LongCommands: ServingPart {
         guard commands.count(where: \.isRunning) < Self.runningMax, let runner = executor.runner?.makeRunner(behind: gate)
         else { return }
         let own: ProcedureView = ProcedureView(at: service, behind: gate)
-        // The version names the collections that it makes. If its effects count, this version has been given to an entry.
+        // New collections get their ids from this version. If the command commits, an entry has used the version, so they are
+        // unique.
         let version: Version = procedure.isWrite ? replica.nextVersion ?? .zero : replica.log.position
         writeSets.showing(own) { _ = writeSets.begin(version, of: replica) }
         if !procedure.isWrite { own.verifiesEntries = false }
@@ -169,7 +170,7 @@ package final class LongCommands: ServingPart {
 
     // MARK: Ending
 
-    /// Answers once all that is in the log is committed.
+    /// Answers once the whole log is committed.
     func answer(_ command: LongCommand, with answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
         end(command, replica) {
             writePath.wait(replica.log.position, wallTime, answer, command.request, from: command.origin, replica, leadership)
@@ -180,7 +181,7 @@ package final class LongCommands: ServingPart {
     private func end(_ command: LongCommand, _ replica: Replica, answering: () -> Void) {
         removeLongCommand(in: replica)
         answering()
-        // Before the next request, which may be long too.
+        // Start the transfer before admitting the next request, which may be long too.
         if command.delaysTransfer { replicator.step(replica) }
         admission.resumeBlocked()
     }

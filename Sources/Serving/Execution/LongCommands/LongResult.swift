@@ -5,7 +5,7 @@ import TorcModel
 /// What the thread of a long command hands back to the loop.
 struct LongResult {
     let answer: WriteAnswer
-    /// In pieces of one log entry each, the first one last.
+    /// One piece for each log entry, in reverse order.
     private(set) var effects: [[LogEntry.KeyedChange]] = []
     private(set) var events: [NameEvent] = []
     private(set) var capacityNeeded: Write?
@@ -17,7 +17,7 @@ struct LongResult {
         let draft: Draft = view.draft
         (self.answer, events, capacityNeeded) = (answer, draft.events ?? [], view.capacityNeeded)
         var (piece, bytes): ([LogEntry.KeyedChange], Int) = ([], 0)
-        // A flush comes first: the keys that the command has left are set after it.
+        // A flush comes first, so that it does not hide the keys that the command set afterwards.
         if draft.hasFlushed {
             piece.append(LogEntry.KeyedChange(key: FlushMarker.name(in: draft.slot), change: .set(.plain([]), expiry: nil)))
         }

@@ -7,7 +7,7 @@ import TorcBase
 struct UpkeepPause {
     private static let seriesMax: Duration = .seconds(1)
     private static let pauseMax: Duration = .seconds(1)
-    /// Two ticks: upkeep has had its turn in such a gap.
+    /// Two ticks, which is long enough for upkeep to have run.
     private static let gapMin: Duration = .milliseconds(100)
 
     private var seriesStart: Instant = .zero

@@ -12,7 +12,7 @@ import TorcModel
 /// The counter is Redis's: it grows with a chance of 1 / ((counter - 5) × `lfu-log-factor` + 1), and falls by one for each
 /// `lfu-decay-time` without an access.
 struct AccessRecord: Equatable {
-    /// What stands for a name in its slot.
+    /// Identifies a name within its slot.
     struct ID {
         let part: UInt8
         let tag: UInt64
@@ -42,7 +42,8 @@ struct AccessRecord: Equatable {
         return units > Self.timeMask - Self.aheadMax ? 0 : (units << 6 | now.milliseconds & 63).less(63)
     }
 
-    /// Whether the other members should hear of this record, which replaces `old`: about once a second, and when the counter moves.
+    /// True if this record, which replaces `old`, should be sent to the other members: about once a second, and when the counter
+    /// changes.
     func isNews(after old: AccessRecord) -> Bool { time >> 4 != old.time >> 4 || counter != old.counter }
 
     /// The later access and the higher counter of the two.

@@ -1,29 +1,29 @@
 import TorcModel
 
-/// The access records of one slot, in open addressing with linear probing. It is apart from the store's table, so it knows keys that
-/// are on disk only and costs nothing where no database evicts. The slot of a database has 256 parts, so that growing takes no long turn.
+/// The access records of one slot, in open addressing with linear probing. It is separate from the store's table, so it covers
+/// cold keys and costs nothing if no database evicts. A database's slot has 256 parts, so that no resize makes a turn long.
 ///
-/// Invariant: a part does not grow beyond twice its share of the slot's keys. It drops its older half instead, which also takes care of
-/// records whose keys went without a removal.
+/// Invariant: a part does not grow beyond twice its share of the slot's keys. It drops its older half instead, which also clears
+/// the records of keys that vanished without a removal.
 final class AccessTable {
     private struct Part {
         private static let capacityMin: Int = 8
 
-        /// None, or a power of two of which a quarter at least is 0: empty.
+        /// The count is zero or a power of two. A free cell holds 0, and at least a quarter are free.
         private(set) var cells: [UInt64] = []
         private(set) var count: Int = 0
 
         var isFull: Bool { (count + 1) * 4 > cells.count * 3 }
 
-        /// Each capacity has its own order: else records that come in another table's order would pile up in one run.
-        private func home(_ tag: UInt64) -> Int {
+        /// The hash depends on the capacity. Otherwise records that arrive in another table's order would form one long cluster.
+        private func idealIndex(_ tag: UInt64) -> Int {
             let factor: UInt64 = 0x9E37_79B9_7F4A_7C15 &* UInt64(2 * cells.count + 1)
             return Int(truncatingIfNeeded: (tag &* factor) >> 32) & (cells.count - 1)
         }
 
         /// The cell of the tag, or the empty one that it would take.
         private func index(of tag: UInt64) -> Int {
-            var index: Int = home(tag)
+            var index: Int = idealIndex(tag)
             while cells[index] != 0, AccessRecord(bits: cells[index]).tag != tag { index = (index + 1) & (cells.count - 1) }
             return index
         }
@@ -46,7 +46,7 @@ final class AccessTable {
             let mask: Int = cells.count - 1
             var next: Int = (hole + 1) & mask
             while cells[next] != 0 {
-                if (next - home(AccessRecord(bits: cells[next]).tag)) & mask >= (next - hole) & mask {
+                if (next - idealIndex(AccessRecord(bits: cells[next]).tag)) & mask >= (next - hole) & mask {
                     cells[hole] = cells[next]
                     hole = next
                 }
@@ -82,7 +82,7 @@ final class AccessTable {
 
     func records(inPart part: Int) -> [AccessRecord] { parts[part].records }
 
-    /// - Parameter keys: how many the slot has.
+    /// - Parameter keys: the slot's key count.
     func put(_ record: AccessRecord, inPart part: UInt8, keys: UInt64, at now: Timestamp) {
         let index: Int = index(of: part)
         if parts[index].isFull {

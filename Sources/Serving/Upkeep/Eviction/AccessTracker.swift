@@ -7,8 +7,9 @@ import TorcWire
 /// Knows when keys were last used and how often, and keeps the other members of their slots informed, so that a new leader evicts as
 /// well as the old one did.
 ///
-/// The node that serves a read records it. With the next tick it tells the slot's members: 11 bytes for a key, about once a second at
-/// most. A member that has started, or got its copy, asks another one for all that it knows. Nothing of this is logged or on disk.
+/// The node that serves a read records it, and sends it to the slot's members at the next tick: 11 bytes for a key, at most about
+/// once a second. A member that has just started or received its copy asks another for all its records. None of this is
+/// persisted.
 final class AccessTracker: ServingPart {
     /// A slot's records on their way to a member that asked for them.
     private struct Transfer {
@@ -18,17 +19,17 @@ final class AccessTracker: ServingPart {
         var nextPart: Int = 0
     }
 
-    private static let newsPerTickMax: Int = 65_536
+    private static let updatesPerTickMax: Int = 65_536
     private static let transferredPerTickMax: Int = 16_384
-    /// A peer for which more than this waits is told nothing.
+    /// A peer with a larger send backlog gets no updates.
     private static let unsentBytesMax: Int = 8 << 20
 
     private var parameters: Parameters = Parameters()
-    /// By slot; empty until the first record.
+    /// Indexed by slot; empty until the first record.
     private var tables: [AccessTable?] = []
     private var random: Random = Random(seed: 0)
-    private var news: [(slot: Slot, id: AccessRecord.ID)] = []
-    /// Slots whose records this node has asked for, and those for which it is about to.
+    private var updates: [(slot: Slot, id: AccessRecord.ID)] = []
+    /// Slots whose records this node has requested, and those that it will request at the next tick.
     private var asked: SlotSet = SlotSet()
     private var wanted: SlotSet = SlotSet()
     private var transfers: [Transfer] = []
@@ -62,10 +63,10 @@ final class AccessTracker: ServingPart {
         let new: AccessRecord = AccessRecord(tag: id.tag, at: now, counter: counter)
         guard new != old else { return }
         put(new, inPart: id.part, of: slot, at: now)
-        if old.map(new.isNews) ?? true, news.count < Self.newsPerTickMax { news.append((slot, id)) }
+        if old.map(new.isNews) ?? true, updates.count < Self.updatesPerTickMax { updates.append((slot, id)) }
     }
 
-    /// A key is about to be overwritten unread. That counts for LFU; for LRU the new entry's timestamp says it all.
+    /// A key is about to be overwritten without being read. Only LFU counts that, since LRU uses the new entry's timestamp.
     func noteOverwrite(of name: UnsafeRawBufferPointer, in slot: Slot) {
         guard let database = Database(of: name, in: slot), parameters[database].policy.isLFU else { return }
         var writtenAt: Timestamp?
@@ -86,10 +87,10 @@ final class AccessTracker: ServingPart {
         if replica.isComplete, replica.keys > 0, !asked.contains(replica.slot) { wanted.insert(replica.slot) }
     }
 
-    // MARK: Telling the other members
+    // MARK: Sharing with the other members
 
     func onTick() {
-        if !news.isEmpty { sendNews() }
+        if !updates.isEmpty { sendUpdates() }
         if !wanted.isEmpty { askForRecords() }
         if !transfers.isEmpty { continueTransfer() }
     }
@@ -97,10 +98,10 @@ final class AccessTracker: ServingPart {
     func onAccesses(_ accesses: [KeyAccess]) {
         let now: Timestamp = wallTime
         for access in accesses where replica(access.slot).holding != .nothing {
-            let heard: AccessRecord = AccessRecord(bits: access.record)
-            guard heard.tag != 0 else { continue }
-            let known: AccessRecord? = table(of: access.slot)?[AccessRecord.ID(part: access.part, tag: heard.tag)]
-            put(known?.merged(with: heard, at: now, parameters) ?? heard, inPart: access.part, of: access.slot, at: now)
+            let received: AccessRecord = AccessRecord(bits: access.record)
+            guard received.tag != 0 else { continue }
+            let known: AccessRecord? = table(of: access.slot)?[AccessRecord.ID(part: access.part, tag: received.tag)]
+            put(known?.merged(with: received, at: now, parameters) ?? received, inPart: access.part, of: access.slot, at: now)
         }
     }
 
@@ -117,15 +118,15 @@ final class AccessTracker: ServingPart {
     private func isLinked(_ node: NodeID) -> Bool { replicator.session(with: node) != nil }
     private func maySend(to node: NodeID) -> Bool { isLinked(node) && replicator.unsentBytes(to: node) < Self.unsentBytesMax }
 
-    private func sendNews() {
+    private func sendUpdates() {
         var lists: [NodeID: [KeyAccess]] = [:]
-        for (slot, id) in news {
+        for (slot, id) in updates {
             guard let record = table(of: slot)?[id] else { continue }
             for member in otherMembers(of: slot) {
                 lists[member.node, default: []].append(KeyAccess(slot: slot, part: id.part, record: record.bits))
             }
         }
-        news.removeAll(keepingCapacity: true)
+        updates.removeAll(keepingCapacity: true)
         for (node, list) in lists.sorted(by: { $0.key < $1.key }) where maySend(to: node) {
             send(.cache(.accesses(list)), to: node)
         }
@@ -141,7 +142,7 @@ final class AccessTracker: ServingPart {
         for (node, slots) in lists.sorted(by: { $0.key < $1.key }) { send(.cache(.accessRequest(slots)), to: node) }
     }
 
-    /// Serves one member in a tick, each in turn.
+    /// Serves one member in each tick, round-robin.
     private func continueTransfer() {
         var transfer: Transfer = transfers.removeFirst()
         guard isLinked(transfer.node) else { return }
@@ -153,7 +154,7 @@ final class AccessTracker: ServingPart {
                 continue
             }
             let part: UInt8 = UInt8(transfer.nextPart)
-            let records: ArraySlice<AccessRecord> = table.records(inPart: transfer.nextPart).prefix(Self.newsPerTickMax * 4)
+            let records: ArraySlice<AccessRecord> = table.records(inPart: transfer.nextPart).prefix(Self.updatesPerTickMax * 4)
             list += records.map { KeyAccess(slot: slot, part: part, record: $0.bits) }
             (transfer.slot, transfer.nextPart) = (slot, transfer.nextPart + 1)
         }

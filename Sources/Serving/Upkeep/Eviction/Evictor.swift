@@ -10,28 +10,28 @@ import TorcWire
 /// Invariant: a removal enters the log only for a key of a database whose policy allows it, judged by what the key holds after all
 /// writes before it. The pages of a collection become garbage in the same entry.
 final class Evictor: ServingPart {
-    /// How fast the keys of a pool come at this node.
+    /// Tracks how fast keys are added to a pool at this node.
     private struct Pace {
-        /// Without those that are being evicted.
+        /// Excludes the keys that are being evicted.
         var keys: UInt64 = 0
-        /// Nil before the first step: the keys that a new bound finds were not just added.
+        /// Nil before the first step, so that a new limit does not count the existing keys as just added.
         var keysAtLastStep: UInt64?
         /// Two for each key that was added while the pool had an excess, less the victims since.
         var owedVictims: Int = 0
     }
 
-    /// Victims that are chosen from one sample.
+    /// The most victims to choose from one sample.
     private static let batchMax: Int = 64
-    /// Databases of a pool whose samples compete for one batch.
+    /// The most databases of a pool whose samples compete for one batch.
     private static let rivalsMax: Int = 4
-    /// Victims and `VictimSampler.diskWork` of one turn, or eight times as much when a pool is far over.
+    /// A turn's budget of victims plus `VictimSampler.diskWork`. A pool that is far over its limit gets eight times as much.
     private static let workPerTurn: Int = 512
-    /// With so many uncommitted victims a pool evicts only for new keys, so that the log keeps room for clients.
+    /// At this many uncommitted victims a pool evicts only for new keys, to leave log capacity for clients.
     private static let pendingVictimsMax: UInt64 = 8_192
-    /// Ticks between two reports are one for each so many peers.
+    /// The report interval grows by one tick for every so many peers.
     private static let peersPerTick: Int = 8
     private static let reportsPerRound: Int = 4
-    /// Rounds for which a report counts.
+    /// A report expires after this many rounds.
     private static let reportRounds: Int = 4
 
     private lazy var sampler: VictimSampler = attached(VictimSampler(replicator))
@@ -39,7 +39,7 @@ final class Evictor: ServingPart {
     private var random: Random = Random(seed: 0)
     private var parameters: Parameters = Parameters()
     private var pools: [MemoryPool] = []
-    /// By the number of a database, its index in `pools`.
+    /// Maps a database number to its index in `pools`.
     private var poolIndices: [Int?] = Array(repeating: nil, count: Database.count)
 
     private var usage: [DatabaseUsage] = []
@@ -47,14 +47,14 @@ final class Evictor: ServingPart {
     private var reviewed: SlotCensus.Counts?
     /// One for each of `pools`.
     private var paces: [Pace] = []
-    /// Whether a sharded database 0 was last seen to have keys with a ttl here. To find out takes a look at every slot.
+    /// Caches whether a sharded database 0 has keys with a TTL here, since finding out visits every slot.
     private var zeroHasExpiringKeys: Bool = false
     /// `SlotCensus.bytesTakenOver` at the latest rounds, the oldest first.
     private var takenOver: [UInt64] = []
     private var ticks: Int = 0
     private var lastReport: [PoolUsage] = []
     private var lastStep: (at: Instant, foundVictims: Bool) = (.zero, true)
-    /// By the number of a database, since this node started.
+    /// The keys evicted since this node started, by database number.
     private(set) var evictedKeys: [UInt64] = Array(repeating: 0, count: Database.count)
 
     func onParameters(_ new: Parameters) {
@@ -98,17 +98,17 @@ final class Evictor: ServingPart {
         guard reviewed != census.counts || !census.flushing.isEmpty else { return }
         reviewed = census.counts
         usage = measure()
-        addUp()
+        updatePools()
         if isFull(.zero) { findExpiringKeysOfZero() }
     }
 
     private func findExpiringKeysOfZero() {
         guard !zeroHasExpiringKeys, parameters[.zero].policy.isVolatile, keyQueries.keysLed().expiring > 0 else { return }
         zeroHasExpiringKeys = true
-        addUp()
+        updatePools()
     }
 
-    private func addUp() {
+    private func updatePools() {
         for index in pools.indices { (pools[index].own.bytes, pools[index].own.evictableBytes, paces[index].keys) = (0, 0, 0) }
         for item in usage {
             guard let index = poolIndices[Int(item.database.number)] else { continue }
@@ -158,7 +158,7 @@ final class Evictor: ServingPart {
     func onUsage(_ report: [PoolUsage], from node: NodeID) {
         for usage in report {
             guard let index = pools.firstIndex(where: { $0.isSpread && $0.database == usage.database }) else { continue }
-            pools[index].hear(usage, from: node, at: now)
+            pools[index].onReport(usage, from: node, at: now)
         }
     }
 
@@ -184,7 +184,7 @@ final class Evictor: ServingPart {
 
     // MARK: Evicting
 
-    /// Once in a turn.
+    /// Called once a turn.
     func step() {
         review()
         let isDue: Bool = nextStepAt.map { lastStep.foundVictims || $0 <= now } ?? false
@@ -200,7 +200,7 @@ final class Evictor: ServingPart {
     }
 
     /// Evicts before a long command starts, since a series of them holds its slot without a gap.
-    /// - Returns: true if the command should wait, because room is still being made for the writes before it.
+    /// - Returns: true if the command should wait, because eviction has not caught up with earlier writes.
     func catchUp(in database: Database) -> Bool {
         guard let index = poolIndices[Int(database.number)], pools[index].excess > 0 else { return false }
         return evict(fromPool: index, atLeast: 0) && pools[index].excess > 0 && paces[index].owedVictims > 0
@@ -245,14 +245,14 @@ final class Evictor: ServingPart {
         guard let best else { return 0 }
         let bySlot: [Slot: [Victim]] = Dictionary(grouping: best.victims, by: \.slot)
         let count: Int = bySlot.sorted { $0.key < $1.key }.reduce(0) { $0 + remove($1.value, of: best.database, in: $1.key) }
-        addUp()
+        updatePools()
         return count
     }
 
-    /// The best of a sample, one in `maxmemory-samples`.
+    /// Chooses the best key of every `maxmemory-samples` in a sample.
     private func chooseVictims(in item: DatabaseUsage, for pool: MemoryPool) -> [Victim] {
         let keyBytes: UInt64 = max(item.bytes / item.keys, 1)
-        // A little more than is needed goes, so that not every write brings a log entry of removals.
+        // Evict a little extra, so that not every write causes a log entry of removals.
         var left: UInt64 = pool.excess + min(pool.limit / 512, 16 * keyBytes)
         let count: Int = Int(min(left / keyBytes + 1, UInt64(Self.batchMax)))
         return sampler.victims(count, samples: parameters.samples, in: item, by: parameters[item.database].policy).prefix {
@@ -281,11 +281,11 @@ final class Evictor: ServingPart {
         }
         if victims.contains(where: { $0.pages != nil }) { collector.note(slot, behind: version) }
 
-        let gone: DatabaseUsage = DatabaseUsage(
+        let evicted: DatabaseUsage = DatabaseUsage(
             database: database, keys: UInt64(victims.count), bytes: victims.reduce(0) { $0 + $1.bytes })
-        meter.noteEviction(of: gone, version, in: replica)
-        usage.subtract(gone)
-        evictedKeys[Int(database.number)] &+= gone.keys
+        meter.noteEviction(of: evicted, version, in: replica)
+        usage.subtract(evicted)
+        evictedKeys[Int(database.number)] &+= evicted.keys
         return victims.count
     }
 }

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// The keys that reads at this node have looked for since it started, by database.
+/// The keyspace hits and misses at this node since it started, by database.
 struct LookupCounts {
     struct Counts {
         var hits: UInt64 = 0
@@ -10,7 +10,7 @@ struct LookupCounts {
         fileprivate mutating func add(isHit: Bool) { if isHit { hits &+= 1 } else { misses &+= 1 } }
     }
 
-    /// Plain GETs of a sharded database 0 are counted apart, which takes no index.
+    /// Plain GETs of a sharded database 0 are counted separately, which saves an array access.
     private var plain: Counts = Counts()
     private var byNumber: [Counts] = Array(repeating: Counts(), count: Database.count)
 

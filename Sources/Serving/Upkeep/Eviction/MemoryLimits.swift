@@ -6,9 +6,11 @@ import TorcWire
 
 /// Connects `Evictor` and `AccessTracker` to the turn, and refuses writes in a database that is full.
 package final class MemoryLimits: ServingPart {
-    /// True if some database has a `maxmemory`; if some has that or an eviction policy; if some may refuse writes.
+    /// True if some database has a `maxmemory`.
     private(set) var hasMemoryLimits: Bool = false
+    /// True if some database has a `maxmemory` or an eviction policy.
     private(set) var notesAccesses: Bool = false
+    /// True if some database may refuse writes.
     package private(set) var isAnyDatabaseFull: Bool = false
     private var lookups: LookupCounts = LookupCounts()
 
@@ -29,13 +31,13 @@ package final class MemoryLimits: ServingPart {
         }
     }
 
-    /// After the commits of a turn, so that the next request is judged by them.
+    /// Called after a turn's commits, so that the next request sees the new usage.
     func review() {
         evictor.review()
         isAnyDatabaseFull = evictor.isAnyPoolFull
     }
 
-    /// An entry leaves the table, here as on every member.
+    /// Called on every member when an entry leaves the table.
     @inline(never)
     func noteRemoval(of name: [UInt8], _ entry: Entry, in slot: Slot) {
         name.withUnsafeBytes { accesses.noteRemoval(of: $0, in: slot) }
@@ -72,7 +74,7 @@ package final class MemoryLimits: ServingPart {
 
     // MARK: Refusing
 
-    /// In Redis's words, which applications look for.
+    /// The message is Redis's, because applications match on it.
     package func refusal(in database: Database) -> String? {
         isAnyDatabaseFull && evictor.isFull(database) ? "command not allowed when used memory > 'maxmemory'." : nil
     }
@@ -90,7 +92,7 @@ package final class MemoryLimits: ServingPart {
         return database.flatMap(refusal)
     }
 
-    /// Whether a bare SET may go ahead. If so, it counts as an access.
+    /// True if a plain SET may run. It then counts as an access.
     @inline(__always)
     func admitsSet(of name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         !notesAccesses || admitsTrackedSet(of: name, in: slot)
@@ -105,7 +107,7 @@ package final class MemoryLimits: ServingPart {
 
     // MARK: Figures
 
-    /// Of the databases that have keys or have been read here, by number.
+    /// The statistics of the databases that have keys or have been read here, in order of number.
     package func databaseFigures() -> [DatabaseFigures] {
         var all: [DatabaseFigures] = (0...UInt8.max).map { number in
             var figures: DatabaseFigures = DatabaseFigures(number: number)
@@ -120,7 +122,7 @@ package final class MemoryLimits: ServingPart {
         return all.filter { $0 != DatabaseFigures(number: $0.number) }
     }
 
-    /// Why the slot does not take that write; nil: it does.
+    /// The reason why the slot has no capacity for the write; nil if it has.
     func shortage(in replica: Replica, for operation: Operation) -> String? {
         replicator.takesAtOnce ? nil : replicator.capacity.refusal(in: replica) { $0.forbids(operation) }
     }

@@ -12,7 +12,7 @@ import TorcWire
 struct MemoryPool {
     /// A leader that gives nothing up may grow by this fraction of the limit in a round.
     private static let growthDivisor: UInt64 = 16
-    /// For so long a pool may be far over its limit and lack victims before it is starved.
+    /// How long a pool may be far over its limit without victims before it counts as starved.
     private static let starvedAfter: Duration = .milliseconds(250)
 
     let limit: UInt64
@@ -22,7 +22,7 @@ struct MemoryPool {
     private var reports: [NodeID: (usage: PoolUsage, heardAt: Instant)] = [:]
     /// The sums of `reports`.
     private var others: PoolUsage
-    /// What this node may keep whatever the others report. Before the first round of a spread pool that is everything.
+    /// The bytes that this node may keep whatever the others report. Unlimited before the first round of a spread pool.
     private var share: UInt64
     private var lacksVictimsSince: Instant?
     /// True once this node has lacked victims for `starvedAfter`.
@@ -40,17 +40,17 @@ struct MemoryPool {
     var database: UInt8? { own.database }
     var bytes: UInt64 { own.bytes + others.bytes }
 
-    /// What this node has to evict.
+    /// The bytes that this node has to evict.
     var excess: UInt64 { min(own.bytes.less(max(limit.less(others.bytes), share)), own.evictableBytes) }
 
-    /// Whether it is over its limit, and no eviction can change that.
+    /// True if the pool is over its limit, and eviction cannot change that.
     var isFull: Bool { bytes.less(own.evictableBytes + others.evictableBytes) > limit }
 
     /// True if it stays far over its limit because no leader has enough victims. `isFull` does not see that: `evictableBytes` counts
     /// all of a database that has a single key with a ttl.
     var isStarved: Bool { isExhausted && bytes.less(others.evictableBytes) > limit }
 
-    /// What the other leaders are told. They take over the share of a leader that has run out of victims.
+    /// The usage to send to the other leaders. They take over the share of a leader that has run out of victims.
     var report: PoolUsage {
         var usage: PoolUsage = own
         if isExhausted { usage.evictableBytes = 0 }
@@ -68,7 +68,7 @@ struct MemoryPool {
 
     mutating func endLackOfVictims() { (lacksVictimsSince, isExhausted) = (nil, false) }
 
-    mutating func hear(_ usage: PoolUsage, from node: NodeID, at now: Instant) {
+    mutating func onReport(_ usage: PoolUsage, from node: NodeID, at now: Instant) {
         if let old = reports.updateValue((usage, now), forKey: node) { subtract(old.usage) }
         others.bytes += usage.bytes
         others.evictableBytes += usage.evictableBytes
@@ -91,7 +91,7 @@ struct MemoryPool {
         guard isSpread else { return }
         let excess: UInt64 = bytes.less(limit)
         let leaders: [PoolUsage] = (reports.values.map(\.usage) + [own]).filter { $0.evictableBytes > 0 }
-        // Those within a factor of two of the coldest give, and then as many more as it takes.
+        // Leaders within a factor of two of the coldest give up memory, and then as many more as the excess needs.
         var (idleMin, givable): (UInt64, UInt64) = ((leaders.map(\.idleMilliseconds).max() ?? 0) / 2, 0)
         for leader in leaders.sorted(by: { $0.idleMilliseconds > $1.idleMilliseconds }) {
             guard leader.idleMilliseconds >= idleMin || givable < excess else { break }

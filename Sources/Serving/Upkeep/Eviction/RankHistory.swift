@@ -17,7 +17,7 @@ struct RankHistory {
     /// Nil until enough keys have been seen.
     var median: UInt64? { ranks.count < Self.capacity ? nil : ranks.sorted()[Self.capacity / 2] }
 
-    /// - Parameter keys: how many the database has.
+    /// - Parameter keys: the database's key count.
     mutating func add(_ rank: UInt64, keys: UInt64) {
         guard ranks.count == Self.capacity else { return ranks.append(rank) }
         skipped += 1

@@ -3,7 +3,7 @@ import TorcModel
 import TorcReplication
 import TorcStore
 
-/// What a database takes of `maxmemory` in the slots that one node leads.
+/// A database's use of `maxmemory` in the slots that one node leads.
 struct DatabaseUsage {
     let database: Database
     var keys: UInt64
@@ -19,8 +19,8 @@ extension [DatabaseUsage] {
 
 /// Measures the databases by the tallies of their slots.
 ///
-/// A key counts with its name, its value, its pages and `bytesPerKey`. What is on its way out does not count, or it would be made room
-/// for twice: victims whose removal is pending, flushed keys, and the pages of removed collections until they are collected.
+/// A key counts with its name, its value, its pages and `bytesPerKey`. Data that is being removed does not count, or it would
+/// cause a second eviction: victims whose removal is pending, flushed keys, and the uncollected pages of removed collections.
 struct UsageMeter {
     private struct PendingEviction {
         let replica: Replica

@@ -6,10 +6,10 @@ import TorcStore
 
 /// Draws keys of a database that its policy allows to be evicted.
 ///
-/// A slot that is all in memory gives random entries. If it is partly on disk, or if pages outnumber its keys, it is read in short runs
-/// from a few cursors that go round it. Rare keys with a ttl are found by the store's index of expiries.
+/// A slot that is wholly in memory is sampled at random. If it is partly on disk, or if pages outnumber its keys, it is read in
+/// short runs from a few cursors that cycle through it. If few keys have a TTL, the store's expiry index finds them.
 ///
-/// Invariant: no pending write changes a key that is returned, so it is in the slot's order what it is in the table.
+/// Invariant: a returned key has no pending write, so the table holds its latest value.
 final class VictimSampler: ServingPart {
     private struct Cursors {
         var names: [[UInt8]?] = []
@@ -72,7 +72,7 @@ final class VictimSampler: ServingPart {
         return Array(candidates.prefix(count))
     }
 
-    /// About `count` different keys, the best victim first. Fewer or none where they are hard to find.
+    /// About `count` distinct keys, the best victim first. Returns fewer or none if they are hard to find.
     func sample(_ count: Int, of database: Database, by policy: EvictionPolicy) -> [Victim] {
         (self.database, self.policy, found, wasReadInOrder) = (database, policy, [], false)
         flushVersion = database.slot.flatMap { keyspace.verifiedFlush(of: replica($0)) }?.version ?? .zero
@@ -145,24 +145,24 @@ final class VictimSampler: ServingPart {
         if let next, replica.keys >= Self.keysPerCursor { _ = store.prepareChunk(of: slot, after: next) }
     }
 
-    /// - Returns: where to go on, or nil behind the database's last key.
+    /// - Returns: the name after which to resume; nil after the database's last key.
     private func readRun(of replica: Replica, after: [UInt8]?) -> [UInt8]? {
         let slot: Slot = replica.slot
         let wanted: Space? = database.slot == nil ? nil : .database
         let readsDisk: Bool = !isAllInMemory(slot)
-        var (next, met): ([UInt8]?, Space?) = (after, wanted)
+        var (next, seenSpace): ([UInt8]?, Space?) = (after, wanted)
         if let wanted, after.flatMap({ Space(of: $0, in: slot) }) != wanted { next = wanted.start(in: slot) }
         repeat {
-            met = wanted
+            seenSpace = wanted
             next = keyspace.walkNames(in: slot, after: next, countMax: Self.runLength) { view in
                 if readsDisk { diskWork += 1 + (view.key.count + view.value.count) / Self.bytesPerDiskWork }
-                met = Space(of: view.key, in: slot)
-                if met == wanted { consider(view, in: replica) }
-                return met == wanted
+                seenSpace = Space(of: view.key, in: slot)
+                if seenSpace == wanted { consider(view, in: replica) }
+                return seenSpace == wanted
             }
-            // The keys of a sharded database 0 lie before the spaces and behind them.
-            if met != wanted { next = wanted == nil ? met?.end(in: slot) : nil }
-        } while met != wanted && next != nil
+            // The keys of a sharded database 0 sort both before and after the namespaces.
+            if seenSpace != wanted { next = wanted == nil ? seenSpace?.end(in: slot) : nil }
+        } while seenSpace != wanted && next != nil
         return next
     }
 
@@ -189,9 +189,9 @@ final class VictimSampler: ServingPart {
         coldStore.fetchExpired(in: slot, through: Timestamp(milliseconds: .max), countMax: 4 * Self.runLength)
     }
 
-    // MARK: Judging
+    // MARK: Candidates
 
-    /// Passes over an entry that is on disk only.
+    /// Skips a cold entry.
     private func consider(_ name: [UInt8], in replica: Replica) {
         _ = name.withUnsafeBytes { store.look(in: replica.slot, at: $0) { if let view = $0 { consider(view, in: replica) } } }
     }
@@ -203,6 +203,6 @@ final class VictimSampler: ServingPart {
             replica.lastPending(of: view.key) == nil || has(.evictPastPendingWrites)
         else { return }
         let use: KeyUse = accesses.use(of: view.key, in: replica.slot, writtenAt: view.timestamp)
-        found.append(Victim(view, in: replica.slot, use, by: policy, lot: random.next()))
+        found.append(Victim(view, in: replica.slot, use, by: policy, random: random.next()))
     }
 }

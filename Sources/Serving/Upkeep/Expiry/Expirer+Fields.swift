@@ -3,11 +3,11 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// The leader removes expired hash fields by an ordinary write, computed behind all writes in the log. Members only apply it.
+/// The leader removes expired hash fields by an ordinary write, computed on top of the pending writes. Members only apply it.
 extension Expirer {
     /// The cost of a hash, in fields.
     private static let costOfHash: Int = 2
-    /// Beyond the node's memory each page may be read from disk, on the loop.
+    /// If the data exceeds memory, each page may need a disk read on the loop.
     private static let coldCostFactor: Int = 16
     /// A damaged hash is tried again after this time, so that it does not hold up the expiries behind it.
     private static let retryMilliseconds: UInt64 = 10_000

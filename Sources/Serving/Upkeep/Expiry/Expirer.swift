@@ -5,27 +5,26 @@ import TorcStore
 
 /// Removes expired entries at the leader, by ordinary deletes in the slot's order.
 ///
-/// Invariant: a removal enters the log only where its entry, with an expiry that has passed by the ring's time
-/// (`RingClock`), is what the key holds after all writes before it, pending ones included. So no newer value is ever
-/// removed, and no order depends on a clock: members apply the delete, they do not decide it.
+/// Invariant: a key is deleted only if its latest entry, pending writes included, has expired by the ring's time (`RingClock`).
+/// So a newer value is never removed. No order depends on a clock, since members only apply the delete.
 ///
-/// It costs nothing while nothing expires: the store has an index by expiry, and of each slot its soonest is
-/// known. Every slot is looked at once in a second, so an expired entry is gone about a second later; those of
-/// databases and large ones in every tick. A flood takes longer: in one tick up to `slotsMax` slots are read, and up to `entriesMax`
-/// entries removed, be they of one slot or of many.
+/// The expirer is idle while nothing expires: the store has an expiry index, and each slot's soonest expiry is cached. Every slot
+/// is visited once a second, so an entry is removed about a second after it expires. Large slots and those of databases are
+/// visited in every tick. A mass expiry takes longer: a tick reads at most `slotsMax` slots and removes at most `entriesMax`
+/// entries in all.
 ///
 /// Cold entries take two ticks: the store fetches them in one, and they are removed in the next, before they can leave memory again.
 ///
-/// A `FieldTimer` that expires is not just deleted: the host removes the expired fields of its hash, about `fieldsMax` in one tick.
+/// When a `FieldTimer` expires, the expired fields of its hash are removed, about `fieldsMax` in one tick.
 package final class Expirer: ServingPart {
     /// At 20 ticks a second, this visits every slot once a second.
     private static let slotsPerTick: Int = Slot.count / 20 + 1
-    /// Slots from which something is removed in one tick.
+    /// The limits of one tick.
     private static let slotsMax = 512
     private static let entriesMax: Int = 2_048
-    /// Entries of one slot that may be removed in one tick, however many slots wait.
+    /// A slot may remove this many entries in a tick, however many slots wait.
     private static let shareMin = 64
-    /// Cold entries that are fetched at a time. Every member reads each from its disk, and clients' writes queue behind that.
+    /// The most cold entries to fetch at a time. Every member reads each from its disk, and clients' writes queue behind that.
     private static let fetchedMax: Int = 1_024
     private static let fieldsMax: Int = 1_024
 
@@ -101,7 +100,7 @@ package final class Expirer: ServingPart {
         }
     }
 
-    /// Not every slot: a small one is read whole to find what expires.
+    /// Small slots are not urgent, because finding their expired entries reads the whole slot.
     func noteUrgency(of replica: Replica) {
         if replica.leadership != nil, replica.tally.expiresUrgently {
             urgent.insert(replica.slot)
@@ -132,7 +131,7 @@ package final class Expirer: ServingPart {
     }
 
     private func remove(_ expiry: Expiry, from replica: Replica) {
-        // What is pending may be this very removal, or a newer value.
+        // The pending write may be this same removal, or a newer value.
         let isPending = replica.lastPending(of: expiry.key) != nil
         guard !isPending || has(.removeNewerValues) else { return }
         guard has(.expireCorruptEntries) || keyspace.isIntact(expiry.key, in: replica) else { return }
@@ -144,6 +143,7 @@ package final class Expirer: ServingPart {
         if flushCollector.removeIfHidden(expiry.key, entry, of: replica) { return }
         var head: CollectionHead? = entry.content.head
         if has(.expireHeadsAlone) { head?.id = nil }
+        // A string needs no list of changes.
         let changes: [LogEntry.KeyedChange] = head == nil ? [] : .removal(of: expiry.key, head, in: replica.slot)
         guard let version = replicator.propose(changes.count > 1 ? .several(changes) : .delete, key: expiry.key, in: replica)
         else { return }

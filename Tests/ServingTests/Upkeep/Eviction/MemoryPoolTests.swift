@@ -18,7 +18,7 @@ final class MemoryPoolTests: XCTestCase {
                 if index == own {
                     pool.own = usage
                 } else {
-                    pool.hear(usage, from: try XCTUnwrap(NodeID("n\(index)")), at: .zero)
+                    pool.onReport(usage, from: try XCTUnwrap(NodeID("n\(index)")), at: .zero)
                 }
             }
             pool.beginRound()
@@ -45,7 +45,7 @@ final class MemoryPoolTests: XCTestCase {
         var (pool, usage) = (MemoryPool(of: nil, limit: 500, isSpread: true), PoolUsage(database: nil))
         (usage.bytes, usage.evictableBytes) = (500, 500)
         pool.own = usage
-        pool.hear(usage, from: try XCTUnwrap(NodeID("n2")), at: .zero)
+        pool.onReport(usage, from: try XCTUnwrap(NodeID("n2")), at: .zero)
         XCTAssertEqual(pool.excess, 0)
         pool.beginRound()
         XCTAssertEqual(pool.excess, 250)
@@ -68,7 +68,7 @@ final class MemoryPoolTests: XCTestCase {
         var all = try pools(limit: 1_000, [(600, 600, 90), (900, 900, 1)])
         for time in [Instant.zero, .zero + .seconds(1)] { all[0].noteLackOfVictims(at: time) }
         XCTAssertFalse(all[0].isStarved)
-        all[1].hear(all[0].report, from: try XCTUnwrap(NodeID("n0")), at: .zero)
+        all[1].onReport(all[0].report, from: try XCTUnwrap(NodeID("n0")), at: .zero)
         all[1].beginRound()
         XCTAssertEqual(all[1].excess, 500)
         for time in [Instant.zero, .zero + .seconds(1)] { all[1].noteLackOfVictims(at: time) }
