@@ -49,9 +49,9 @@ package final class SlotCensus {
     /// The memory that shards counted against `maxmemory` when this node began to lead them, summed since its start.
     package private(set) var bytesTakenOver: UInt64 = 0
 
-    package var expiries = SlotExpiries()
+    package internal(set) var expiries = SlotExpiries()
     /// Every shard with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
-    package var flushing: SlotSet = SlotSet()
+    package internal(set) var flushing: SlotSet = SlotSet()
 
     init() {}
 
@@ -93,6 +93,10 @@ package final class SlotCensus {
     func note(_ old: Leadership.Phase, _ new: Leadership.Phase) {
         counts.open += (new == .open ? 1 : 0) - (old == .open ? 1 : 0)
     }
+
+    package func cacheExpiryCount(_ count: Int, of slot: Slot) { expiries[slot] = count }
+    package func noteFlushBegun(in slot: Slot) { flushing.insert(slot) }
+    package func noteFlushEnded(in slot: Slot) { flushing.remove(slot) }
 }
 
 extension Replica {

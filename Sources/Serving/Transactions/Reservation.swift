@@ -1,5 +1,4 @@
 import TorcBase
-import TorcEngine
 import TorcModel
 
 /// The leader's exclusive hold on a slot for one cross-slot transaction. It is in memory only, and costs no write.

@@ -1,8 +1,6 @@
 import TorcBase
-import TorcEngine
 import TorcModel
 import TorcReplication
-import TorcWire
 
 /// Grants and ends the reservations of cross-slot transactions (docs/design/cross-slot.md).
 ///

@@ -2,7 +2,6 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
-import TorcWire
 
 /// Takes, decides and removes the stored locks of relocations and transactions (docs/design/relocation.md).
 ///

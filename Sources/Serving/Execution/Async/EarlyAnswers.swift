@@ -1,5 +1,4 @@
 import TorcBase
-import TorcEngine
 import TorcModel
 import TorcReplication
 import TorcWire

@@ -1,8 +1,6 @@
 import TorcBase
-import TorcEngine
 import TorcModel
 import TorcReplication
-import TorcWire
 
 /// Reports what writes did to keys: as keyspace events (`onKeyEvent`), and to the caches of clients (`changes`).
 ///

@@ -2,7 +2,6 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
-import TorcWire
 
 /// An *attempt* computes a request without waiting for the disk. A cold key reads as missing and is noted, and the computation goes on
 /// to find the other keys that it needs.

@@ -39,7 +39,7 @@ extension KeyQueries {
 
     func keyCounts(of replica: Replica, at time: Timestamp) -> (zero: KeyCounts, database: KeyCounts) {
         let all = census.expiries[replica.slot] ?? countExpiries(in: replica.slot)
-        census.expiries[replica.slot] = all
+        census.cacheExpiryCount(all, of: replica.slot)
         let expired = all > 0 ? expiredKeys(of: replica, at: time) : (zero: 0, database: 0)
         let spaces = replica.tally.spaces
         let flushed: FlushMarker? = keyspace.committedFlush(in: replica.slot)

@@ -3,7 +3,6 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 import TorcStore
-import TorcWire
 
 /// Lists, counts and samples keys, for SCAN, DBSIZE, RANDOMKEY and INFO. One call reads a bounded part of the table.
 package final class KeyQueries: ServingPart {

@@ -69,7 +69,7 @@ extension Keyspace {
             draft.put(.plain(marker.value), expiry: nil, at: entry)
         }
         if draft.hasFlushed {
-            census.flushing.insert(slot)
+            census.noteFlushBegun(in: slot)
             flushCollector.wake()
             blockedClients.noteChangeOfAll(in: slot)
         }
@@ -113,7 +113,7 @@ extension Keyspace {
             if replica.tally.spaces.flushMarkers > 0 {
                 if replica.leadership != nil { flushCollector.wake() }
             } else if replica.lastPending(of: FlushMarker.name(in: replica.slot)) == nil, !lockTable.isLocked(replica) {
-                census.flushing.remove(replica.slot)
+                census.noteFlushEnded(in: replica.slot)
             }
         }
     }

@@ -1,4 +1,3 @@
-import TorcEngine
 import TorcModel
 import TorcReplication
 import TorcStore
