@@ -27,7 +27,7 @@ package struct RequestRun: Equatable, Sendable {
     ///     2    slot, 2
     ///     4    epoch, 4
     ///     8    number, 6, and lane, 2
-    ///     16   length of the key, 4, and of the value, 4: of an addition 8, its number
+    ///     16   length of the key, 4, and of the value, 4
     ///     24   key, then value
     ///
     /// The value of a command is its database, 1, its flags, 1, the number of its script counted from 1,
@@ -35,7 +35,8 @@ package struct RequestRun: Equatable, Sendable {
     private static let headBytes = 24
     private static let commandHeadBytes: Int = 4
 
-    private enum Kind: UInt8 { case get = 1, set = 2, add = 3, command = 4 }
+    /// Only 0.1.0 sent 3: do not reuse it.
+    private enum Kind: UInt8 { case get = 1, set = 2, command = 4 }
 
     /// Names the coordinator in the ids of its requests.
     package let origin: UInt64
@@ -59,7 +60,6 @@ package struct RequestRun: Equatable, Sendable {
         switch request.kind {
         case .get: append(.get, request, address, value: UnsafeRawBufferPointer(start: nil, count: 0))
         case .set(let value): append(.set, request, address, value: value)
-        case .add(let number): withUnsafeBytes(of: number.littleEndian) { append(.add, request, address, value: $0) }
         case .command(let command):
             let number: UInt16 = command.script.map { self.number(of: $0.takeUnretainedValue()) } ?? 0
             let head: UInt32 = UInt32(command.database.code) | UInt32(command.flags.rawValue) << 8 | UInt32(number) << 16
@@ -154,9 +154,6 @@ package struct RequestRun: Equatable, Sendable {
             guard valueCount == 0 else { return nil }
             asked = .get
         case .set: asked = .set(value)
-        case .add:
-            guard valueCount == 8 else { return nil }
-            asked = .add(value.littleEndian(at: 0))
         case .command:
             guard valueCount > commandHeadBytes else { return nil }
             let number: Int = Int(value.littleEndian(at: 2) as UInt16)

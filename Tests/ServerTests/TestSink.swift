@@ -92,7 +92,7 @@ final class TestSink: RequestTaker, NodeDesk {
             return writtenAtOnce?(key, Array(value), request.slot).map {
                 answer(.written($0, Timestamp(milliseconds: 1)))
             }
-        case .command, .add, .other: return nil
+        case .command, .other: return nil
         }
     }
 

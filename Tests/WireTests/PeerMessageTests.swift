@@ -149,7 +149,7 @@ final class PeerMessageTests: XCTestCase {
         var requests = RequestRun(origin: 9)
         [UInt8](0..<9).withUnsafeBytes { bytes in
             let (key, value) = (UnsafeRawBufferPointer(rebasing: bytes[..<4]), UnsafeRawBufferPointer(rebasing: bytes[4...]))
-            for kind in [RequestView.Kind.get, .set(value), .add(-7)] {
+            for kind in [RequestView.Kind.get, .set(value)] {
                 let view = RequestView(kind, slot: slot, key: key, consistency: .all)
                 _ = requests.append(view, RequestRun.Address(number: 6, epoch: 3))
             }

@@ -17,9 +17,7 @@ final class RequestRunTests: XCTestCase {
     private func random() -> Asked {
         let key = (0..<Int.random(in: 1...40)).map { _ in UInt8.random(in: 0...255) }
         let value = (0..<Int.random(in: 0...300)).map { _ in UInt8.random(in: 0...255) }
-        let operations: [TorcModel.Operation] = [
-            .get, .write(Write(.set(value), for: .forever)), .add(.random(in: .min ... .max)),
-        ]
+        let operations: [TorcModel.Operation] = [.get, .write(Write(.set(value), for: .forever))]
         return Asked(
             operation: operations.randomElement()!, key: key, slot: Slot(key: key),
             consistency: Consistency.allCases.randomElement()!,
@@ -35,7 +33,6 @@ final class RequestRunTests: XCTestCase {
             guard case .write(let write) = asked.operation else { return append(.get) }
             switch write.action {
             case .set(let content): return content.bytes.withUnsafeBytes { append(.set($0)) }
-            case .add(let number): return append(.add(number))
             default: return -1
             }
         }

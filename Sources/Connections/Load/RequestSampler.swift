@@ -159,7 +159,7 @@ final class RequestSampler: RequestTaker {
             command.resp.withCommand(at: 0, bulkBytesMax: Limits.largeValueBytes) { arguments, _ in
                 CommandTable.find(arguments[0])?.place ?? -1
             }
-        case .add, .other: nil
+        case .other: nil
         }
     }
 

@@ -6,8 +6,6 @@ package struct RequestView {
         case set(UnsafeRawBufferPointer)
         /// Any other command that neither waits nor has a name of its client's. The key is only a hint for prefetching.
         case command(CommandView)
-        /// An INCR from a coordinator of release 96abeb0. It is carried out as an `Operation`.
-        case add(Int64)
         /// Of another kind, of which no more is shown.
         case other(isWrite: Bool)
     }
@@ -27,7 +25,7 @@ package struct RequestView {
     package var isWrite: Bool {
         switch kind {
         case .get: false
-        case .set, .add: true
+        case .set: true
         case .command(let command): command.isWrite
         case .other(let isWrite): isWrite
         }
@@ -41,7 +39,6 @@ extension RequestView {
         switch kind {
         case .get: .get
         case .set(let value): .write(Write(.set(Array(value)), for: .forever))
-        case .add(let number): .add(number)
         case .command(let command): .procedure(command.procedure)
         case .other: preconditionFailure("what is only to be expected is not taken up")
         }

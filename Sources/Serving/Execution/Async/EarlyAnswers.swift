@@ -104,7 +104,7 @@ package final class EarlyAnswers: ServingPart {
         case .get:
             guard !keyspace.mayBeFlushing(request.slot), replica.lastPending(of: request.key) == nil else { return false }
             return service.inPlaceReads.showCommitted(request) { visit(.value($0)) }
-        case .set, .add, .other: return false
+        case .set, .other: return false
         }
     }
 }

@@ -46,7 +46,7 @@ extension WritePath {
         for request: RequestView, as id: RequestID, isOfPrimary: Bool, _ version: Version, _ replica: Replica
     ) -> (entry: LogEntry, answer: BriefAnswer)? {
         switch request.kind {
-        case .get, .add, .other: return nil
+        case .get, .other: return nil
         case .command(let command):
             return executor.makeEntry(running: command, as: id, isOfPrimary: isOfPrimary, version, replica)
         case .set(let value):
