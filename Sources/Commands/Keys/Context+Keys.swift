@@ -4,18 +4,12 @@ import TorcRedis
 
 /// Changes to a key of any type.
 extension Context {
-    package func delete(_ entry: DraftEntry) {
-        guard entry.isThere else { return }
-        draft.remove(entry)
-        draft.note(.del, of: entry)
-    }
+    package func delete(_ entry: DraftEntry) { if entry.isThere { draft.delete(entry) } }
 
     /// Changes the expiry of an existing key. A time in the past deletes the key.
     func setExpiry(_ expiry: Timestamp?, of entry: DraftEntry) throws(RedisFault) {
-        if let expiry, expiry <= now { return delete(entry) }
-        try willRewrite(entry)
-        draft.setExpiry(expiry, of: entry)
-        draft.note(expiry == nil ? .persist : .expire, of: entry)
+        if !draft.hasPassed(expiry) { try willRewrite(entry) }
+        draft.expire(entry, at: expiry)
     }
 
     /// A command that adds no data still logs the whole value again, for which a disk at its very end has no room.

@@ -33,16 +33,17 @@ extension Context {
     func store(argument index: Int, at entry: DraftEntry, expiry: Timestamp?, event: KeyEvent.Kind = .set) throws(RedisFault) {
         let value: Bytes = words[index]
         try admit(stringOf: value.count)
-        if let expiry, expiry <= now { return delete(entry) }
-        if !entry.isThere { draft.note(.new, of: entry) }
+        if draft.hasPassed(expiry) { return delete(entry) }
         if value.count >= Limits.largeValueBytes {
-            draft.put(largeArguments?.largeContent(index) ?? Content(digesting: Array(value)), expiry: expiry, at: entry)
+            let content: Content = largeArguments?.largeContent(index) ?? Content(digesting: Array(value))
+            draft.store(content, at: entry, expiry: expiry, event: event)
         } else {
+            if !entry.isThere { draft.note(.new, of: entry) }
             draft.remove(entry)
             draft.edit(entry, as: .plain, count: value.count).copyMemory(from: value)
             if expiry != nil { draft.setExpiry(expiry, of: entry) }
+            draft.note(event, of: entry)
         }
-        draft.note(event, of: entry)
         try spend(bytes: value.count)
     }
 

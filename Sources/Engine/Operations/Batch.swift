@@ -3,8 +3,7 @@ import TorcModel
 
 /// Carries out operations on a draft: the writes of JSON, HTTP and `TorcClient`, and of the ring's own records.
 ///
-/// It checks conditions and puts or removes whole entries. Whatever computes a string from a string goes to the commands' own code
-/// (`ProcedureRunner.edit`).
+/// It checks conditions and builds the answers. The changes use the commands' own code: `Draft+Keys` and `ProcedureRunner.edit`.
 ///
 /// Invariant: a batch has the effect of its writes in order, or none at all if a required write does not take effect.
 package struct Batch {
