@@ -18,7 +18,7 @@ struct DoctorReport {
     init(asking ring: RingInspector, backupFolder: String?) throws(CommandFailure) {
         let status: TorcStatus = try ring.status()
         var checkups: [JSONValue] = []
-        do { checkups = try ring.ask("INSPECT").elements } catch {
+        do { checkups = try ring.ask(.inspect(id: nil)).elements } catch {
             // A node of an earlier release refuses the question.
             guard error.code == .refused, error.denial == nil else { throw CommandFailure(error) }
         }

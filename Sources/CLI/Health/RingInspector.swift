@@ -1,5 +1,6 @@
 import Glibc
 import TorcClient
+import TorcModel
 import TorcProtocol
 
 /// Asks a ring about its state.
@@ -19,8 +20,8 @@ struct RingInspector {
     }
 
     /// The JSON answer to an administrative question.
-    func ask(_ question: String) throws(TorcError) -> JSONValue {
-        let answer: Answer = try client.awaitAnswer(to: JSONRequest(kind: .administration(question)))
+    func ask(_ operation: AdminOperation) throws(TorcError) -> JSONValue {
+        let answer: Answer = try client.awaitAnswer(to: JSONRequest(operation))
         if let error = answer.error { throw error }
         return answer.response.value.flatMap(JSONReader.read) ?? .null
     }

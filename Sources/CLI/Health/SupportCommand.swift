@@ -1,6 +1,7 @@
 import TorcBase
 import TorcClient
 import TorcFlags
+import TorcModel
 import TorcProtocol
 
 /// SUPPORT: writes the state and the recent logs of all nodes to one text file, which its sender can read through first.
@@ -23,7 +24,7 @@ struct SupportCommand: Equatable {
         var sections: [(title: String, text: String)] = ringSections(report, ring)
         var missing: [String] = []
         for node in report.status.nodes {
-            let state: JSONValue? = node.holds == nil ? nil : try? ring.ask("INSPECT \(node.id)").elements.first
+            let state: JSONValue? = node.holds == nil ? nil : try? ring.ask(.inspect(id: node.id)).elements.first
             if state == nil { missing.append(node.id) }
             sections += state?.fields.map { ("\(node.id): \($0.name)", $0.value.text ?? "") } ?? [(node.id, "no answer")]
         }
@@ -45,13 +46,13 @@ struct SupportCommand: Equatable {
     }
 
     private func ringSections(_ report: DoctorReport, _ ring: RingInspector) -> [(title: String, text: String)] {
-        func answer(to question: String) -> String {
+        func answer(to question: AdminOperation) -> String {
             do { return String(decoding: try ring.ask(question).bytes, as: UTF8.self) } catch { return error.message }
         }
         return [
             ("version", versionLine(of: "torc", Product.version)), ("doctor", report.text(showsDetails: true)),
             ("status", StatusTable.lines(of: report.status, showsDetails: true).joined(separator: "\n")),
-            ("status as JSON", report.status.json), ("settings", answer(to: "PINS")), ("history", answer(to: "HISTORY")),
+            ("status as JSON", report.status.json), ("settings", answer(to: .settings(.all))), ("history", answer(to: .history)),
         ]
     }
 

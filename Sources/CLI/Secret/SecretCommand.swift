@@ -170,8 +170,7 @@ struct SecretCommand {
         if case .keep = order { end = .now + Self.patienceToRetire }
         while true {
             do throws(TorcError) {
-                let answer = try carrier(of: order).awaitAnswer(
-                    to: JSONRequest(kind: .administration("SECRET \(node) \(order.text)")))
+                let answer = try carrier(of: order).awaitAnswer(to: JSONRequest(.secret(id: node, order: order.text)))
                 if let state = SecretState(Command.text(answer.response.value ?? [])) { return state }
                 throw answer.error ?? TorcError(.invalidRequest, "its answer is unreadable")
             } catch {

@@ -20,6 +20,10 @@ package enum AdminOperation: Equatable, Sendable {
     case repair(RepairWord)
     /// Drops the copies that this node no longer needs.
     case purge
+    /// The checkups of all nodes, for `torc doctor`; or the state and log of one, for `torc support`.
+    case inspect(id: String?)
+    /// One step of `torc secret`, as the text of a `SecretOrder`. It may hold a secret: never log or echo it.
+    case secret(id: String, order: String)
 
     package enum Effect: Sendable {
         /// Reads what anyone with the permission for STATUS may see. The others need the permission for CONFIG SET.
@@ -32,16 +36,16 @@ package enum AdminOperation: Equatable, Sendable {
     package var effect: Effect {
         switch self {
         case .settings, .history, .query, .plan(.none): .status
-        case .plan, .departure, .repair(.ask): .read
-        case .change, .leave, .forget, .repair, .purge: .write
+        case .plan, .departure, .repair(.ask), .inspect: .read
+        case .change, .leave, .forget, .repair, .purge, .secret: .write
         }
     }
 
     /// False if the answer is a sentence.
     package var answersWithJSON: Bool {
         switch self {
-        case .settings, .change, .plan, .history, .query, .departure, .purge: true
-        case .leave, .forget, .repair: false
+        case .settings, .change, .plan, .history, .query, .departure, .purge, .inspect: true
+        case .leave, .forget, .repair, .secret: false
         }
     }
 
@@ -63,16 +67,26 @@ package enum AdminOperation: Equatable, Sendable {
         case .repair(.acceptIncomplete): "REPAIR -accept-incomplete"
         case .repair(.take(let node)): "REPAIR -take \(node)"
         case .purge: "PURGE"
+        case .inspect(let id): id.map { "INSPECT \($0)" } ?? "INSPECT"
+        case .secret(let id, let order): "SECRET \(id) \(order)"
         }
     }
 
     package static func read(_ command: String) throws(BadCommand) -> AdminOperation {
+        // SECRET comes first, because the errors of other operations quote their arguments.
+        let parts: [String] = command.split(maxSplits: 2, whereSeparator: \.isWhitespace).map(String.init)
+        if parts.first?.uppercased() == "SECRET" {
+            guard parts.count == 3 else { throw badSecretOrder }
+            return .secret(id: parts[1], order: parts[2])
+        }
         if let change = try RingChange.read(command) { return .plan(change) }
         if let operation = try read(words: command.split(separator: " ").map(String.init)) { return operation }
         throw BadCommand("unknown command; it is \(usages.dropLast().joined(separator: ", ")) or \(usages.last ?? "")")
     }
 
-    /// Reads any operation but a plan. Nil if the words fit none.
+    package static let badSecretOrder: BadCommand = BadCommand("not a valid order about secrets: use torc secret")
+
+    /// Reads any operation but a plan or SECRET. Nil if the words fit none.
     package static func read(words: [String]) throws(BadCommand) -> AdminOperation? {
         if let change = try SettingsChange.read(words) { return .change(change) }
         let flags: [String] = words.dropFirst(2).map { $0.lowercased() }
@@ -89,6 +103,8 @@ package enum AdminOperation: Equatable, Sendable {
             return .forget(id: words[1], evenIfAlive: !flags.isEmpty)
         case ("REPAIR", _): return RepairWord(Array(words.dropFirst())).map(repair)
         case ("PURGE", 0): return .purge
+        case ("INSPECT", 0): return .inspect(id: nil)
+        case ("INSPECT", 1) where NodeID(words[1]) != nil: return .inspect(id: words[1])
         default: return nil
         }
     }

@@ -62,7 +62,7 @@ package struct JSONRequest: Equatable, Sendable {
     /// Whether it is an operator's command that may change the ring, and no question.
     package var isOrder: Bool {
         guard case .administration(let text) = kind else { return false }
-        // SECRET and INSPECT are internal to `torc`. With arguments they count as orders.
+        // An unknown command with arguments may be a write of a later release.
         return (try? AdminOperation.read(text)).map { $0.effect == .write } ?? text.contains(" ")
     }
 

@@ -10,19 +10,13 @@ import TorcWire
 ///
 /// Invariant: an answer holds no key, value, password or secret.
 extension TorcNode {
-    /// - Returns: false if the text is about something else.
-    func answerInspection(_ text: String, token: UInt64) -> Bool {
-        let words: [Substring] = text.split(separator: " ", maxSplits: 2)
-        guard words.first?.uppercased() == "INSPECT", words.count == 1 || words.count == 2 && NodeID(String(words[1])) != nil
-        else {
-            return false
-        }
+    func inspect(_ id: String?, token: UInt64) {
+        let words: [Substring] = AdminOperation.inspect(id: id).command.split(separator: " ")
         let question: CommandQuestion = CommandQuestion(RESPCommand(words.map { Array($0.utf8) }))
         redis.peers.ask(question) { [unowned self] rows in
             let objects: [[UInt8]] = ((inspectionRows(for: question) ?? []) + rows).map(\.bytes)
             clients.completeStatus(token, text: [UInt8(ascii: "[")] + objects.joined(separator: ",".utf8) + [UInt8(ascii: "]")])
         }
-        return true
     }
 
     /// Nil if the question is about something else.

@@ -118,7 +118,6 @@ extension TorcNode: NodeDesk {
 
     func administer(_ text: String, token: UInt64) {
         _ = now
-        if secretDesk.administer(text, token: token) || answerInspection(text, token: token) { return }
         do { perform(try AdminOperation.read(text), token: token) } catch {
             clients.complete(token, with: .refused(error.reason))
         }
@@ -130,6 +129,8 @@ extension TorcNode: NodeDesk {
         case .plan(let change): requestPlan(of: change, token: token)
         case .departure(let node): requestDeparture(of: node, token: token)
         case .purge: purge(token: token)
+        case .inspect(let id): inspect(id, token: token)
+        case .secret(let id, let order): secretDesk.perform(order, at: id, token: token)
         default:
             log.unrecorded.info("an operator asks: \(operation.command)")
             ringNode.perform(operation, token: token) { [unowned self] in redis.onStored($0) }

@@ -20,22 +20,12 @@ final class SecretDesk {
         rotation = SecretRotation(node)
     }
 
-    /// - Returns: false: the text is about something else.
-    func administer(_ text: String, token: UInt64) -> Bool {
-        let words = text.split(maxSplits: 2, whereSeparator: \.isWhitespace)
-        guard words.first?.uppercased() == "SECRET" else { return false }
-        if words.count == 3, text.utf8.count <= SecretMessage.textBytesMax, let peer = NodeID(String(words[1])),
-            let order = SecretOrder(words[2])
-        {
-            if peer == node.ownID {
-                complete(token, with: answer(to: order, number: 0))
-            } else {
-                send(order, to: peer, token: token)
-            }
-        } else {
-            node.clients.complete(token, with: .refused("not a valid order about secrets: use torc secret"))
+    func perform(_ text: String, at id: String, token: UInt64) {
+        guard text.utf8.count <= SecretMessage.textBytesMax, let peer = NodeID(id), let order = SecretOrder(text) else {
+            return node.clients.complete(token, with: .refused(AdminOperation.badSecretOrder.reason))
         }
-        return true
+        guard peer == node.ownID else { return send(order, to: peer, token: token) }
+        complete(token, with: answer(to: order, number: 0))
     }
 
     func receive(_ message: SecretMessage, from peer: NodeID) {
