@@ -10,9 +10,9 @@ enum RingLines {
     /// As RING takes them, and the layout, which cannot be changed.
     static func all(of settings: TorcSettings) -> [String] {
         let layout: DatabaseLayout = settings.hasSingleDatabaseZero ? .single : .sharded
-        var lines: [String] = ["replicas=\(settings.replicas)"] + settings.assignments
+        var lines: [String] = ["\(Parameter.replicas.text)=\(settings.replicas)"] + settings.assignments
         // Released programs print the layout as the fourth line.
-        lines.insert("\(DatabaseLayout.settingName)=\(layout)", at: min(3, lines.count))
+        lines.insert("\(Parameter.layout.text)=\(layout)", at: min(3, lines.count))
         return lines
     }
 

@@ -59,7 +59,7 @@ struct RingMap {
         self.nodes = nodes
         self.indices = indices
         self.leaders = leaders
-        if database == 0, let layout = tree["ring"]?[DatabaseLayout.settingName]?.text {
+        if database == 0, let layout = tree["ring"]?[Parameter.layout.text]?.text {
             onlySlot = DatabaseLayout(rawValue: layout)?.zero.slot
         }
     }

@@ -48,7 +48,7 @@ extension TorcSettings: RingAnswer {
         self.init(
             change: tree["change"]?.count, replicas: Int(clamping: replicas), pins: pins.elements.compactMap { Pin($0) },
             keyspaceEvents: tree["notify_keyspace_events"]?.text ?? "", readLeases: tree["read_leases"] == .boolean(true),
-            hasSingleDatabaseZero: tree[DatabaseLayout.settingName]?.text == DatabaseLayout.single.rawValue,
+            hasSingleDatabaseZero: tree[Parameter.layout.text]?.text == DatabaseLayout.single.rawValue,
             maxmemory: tree["maxmemory"]?.count ?? 0,
             evictionPolicy: tree["maxmemory_policy"]?.text.flatMap(TorcEvictionPolicy.init) ?? .noEviction,
             scriptTimeLimit: .milliseconds(

@@ -24,11 +24,8 @@ enum NodeCommand {
                         + "memory no more data is taken; 0: three quarters of the machine's. 1GiB is 2^30 bytes; "
                         + "1gb is 10^9 here, but 2^30 in maxmemory"),
                 .value(
-                    "replicas", "N", \.replicas, .integer(in: 1...7), "copies of each key in a new ring; torc REPLICAS changes it"
-                ),
-                .value(
-                    "db0", "sharded|single", \.layout, .name,
-                    "where a new ring keeps database 0: spread over all nodes, or in one slot, as a single Redis"),
+                    Parameter.replicas.text, "N", \.replicas, .integer(in: 1...RingSettings.replicasMax), Parameter.replicas.help),
+                .value(Parameter.layout.text, "sharded|single", \.layout, .name, Parameter.layout.help),
                 .value(
                     "cluster-commands", "auto|yes|no", \.clusterCommands, .name,
                     "whether a new ring answers CLUSTER; auto: not to libraries that only probe with it; torc RING changes it"),

@@ -69,7 +69,7 @@ struct BackupCommand {
                     "\(entries) keys\(TransferReport.and(scripts: writer.scripts))\(kind), \(Amount.bytes(bytes)), in \(file.name) (\(Amount.bytes(writer.bytes)))",
                 entries: entries, bytes: bytes, fileBytes: writer.bytes, isOnOutput: question.files[0] == "-",
                 configurationCounts: (
-                    configuration.settings.count { $0.name != SavedSetting.replicasName }, configuration.users.count
+                    configuration.settings.count { $0.name != Parameter.replicas.text }, configuration.users.count
                 ))
         } catch {
             file.discard()

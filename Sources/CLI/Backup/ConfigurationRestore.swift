@@ -17,7 +17,7 @@ struct ConfigurationRestore {
         operatorName = word(place.user)
         users = question.skipsUsers ? [] : saved.users
         let wanted: [SavedSetting] = question.skipsSettings ? [] : saved.settings
-        settings = wanted.filter { $0.name != SavedSetting.replicasName }
+        settings = wanted.filter { $0.name != Parameter.replicas.text }
         replicas = Self.replicas(in: wanted)
     }
 
@@ -82,7 +82,7 @@ struct ConfigurationRestore {
     }
 
     private static func replicas(in settings: [SavedSetting]) -> Int? {
-        settings.first { $0.name == SavedSetting.replicasName }.flatMap { Int($0.value) }
+        settings.first { $0.name == Parameter.replicas.text }.flatMap { Int($0.value) }
     }
 
     private static func text(of settings: [SavedSetting]) -> String { settings.map(\.text).joined(separator: " ") }

@@ -4,7 +4,6 @@ import TorcModel
 
 /// A setting of the ring or of a database, as `torc RING` spells it.
 struct SavedSetting: Equatable {
-    static let replicasName: String = "replicas"
     private static let textBytesMax: Int = 256
 
     let name: String
@@ -25,7 +24,7 @@ struct SavedSetting: Equatable {
 
     /// The number of replicas, and every setting that differs from its default.
     static func list(_ settings: TorcSettings) -> [SavedSetting] {
-        var list: [SavedSetting] = [SavedSetting(name: replicasName, value: "\(settings.replicas)")]
+        var list: [SavedSetting] = [SavedSetting(name: Parameter.replicas.text, value: "\(settings.replicas)")]
         for assignment in settings.assignments {
             guard let parameter = try? Parameter(assignment: assignment), parameter.value != parameter.key.defaultValue else {
                 continue

@@ -8,8 +8,6 @@ package enum DatabaseLayout: String, CaseIterable, Sendable {
     /// All keys are in one slot, like those of any other database.
     case single
 
-    package static let settingName: String = "db0"
-
     /// Database 0 in this layout.
     package var zero: Database { self == .single ? .zeroInOneSlot : .zero }
 

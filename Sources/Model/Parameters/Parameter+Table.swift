@@ -43,12 +43,22 @@ extension Parameter {
         }
     }
 
+    // These two are fields of `RingSettings`, because placement needs them before the ring can store a parameter.
+    package static let replicas: Spec = Spec(
+        "replicas", .integer(1...Int64(RingSettings.replicasMax)), 3, .founding, .two,
+        "copies of each key in a new ring; torc REPLICAS changes it")
+    package static let layout: Spec = Spec(
+        "db0", .choice(DatabaseLayout.allCases.map(\.rawValue)), 0, .founding, .four,
+        "where a new ring keeps database 0: spread over all nodes, or in one slot, as a single Redis")
+
     package enum Scope: Sendable {
         case ring, database
         /// A database inherits the ring's value unless it has its own.
         case ringAndDatabase
         /// Nodes need not agree on it. So if the ring cannot store a CONFIG SET, the running nodes keep the value in memory.
         case ringOrMemory
+        /// The founder's flag sets it, and CONFIG SET cannot change it.
+        case founding
     }
 
     /// A row of the table.

@@ -17,7 +17,6 @@ package struct RingSettings: Equatable, Sendable {
     }
 
     package static let pinsMax = 1_000
-    /// As many as `-replicas` takes.
     package static let replicasMax = 7
     static let bytesMax = 1024 * 1024
 

@@ -11,7 +11,8 @@ package enum SettingsChange: Equatable, Sendable {
     /// The level that all members must have.
     package var level: FeatureLevel {
         switch self {
-        case .replicas, .pin: .two
+        case .replicas: Parameter.replicas.level
+        case .pin: .two
         case .parameter(let parameter): parameter.key.name.spec.level
         case .several(let changes): changes.map(\.level).max() ?? .two
         }
@@ -44,7 +45,7 @@ extension SettingsChange {
         let rest = Array(words.dropFirst())
         switch words.first?.uppercased() {
         case "REPLICAS" where rest.count == 1 || rest.dropFirst().map({ $0.lowercased() }) == ["-when-possible"]:
-            guard let count = Int(rest[0]), (1...RingSettings.replicasMax).contains(count) else {
+            guard let count = Int(rest[0]), Parameter.replicas.type.admits(UInt64(clamping: count)) else {
                 throw BadCommand("a key has 1 to \(RingSettings.replicasMax) copies, not \(rest[0]); nothing was changed")
             }
             return .replicas(count, whenPossible: rest.count == 2)
@@ -60,7 +61,7 @@ extension SettingsChange {
             if let parameter = try Parameter(assignment: word) { return .parameter(parameter) }
         } catch { throw BadCommand("\(error.reason); nothing was changed") }
         let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-        if parts.count == 2, parts[0].lowercased() == "replicas" { return try read(["REPLICAS", parts[1]]) }
+        if parts.count == 2, parts[0].lowercased() == Parameter.replicas.text { return try read(["REPLICAS", parts[1]]) }
         let names: [String] = Parameter.Name.ofRing.map(\.text) + Parameter.Name.ofDatabase.map { "dbN.\($0.text)" }
         throw BadCommand(
             "it is replicas=N or name=value for one of \(names.joined(separator: ", ")), not \(word); nothing was changed")

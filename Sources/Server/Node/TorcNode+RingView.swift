@@ -87,7 +87,7 @@ extension TorcNode: RingView {
         [
             ("port", "\(boundAddress.port)"), ("bind", sockets.ips), ("dir", identity.folder?.path ?? ""),
             ("appendonly", store.isPersistent ? "yes" : "no"), ("appendfsync", options.fsync.rawValue),
-            ("replicas", "\(ringNode.replicas)"), ("memory", "\(options.memoryBytes)"),
+            (Parameter.replicas.text, "\(ringNode.replicas)"), ("memory", "\(options.memoryBytes)"),
         ]
     }
 

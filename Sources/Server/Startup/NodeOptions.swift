@@ -35,7 +35,7 @@ package struct NodeOptions {
     package var storage = StorageKind.rocksdb
     /// What the entries may take of memory, in bytes; 0: by the machine's.
     package var memoryBytes = 0
-    package var replicas = 3
+    package var replicas: Int = Int(Parameter.replicas.defaultValue)
     /// Where a new ring keeps database 0.
     package var layout: DatabaseLayout = .sharded
     /// The setting `cluster-commands` of a new ring.
