@@ -43,7 +43,7 @@ package final class ScriptCache {
     package static func normal(_ sha: ArraySlice<UInt8>) -> [UInt8] { sha.map { (0x41...0x46).contains($0) ? $0 | 0x20 : $0 } }
 
     package func find(sha: ArraySlice<UInt8>) -> Item? {
-        if let latest, latest.script.sha.isSame(as: sha) { return latest }
+        if let latest, sha.withUnsafeBytes({ latest.script.sha.withUnsafeBytes($0.isSame) }) { return latest }
         let sha = Self.normal(sha)
         guard let item = items[Self.key(sha[...])], item.script.sha == sha else { return nil }
         return use(item)
@@ -51,7 +51,7 @@ package final class ScriptCache {
 
     /// - Throws: where it does not compile.
     package func add(_ text: ArraySlice<UInt8>) throws(RedisFault) -> Item {
-        if let latest, latest.script.text.isSame(as: text) { return latest }
+        if let latest, text.withUnsafeBytes({ latest.script.text.withUnsafeBytes($0.isSame) }) { return latest }
         guard text.count <= Limits.valueBytesMax else { throw .tooLong }
         let sha = Lua.sha(of: text)
         if let known = find(sha: sha[...]) { return known }
@@ -82,12 +82,5 @@ package final class ScriptCache {
             items[key] = nil
             bytes -= item.bytes
         }
-    }
-}
-
-extension [UInt8] {
-    /// `==` goes byte by byte.
-    fileprivate func isSame(as other: ArraySlice<UInt8>) -> Bool {
-        count == other.count && other.withUnsafeBytes { $0.baseAddress.map { memcmp(self, $0, count) == 0 } ?? true }
     }
 }

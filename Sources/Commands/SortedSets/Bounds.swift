@@ -1,3 +1,4 @@
+import TorcBase
 import TorcRedis
 
 /// The two words that name a part of a sorted set.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcRedis
 
 /// A view of a page of a tree, or of a root in a head. It is on disk: do not change it.
@@ -106,18 +107,5 @@ struct Node {
             write(start + 2)
             return Run(ends: start, count: 1, offset: 0, items: start + 2, itemBytes: size)
         }
-    }
-}
-
-extension Range<Int> {
-    /// The first number that is not before, by bisection.
-    @inline(__always)
-    func partition<Failure>(isBefore: (Int) throws(Failure) -> Bool) throws(Failure) -> Int {
-        var (low, high) = (lowerBound, upperBound)
-        while low < high {
-            let middle = (low &+ high) >> 1
-            if try isBefore(middle) { low = middle &+ 1 } else { high = middle }
-        }
-        return low
     }
 }

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcRedis
 
 /// The words and the reply of HRANDFIELD, SRANDMEMBER and ZRANDMEMBER. Ranks are drawn, so all elements are equally likely.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcRedis
 
 /// A counted B+ tree of keys with values, whose root lies in a head and whose other nodes are pages (docs/design/collections.md).

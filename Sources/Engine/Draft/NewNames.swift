@@ -1,4 +1,4 @@
-import Glibc
+import TorcBase
 
 /// A sorted index of the entries of a `Draft` that the slot's table may lack. A walk over names merges it with the table.
 ///
@@ -29,23 +29,12 @@ package final class NewNames {
         // One insertion moves half of the index, at about a thousandth of the cost of comparing it.
         guard entries.count < 1_000 else {
             sorted += entries
-            return sorted.sort { Self.precedes($0.name, $1.name) }
+            return sorted.sort { $0.name.compared(to: $1.name) < 0 }
         }
         for entry in entries { sorted.insert(entry, at: index(after: entry.name)) }
     }
 
     private func index(after name: UnsafeRawBufferPointer) -> Int {
-        var (low, high): (Int, Int) = (0, sorted.count)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if Self.precedes(name, sorted[middle].name) { high = middle } else { low = middle + 1 }
-        }
-        return low
-    }
-
-    private static func precedes(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Bool {
-        guard let first = left.baseAddress, let second = right.baseAddress else { return left.count < right.count }
-        let order: Int32 = memcmp(first, second, min(left.count, right.count))
-        return order == 0 ? left.count < right.count : order < 0
+        sorted.indices.partition { sorted[$0].name.compared(to: name) <= 0 }
     }
 }

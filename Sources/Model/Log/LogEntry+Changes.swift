@@ -88,9 +88,8 @@ extension LogEntry {
     private func sharedChange(of key: [UInt8]) -> Change {
         guard case .several(let changes) = change else { return key == self.key ? change : .nothing }
         var range: Range<Int> = changes.indices
-        while changes.count > Limits.batchWritesMax, range.count > 1 {
-            let middle: Int = range.lowerBound + range.count / 2
-            range = key.lexicographicallyPrecedes(changes[middle].key) ? range.lowerBound..<middle : middle..<range.upperBound
+        if changes.count > Limits.batchWritesMax {
+            range = range[range.partition { changes[$0].key.lexicographicallyPrecedes(key) }...].prefix(1)
         }
         return changes[range].first { $0.key == key }?.change ?? .nothing
     }

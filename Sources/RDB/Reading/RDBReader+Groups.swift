@@ -1,3 +1,5 @@
+import TorcBase
+
 /// A consumer group lists all its pending entries first. Each consumer then lists the ids of those that it owns.
 extension RDBReader {
     private static var noConsumer: Int { -1 }
@@ -71,12 +73,7 @@ extension RDBStream {
 
 extension RDBStream.Group {
     fileprivate func indexOfPending(_ id: RDBStream.ID) -> Int? {
-        var (low, high): (Int, Int) = (0, pending.count)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if pending[middle].id == id { return middle }
-            if pending[middle].id < id { low = middle + 1 } else { high = middle }
-        }
-        return nil
+        let index: Int = pending.indices.partition { pending[$0].id < id }
+        return index < pending.count && pending[index].id == id ? index : nil
     }
 }

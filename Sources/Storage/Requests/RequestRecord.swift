@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The remembered requests of one slot, as one record of the database (`StorageKey.requests`).
@@ -72,11 +73,6 @@ enum RequestRecord {
     /// The index of the first edit that is not before `version`.
     private static func index(for version: Version, in edits: [Edit]) -> Int {
         guard let last = edits.last, last.version >= version else { return edits.count }
-        var (low, high): (Int, Int) = (0, edits.count - 1)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if edits[middle].version < version { low = middle + 1 } else { high = middle }
-        }
-        return low
+        return edits.indices.partition { edits[$0].version < version }
     }
 }

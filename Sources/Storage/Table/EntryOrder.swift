@@ -1,4 +1,5 @@
 import CTorcGNU
+import TorcBase
 import TorcModel
 
 /// The entries of a large slot in an order: blocks of up to 512 that follow each other, each of them sorted only when
@@ -130,13 +131,7 @@ final class EntryOrder {
 
     /// The last block for whose start `condition` holds, as it does for all before; the first at least.
     private func lastBlock(where condition: (Place) -> Bool) -> Int {
-        var low = 0
-        var high = blocks.count
-        while high - low > 1 {
-            let middle = (low + high) / 2
-            if condition(blocks[middle].start) { low = middle } else { high = middle }
-        }
-        return low
+        (1..<blocks.count).partition { condition(blocks[$0].start) } - 1
     }
 
     // MARK: The order

@@ -1,6 +1,7 @@
 import CTorcProcessor
 import CTorcXXHash
 import Glibc
+import TorcBase
 import TorcModel
 
 /// An entry of the table: one block of the `Heap` with everything in it (`EntryForm`) but a large value, which it shares with others.
@@ -161,17 +162,5 @@ struct TableEntry: Equatable {
 
     static func hash(_ key: UnsafeRawBufferPointer, seed: UInt64) -> UInt64 {
         XXH3_64bits_withSeed(key.baseAddress, key.count, seed)
-    }
-}
-
-extension UnsafeRawBufferPointer {
-    /// Bytewise, a prefix first: below 0, 0 or above 0.
-    func compared(to other: UnsafeRawBufferPointer) -> Int {
-        let common = Swift.min(count, other.count)
-        if common > 0, let left = baseAddress, let right = other.baseAddress {
-            let order = memcmp(left, right, common)
-            if order != 0 { return Int(order) }
-        }
-        return count - other.count
     }
 }

@@ -1,6 +1,7 @@
 import CTorcProcessor
 import CTorcXXHash
 import Glibc
+import TorcBase
 
 /// The latest change of each record of one column family. A record that changes many times reaches RocksDB once, and one that is
 /// added and deleted again never does.
@@ -106,7 +107,7 @@ final class RecordChanges {
     private func sort(_ items: UnsafeMutableBufferPointer<SortItem>, fromByte start: Int) {
         var items: UnsafeMutableBufferPointer<SortItem> = items
         guard items.count > 8, start < Self.sortedBytesMax else {
-            return items.sort { Self.compare(key(at: $0.offset), key(at: $1.offset)) < 0 }
+            return items.sort { key(at: $0.offset).compared(to: key(at: $1.offset)) < 0 }
         }
         for index in items.indices {
             items[index].word = Self.prefix(of: Bytes(rebasing: key(at: items[index].offset).dropFirst(start)))
@@ -146,7 +147,7 @@ final class RecordChanges {
         var bucket: Int = firstBucket(for: hash)
         while case let word = buckets[bucket], word != 0 {
             let offset: Int = Int(word & Self.offsetMask) - 1
-            if (word ^ hash) & ~Self.offsetMask == 0, Self.compare(self.key(at: offset), key) == 0 {
+            if (word ^ hash) & ~Self.offsetMask == 0, self.key(at: offset).isSame(as: key) {
                 return (bucket, hash, offset)
             }
             bucket = (bucket + 1) & mask
@@ -227,11 +228,5 @@ final class RecordChanges {
         var first: UInt64 = 0
         withUnsafeMutableBytes(of: &first) { $0.copyMemory(from: Bytes(rebasing: key.prefix(8))) }
         return first.bigEndian
-    }
-
-    private static func compare(_ left: Bytes, _ right: Bytes) -> Int {
-        guard let one = left.baseAddress, let other = right.baseAddress else { return left.count - right.count }
-        let order: Int32 = memcmp(one, other, min(left.count, right.count))
-        return order == 0 ? left.count - right.count : Int(order)
     }
 }

@@ -1,4 +1,5 @@
 import Testing
+import TorcBase
 
 @testable import TorcCommands
 
