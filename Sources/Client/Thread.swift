@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 
 /// A thread of the system that runs one closure and ends.
 ///
@@ -6,25 +7,14 @@ import Glibc
 /// them. A write to a connection that the server has closed raises SIGPIPE in the thread that writes; blocked there, it
 /// ends nobody, and the write fails with an error.
 enum Thread {
-    private final class Body {
-        let run: @Sendable () -> Void
-        init(_ run: @escaping @Sendable () -> Void) { self.run = run }
-    }
-
     /// - Returns: 0, or the system's error number.
     static func start(_ run: @escaping @Sendable () -> Void) -> Int32 {
-        let body = Unmanaged.passRetained(Body(run))
-        var thread = pthread_t()
-        let code = pthread_create(
-            &thread, nil,
-            { raw in
-                guard let raw else { return nil }
-                blockSignals()
-                Unmanaged<Body>.fromOpaque(raw).takeRetainedValue().run()
-                return nil
-            }, body.toOpaque())
-        if code == 0 { pthread_detach(thread) } else { body.release() }
-        return code
+        var thread: pthread_t = pthread_t()
+        return SystemThread.start(&thread) {
+            blockSignals()
+            pthread_detach(pthread_self())
+            run()
+        }
     }
 }
 

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import TorcStore
 
 /// The storage thread: one sync for all batches that wait for one (group commit).
@@ -118,7 +119,7 @@ final class SyncThread: Sendable {
         guard policy == .everysec, state.ledger.isDirty else { return .wait(deadline: nil) }
         let now = timespec.now
         guard let deadline = state.deadline else {
-            let deadline = timespec(tv_sec: now.tv_sec + Self.interval, tv_nsec: now.tv_nsec)
+            let deadline = now.adding(.seconds(Self.interval))
             state.deadline = deadline
             return .wait(deadline: deadline)
         }

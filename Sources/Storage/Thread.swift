@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import TorcStore
 
 /// A thread of the store, from its start to its end.
@@ -12,21 +13,12 @@ final class Thread: Sendable {
     /// - Parameter isPatient: whether others come first when processors are few.
     func start(isPatient: Bool = false, _ body: @escaping @Sendable () -> Void) -> StoreError? {
         var new = pthread_t()
-        let argument = Unmanaged.passRetained(
-            Body {
-                // On Linux a thread has a priority of its own. Where that is refused it goes on as it is.
-                if isPatient { _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, Thread.patientNice) }
-                body()
-            })
-        let code = pthread_create(
-            &new, nil,
-            { argument in
-                guard let argument else { return nil }
-                Unmanaged<Body>.fromOpaque(argument).takeRetainedValue().run()
-                return nil
-            }, argument.toOpaque())
+        let code: Int32 = SystemThread.start(&new) {
+            // On Linux a thread has a priority of its own. Where that is refused it goes on as it is.
+            if isPatient { _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, Thread.patientNice) }
+            body()
+        }
         guard code == 0 else {
-            argument.release()
             return StoreError("cannot start a storage thread: \(String(cString: strerror(code)))")
         }
         id.withLock { $0 = new }
@@ -34,16 +26,5 @@ final class Thread: Sendable {
     }
 
     /// Waits for its end, where it was started.
-    func join() {
-        if let id = id.withLock({ id in
-            defer { id = nil }; return id
-        }) {
-            pthread_join(id, nil)
-        }
-    }
-
-    private final class Body: Sendable {
-        let run: @Sendable () -> Void
-        init(run: @escaping @Sendable () -> Void) { self.run = run }
-    }
+    func join() { if let id = id.withLock({ $0.take() }) { pthread_join(id, nil) } }
 }

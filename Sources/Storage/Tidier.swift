@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 
 /// The thread that has the database give back what deletes left behind.
 ///
@@ -79,7 +80,7 @@ final class Tidier: Sendable {
                     state.removals += removals
                     state.mayBeMore = true
                 }
-                state.restsUntil = end.adding(seconds: end.tv_sec - start.tv_sec)
+                state.restsUntil = end.adding(.seconds(end.tv_sec - start.tv_sec))
             }
         }
     }
@@ -87,8 +88,8 @@ final class Tidier: Sendable {
     private func nextTask(_ state: inout State) -> Monitor<State>.Step<Task> {
         if state.isStopping { return .done(.stop) }
         guard let since = state.since else { return .wait(deadline: nil) }
-        let quiet = state.last.adding(seconds: patience.quiet)
-        let latest = since.adding(seconds: patience.longest)
+        let quiet = state.last.adding(.seconds(patience.quiet))
+        let latest = since.adding(.seconds(patience.longest))
         let wanted = quiet.isBefore(latest) ? quiet : latest
         let due = wanted.isBefore(state.restsUntil) ? state.restsUntil : wanted
         guard !timespec.now.isBefore(due) else { return .wait(deadline: due) }
@@ -99,8 +100,4 @@ final class Tidier: Sendable {
         }
         return .done(.tidy(state.removals))
     }
-}
-
-extension timespec {
-    fileprivate func adding(seconds: Int) -> timespec { timespec(tv_sec: tv_sec + seconds, tv_nsec: tv_nsec) }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import Synchronization
+import TorcBase
 import TorcModel
 import XCTest
 

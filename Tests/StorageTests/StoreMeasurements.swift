@@ -1,4 +1,5 @@
 import Foundation
+import TorcBase
 import TorcModel
 import TorcStore
 import XCTest

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import TorcModel
 import XCTest
 

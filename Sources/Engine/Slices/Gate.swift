@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 
 /// Lets the thread of a long command use what belongs to the node's loop, in slices during which the loop waits.
 ///
@@ -12,41 +13,22 @@ package final class Gate: @unchecked Sendable {
         case passes(Int)
     }
 
-    private let mutex: UnsafeMutablePointer<pthread_mutex_t> = .allocate(capacity: 1)
-    private let changed: UnsafeMutablePointer<pthread_cond_t> = .allocate(capacity: 1)
+    private struct State {
+        var passesLeft: Int = 0
+        var isWaiting: Bool = false
+        var isInside: Bool = false
+        var wasUsed: Bool = false
+        var isDone: Bool = false
+        var isShut: Bool = false
+    }
 
-    // Guarded by the mutex.
-    private var passesLeft: Int = 0
-    private var isWaiting: Bool = false
-    private var isInside: Bool = false
-    private var wasUsed: Bool = false
-    private var isDone: Bool = false
-    private var isShut: Bool = false
+    /// Only two threads use it, so a signal always wakes the other one.
+    private let monitor: Monitor<State> = Monitor(State())
 
     /// How deeply passes are nested. Only the command's thread uses it.
     private var depth: Int = 0
 
-    package init() {
-        var attributes: pthread_condattr_t = pthread_condattr_t()
-        pthread_condattr_init(&attributes)
-        pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC)
-        pthread_cond_init(changed, &attributes)
-        pthread_condattr_destroy(&attributes)
-        pthread_mutex_init(mutex, nil)
-    }
-
-    deinit {
-        pthread_cond_destroy(changed)
-        pthread_mutex_destroy(mutex)
-        changed.deallocate()
-        mutex.deallocate()
-    }
-
-    private func locked<Result>(_ body: () -> Result) -> Result {
-        pthread_mutex_lock(mutex)
-        defer { pthread_mutex_unlock(mutex) }
-        return body()
-    }
+    package init() {}
 
     // MARK: The command's thread
 
@@ -64,75 +46,60 @@ package final class Gate: @unchecked Sendable {
     }
 
     /// True once nobody wants the command's result any more.
-    package var isAbandoned: Bool { locked { isShut } }
+    package var isAbandoned: Bool { monitor.withLock { $0.isShut } }
 
     private func enter() -> Bool {
-        locked {
-            while passesLeft == 0, !isShut {
-                isWaiting = true
-                pthread_cond_broadcast(changed)
-                pthread_cond_wait(changed, mutex)
+        monitor.wait { state in
+            state.isWaiting = state.passesLeft == 0 && !state.isShut
+            guard !state.isWaiting else {
+                monitor.signal()
+                return .wait(deadline: nil)
             }
-            isWaiting = false
-            guard !isShut else { return false }
-            (passesLeft, isInside, wasUsed) = (passesLeft - 1, true, true)
-            return true
+            guard !state.isShut else { return .done(false) }
+            (state.passesLeft, state.isInside, state.wasUsed) = (state.passesLeft - 1, true, true)
+            return .done(true)
         }
     }
 
     private func leave() {
-        locked {
-            isInside = false
-            if passesLeft == 0 { pthread_cond_broadcast(changed) }
+        monitor.withLock { state in
+            state.isInside = false
+            if state.passesLeft == 0 { monitor.signal() }
         }
     }
 
     func finish() {
-        locked {
-            isDone = true
-            pthread_cond_broadcast(changed)
-        }
+        monitor.withLock { $0.isDone = true }
+        monitor.signal()
     }
 
     // MARK: The loop
 
     /// Waits for one slice. A slice of time is skipped while the command computes without the node.
     func open(for slice: Slice) -> (wasUsed: Bool, isDone: Bool) {
-        locked {
-            switch slice {
-            case .time(let duration): if isWaiting || wasUsed { open(until: Self.time(after: duration)) }
-            case .passes(let count):
-                begin(passes: count)
-                while !isDone, passesLeft > 0 || !isWaiting { pthread_cond_wait(changed, mutex) }
-            }
-            passesLeft = 0
-            while isInside { pthread_cond_wait(changed, mutex) }
-            return (wasUsed || isWaiting, isDone)
+        switch slice {
+        case .time(let duration):
+            guard monitor.withLock({ $0.isWaiting || $0.wasUsed }) else { break }
+            let end: timespec = timespec.now.adding(duration)
+            begin(passes: .max)
+            monitor.wait { !$0.isDone && timespec.now.isBefore(end) ? .wait(deadline: end) : .done(()) }
+        case .passes(let count):
+            begin(passes: count)
+            monitor.wait { $0.isDone || $0.passesLeft == 0 && $0.isWaiting ? .done(()) : .wait(deadline: nil) }
         }
-    }
-
-    private func open(until end: timespec) {
-        var end: timespec = end
-        begin(passes: .max)
-        while !isDone, pthread_cond_timedwait(changed, mutex, &end) == 0 {}
+        return monitor.wait { state in
+            state.passesLeft = 0
+            return state.isInside ? .wait(deadline: nil) : .done((state.wasUsed || state.isWaiting, state.isDone))
+        }
     }
 
     private func begin(passes: Int) {
-        (passesLeft, wasUsed) = (passes, false)
-        pthread_cond_broadcast(changed)
+        monitor.withLock { ($0.passesLeft, $0.wasUsed) = (passes, false) }
+        monitor.signal()
     }
 
     func shut() {
-        locked {
-            isShut = true
-            pthread_cond_broadcast(changed)
-        }
-    }
-
-    private static func time(after duration: Duration) -> timespec {
-        var now: timespec = timespec()
-        clock_gettime(CLOCK_MONOTONIC, &now)
-        let nanoseconds: Int = now.tv_nsec + Int(duration / .nanoseconds(1))
-        return timespec(tv_sec: now.tv_sec + nanoseconds / 1_000_000_000, tv_nsec: nanoseconds % 1_000_000_000)
+        monitor.withLock { $0.isShut = true }
+        monitor.signal()
     }
 }

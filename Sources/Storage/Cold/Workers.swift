@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Threads that wait for the disk in the loop's place. They start with the first job: a node whose entries fit into memory has none.
 /// They are not patient: clients wait for them, and on busy processors patient ones fall behind the writes.
 ///

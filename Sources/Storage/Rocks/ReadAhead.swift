@@ -1,3 +1,4 @@
+import TorcBase
 import TorcStore
 
 /// The records of a family, in key order, read on a thread of its own while who takes them is busy with those before: a

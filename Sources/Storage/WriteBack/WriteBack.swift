@@ -71,7 +71,7 @@ final class WriteBack: Sendable {
         self.tuning = tuning
         replayedTo = last
         storedBatch = Atomic(stored)
-        let due: timespec = timespec.now.adding(milliseconds: tuning.writeBackSeconds * 1_000)
+        let due: timespec = timespec.now.adding(.milliseconds(tuning.writeBackSeconds * 1_000))
         state = Monitor(State(bytes: bytes, noted: bytes, review: (due, bytes)))
     }
 
@@ -227,7 +227,7 @@ final class WriteBack: Sendable {
 
     /// A stop cuts it short.
     private func rest(milliseconds: Int) {
-        let next = timespec.now.adding(milliseconds: min(milliseconds, 1_000))
+        let next = timespec.now.adding(.milliseconds(min(milliseconds, 1_000)))
         state.wait { state in state.end != nil || !timespec.now.isBefore(next) ? .done(()) : .wait(deadline: next) }
     }
 
@@ -235,7 +235,7 @@ final class WriteBack: Sendable {
     /// - Parameter isWhole: whether as much as there is time for is to be in the database before, so that the next start has
     ///   little to replay.
     func stop(isWhole: Bool) {
-        state.withLock { $0.end = timespec.now.adding(milliseconds: isWhole ? tuning.stopSeconds * 1_000 : 0) }
+        state.withLock { $0.end = timespec.now.adding(.milliseconds(isWhole ? tuning.stopSeconds * 1_000 : 0)) }
         state.signal()
         thread.join()
     }
@@ -248,7 +248,7 @@ final class WriteBack: Sendable {
             return .done(task)
         }
         guard now.isBefore(state.nextLook) else {
-            state.nextLook = now.adding(milliseconds: 1_000)
+            state.nextLook = now.adding(.milliseconds(1_000))
             return .done(.look)
         }
         return .wait(deadline: state.review.due.isBefore(state.nextLook) ? state.review.due : state.nextLook)
@@ -258,7 +258,7 @@ final class WriteBack: Sendable {
     private func review(_ state: inout State, at now: timespec) -> Task? {
         guard !now.isBefore(state.review.due) else { return nil }
         let isQuiet: Bool = state.noted - state.review.noted < Self.quietBytes
-        state.review = (now.adding(milliseconds: tuning.writeBackSeconds * 1_000), state.noted)
+        state.review = (now.adding(.milliseconds(tuning.writeBackSeconds * 1_000)), state.noted)
         guard state.noted > state.written else { return nil }
         state.waitedSeconds += tuning.writeBackSeconds
         return isQuiet || state.waitedSeconds >= tuning.checkpointSeconds ? .checkpoint : nil
