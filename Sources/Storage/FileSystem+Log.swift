@@ -4,23 +4,14 @@ import TorcBase
 /// The calls that the log needs.
 extension FileSystem {
     /// A new file, or one made empty, to be written from its beginning on. Its name is synced with the folder.
-    static func create(_ path: String) throws(Failure) -> Int32 {
-        let file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
-        guard file >= 0 else { throw .last }
-        return file
-    }
+    static func create(_ path: String) throws(Failure) -> Int32 { try open(path, flags: O_WRONLY | O_CREAT | O_TRUNC) }
 
     /// A file that is there, to be written over from its beginning on.
-    static func openAgain(_ path: String) throws(Failure) -> Int32 {
-        let file = open(path, O_WRONLY | O_CLOEXEC)
-        guard file >= 0 else { throw .last }
-        return file
-    }
+    static func openAgain(_ path: String) throws(Failure) -> Int32 { try open(path, flags: O_WRONLY) }
 
     /// Zeros at the beginning of a file, which is made where there is none; on the disk when this returns.
     static func writeZeros(_ count: Int, to path: String) throws(Failure) {
-        let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o644)
-        guard file >= 0 else { throw .last }
+        let file: Int32 = try open(path, flags: O_WRONLY | O_CREAT)
         defer { close(file) }
         let zeros = [UInt8](repeating: 0, count: min(count, 1 << 20))
         var rest = count
@@ -74,8 +65,7 @@ extension FileSystem {
 
     /// As `readAll`, into memory that was used before: fresh pages cost more than the copy does.
     static func read(_ path: String, from offset: Int = 0, bytesMax: Int = .max, into bytes: inout [UInt8]) throws(Failure) {
-        let file = open(path, O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { throw .last }
+        let file: Int32 = try open(path, flags: O_RDONLY)
         defer { close(file) }
         var status = stat()
         guard fstat(file, &status) == 0 else { throw .last }
@@ -98,8 +88,7 @@ extension FileSystem {
 
     /// Cuts the file off at `size`; on the disk when this returns.
     static func truncate(_ path: String, to size: Int) throws(Failure) {
-        let file = open(path, O_WRONLY | O_CLOEXEC)
-        guard file >= 0 else { throw .last }
+        let file: Int32 = try open(path, flags: O_WRONLY)
         defer { close(file) }
         guard ftruncate(file, off_t(size)) == 0, fsync(file) == 0 else { throw .last }
     }

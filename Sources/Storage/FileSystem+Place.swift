@@ -56,8 +56,7 @@ extension FileSystem {
     ///
     /// That of `flock`, as ever. Who has it takes the one of `fcntl` too, for of that the system says whose it is.
     static func lock(_ path: String) throws(Failure) -> Locking {
-        let file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
-        guard file >= 0 else { throw .last }
+        let file: Int32 = try open(path, flags: O_RDWR | O_CREAT)
         var mark = Glibc.flock()
         mark.l_type = Int16(F_WRLCK)
         mark.l_whence = Int16(SEEK_SET)

@@ -14,6 +14,13 @@ enum FileSystem {
 
     static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+    /// Opens a file that child processes do not inherit. The caller closes it.
+    static func open(_ path: String, flags: Int32) throws(Failure) -> Int32 {
+        let file: Int32 = Glibc.open(path, flags | O_CLOEXEC, 0o644)
+        guard file >= 0 else { throw .last }
+        return file
+    }
+
     /// Bytes that can still be written where `path` is; nil if that is not known.
     static func freeBytes(_ path: String) -> UInt64? { space(path)?.free }
 
@@ -23,12 +30,6 @@ enum FileSystem {
         guard statvfs(path, &status) == 0 else { return nil }
         let unit = UInt64(status.f_frsize)
         return (UInt64(status.f_bavail) * unit, UInt64(status.f_blocks) * unit)
-    }
-
-    /// Of the file; nil when there is none.
-    static func size(_ path: String) -> Int? {
-        var status = stat()
-        return stat(path, &status) == 0 ? Int(status.st_size) : nil
     }
 
     /// What is in the folder; nothing if it cannot be read.
@@ -61,17 +62,10 @@ enum FileSystem {
 
     /// The whole of a small file; nil when there is none.
     static func read(_ path: String, bytesMax: Int) throws(Failure) -> [UInt8]? {
-        let file = open(path, O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else {
-            if errno == ENOENT { return nil }
-            throw .last
+        do { return try readAll(path, bytesMax: bytesMax) } catch {
+            guard error.code == ENOENT else { throw error }
+            return nil
         }
-        defer { close(file) }
-        var bytes = [UInt8](repeating: 0, count: bytesMax)
-        // A small regular file comes in one piece.
-        let count = bytes.withUnsafeMutableBytes { Glibc.read(file, $0.baseAddress, $0.count) }
-        guard count >= 0 else { throw .last }
-        return Array(bytes.prefix(count))
     }
 
     /// Puts `bytes` in the place of the file at `path`: after a crash it holds all of the old or all of the
@@ -84,8 +78,7 @@ enum FileSystem {
     }
 
     private static func write(_ bytes: [UInt8], to path: String) throws(Failure) {
-        let file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
-        guard file >= 0 else { throw .last }
+        let file: Int32 = try open(path, flags: O_WRONLY | O_CREAT | O_TRUNC)
         defer { close(file) }
         try writeAll(bytes, to: file)
         guard fsync(file) == 0 else { throw .last }
@@ -107,8 +100,7 @@ enum FileSystem {
     }
 
     static func syncFolder(_ path: String) throws(Failure) {
-        let folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard folder >= 0 else { throw .last }
+        let folder: Int32 = try open(path, flags: O_RDONLY | O_DIRECTORY)
         defer { close(folder) }
         guard fsync(folder) == 0 else { throw .last }
     }

@@ -27,7 +27,8 @@ enum StorageKey {
     static func data(_ slot: Slot, _ key: [UInt8]) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(dataPrefixBytes + key.count)
-        appendDataPrefix(of: slot, to: &bytes)
+        bytes.append(bigEndian: slot.rawValue)
+        bytes.append(keyspace)
         bytes.append(contentsOf: key)
         return bytes
     }
@@ -41,18 +42,8 @@ enum StorageKey {
         start.storeBytes(of: keyspace, toByteOffset: 2, as: UInt8.self)
     }
 
-    static func appendDataPrefix(of slot: Slot, to bytes: inout [UInt8]) {
-        bytes.append(bigEndian: slot.rawValue)
-        bytes.append(keyspace)
-    }
-
     /// Where the data keys of `slot` end.
-    static func dataEnd(of slot: Slot) -> [UInt8] {
-        var bytes: [UInt8] = []
-        bytes.append(bigEndian: slot.rawValue)
-        bytes.append(keyspace + 1)
-        return bytes
-    }
+    static func dataEnd(of slot: Slot) -> [UInt8] { range(of: slot).from + [keyspace + 1] }
 
     /// Whether a key of the data is that of an entry.
     static func isEntry(_ key: UnsafeRawBufferPointer) -> Bool { key.count >= dataPrefixBytes && key[2] == keyspace }
@@ -129,9 +120,7 @@ enum StorageKey {
     }
 
     /// The slot of a data or log key; nil when it is none.
-    static func slot(of key: [UInt8]) -> Slot? {
-        key.count < 2 ? nil : Slot(Int(key[0]) << 8 | Int(key[1]))
-    }
+    static func slot(of key: [UInt8]) -> Slot? { key.withUnsafeBytes { slot(of: $0) } }
 
     static func slot(of key: UnsafeRawBufferPointer) -> Slot? {
         key.count < 2 ? nil : Slot(Int(key[0]) << 8 | Int(key[1]))

@@ -188,7 +188,9 @@ final class DiskStoreOpeningTests: XCTestCase {
         try old.write([.put(.data, key: [1], value: [2])])
         old.close()
         func logBytes() -> Int {
-            FileSystem.names(in: path).filter { $0.hasSuffix(".log") }.reduce(0) { $0 + (FileSystem.size("\(path)/\($1)") ?? 0) }
+            FileSystem.names(in: path).filter { $0.hasSuffix(".log") }.reduce(0) {
+                $0 + (FileSystem.size(of: "\(path)/\($1)") ?? 0)
+            }
         }
         XCTAssertGreaterThan(logBytes(), 0)
         let database = try RocksDatabase.open(at: path, mustExist: true, tuning: .tiny)

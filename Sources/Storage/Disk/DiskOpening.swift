@@ -74,7 +74,7 @@ struct DiskOpening {
     private static func surelyFits(_ database: RocksDatabase, logIn folder: String, into room: Int) -> Bool {
         let (count, bytes): (Int, Int) = database.totals(of: .data)
         let logBytes: Int = LogSegment.firsts(of: FileSystem.names(in: folder)).reduce(0) {
-            $0 + (FileSystem.size("\(folder)/\(LogSegment.name(first: $1))") ?? 0)
+            $0 + (FileSystem.size(of: "\(folder)/\(LogSegment.name(first: $1))") ?? 0)
         }
         return bytes + count * overheadBytes + 2 * logBytes < room
     }

@@ -1,4 +1,3 @@
-import Glibc
 import Synchronization
 import TorcBase
 
@@ -9,10 +8,9 @@ final class SyncTimes: Sendable {
     var latest: DurationHistogram { histogram.withLock { $0 } }
 
     func measure<Result>(_ sync: () -> Result) -> Result {
-        let begin = timespec.now
+        let begin: SuspendingClock.Instant = .now
         let result = sync()
-        let end = timespec.now
-        let nanoseconds = (end.tv_sec - begin.tv_sec) * 1_000_000_000 + end.tv_nsec - begin.tv_nsec
+        let nanoseconds: Double = (.now - begin) / .nanoseconds(1)
         histogram.withLock { $0.note(nanoseconds: UInt64(max(nanoseconds, 0))) }
         return result
     }

@@ -75,8 +75,9 @@ struct LogBatch {
         output.bytes.append(upTo: count) { start in
             start[0] = (value == nil ? LogChange.Tag.delete : .put).rawValue
             start[1] = UInt8(family.rawValue)
-            Self.write(key, to: start + 2)
-            if let value { Self.write(value, to: start + 6 + key.count) }
+            var target: UnsafeMutableRawPointer = UnsafeMutableRawPointer(start + 2)
+            target.pack(field: key)
+            if let value { target.pack(field: value) }
             return count
         }
     }
@@ -95,25 +96,17 @@ struct LogBatch {
         }
     }
 
-    /// Its length, then its bytes.
-    private static func write(_ field: UnsafeRawBufferPointer, to target: UnsafeMutableRawPointer) {
-        target.storeBytes(of: UInt32(field.count).littleEndian, as: UInt32.self)
-        if let start = field.baseAddress { (target + 4).copyMemory(from: start, byteCount: field.count) }
-    }
-
     mutating func putAll(_ run: EntryRun, in slot: Slot) {
-        append(.putAll)
+        append(LogChange.Tag.putAll.rawValue)
         append(slot.rawValue)
         append(UInt32(run.count))
         output.bytes.append(contentsOf: run.bytes)
     }
 
     mutating func clear(_ slot: Slot) {
-        append(.clear)
+        append(LogChange.Tag.clear.rawValue)
         append(slot.rawValue)
     }
-
-    private mutating func append(_ tag: LogChange.Tag) { output.bytes.append(tag.rawValue) }
 
     private mutating func append(_ value: some FixedWidthInteger) {
         withUnsafeBytes(of: value.littleEndian) { output.bytes.append(contentsOf: $0) }

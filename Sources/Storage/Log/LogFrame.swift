@@ -40,9 +40,7 @@ struct LogFrame {
             guard offset >= 0, buffer.count - offset >= Self.headBytes,
                 (0..<4).allSatisfy({ buffer[offset + 28 + $0] == Self.magic[$0] })
             else { return nil }
-            func number(_ at: Int) -> UInt64 {
-                UInt64(littleEndian: buffer.loadUnaligned(fromByteOffset: offset + at, as: UInt64.self))
-            }
+            func number(_ at: Int) -> UInt64 { buffer.littleEndian(at: offset + at) }
             let count = Int(number(24) & 0xFFFF_FFFF)
             let start = offset + Self.headBytes
             guard buffer.count - start >= count,

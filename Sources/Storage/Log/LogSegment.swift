@@ -1,5 +1,5 @@
 import TorcBase
-import CTorcXXHash
+import TorcModel
 
 /// A file of the log. Its name is the sequence of its first batch, in 16 hexadecimal digits; it begins with a head,
 /// little endian, on disk, do not change:
@@ -21,27 +21,19 @@ struct LogSegment: Equatable {
     }
 
     var head: [UInt8] {
-        var bytes = [UInt8](repeating: 0, count: Self.headBytes)
-        bytes.withUnsafeMutableBytes { buffer in
-            buffer.storeBytes(of: Self.magic.littleEndian, as: UInt64.self)
-            buffer.storeBytes(of: first.littleEndian, toByteOffset: 8, as: UInt64.self)
-            buffer.storeBytes(of: salt.littleEndian, toByteOffset: 16, as: UInt64.self)
-            let sum = XXH3_64bits(UnsafeRawBufferPointer(buffer).baseAddress, 24)
-            buffer.storeBytes(of: sum.littleEndian, toByteOffset: 24, as: UInt64.self)
-        }
-        return bytes
+        var writer: ByteWriter = ByteWriter()
+        for word in [Self.magic, first, salt] { writer.write(word) }
+        writer.write(XXH3.hash(writer.bytes))
+        return writer.bytes
     }
 
     /// What a file says of itself; nil: it does not begin with a head.
     init?(head bytes: [UInt8]) {
-        guard bytes.count >= Self.headBytes else { return nil }
-        let words = bytes.withUnsafeBytes { buffer in
-            (0..<4).map { UInt64(littleEndian: buffer.loadUnaligned(fromByteOffset: $0 * 8, as: UInt64.self)) }
-        }
-        let sum = bytes.withUnsafeBytes { XXH3_64bits($0.baseAddress, 24) }
-        guard words[0] == Self.magic, words[3] == sum else { return nil }
-        first = words[1]
-        salt = words[2]
+        var reader: ByteReader = ByteReader(bytes)
+        guard let (magic, first, salt, checksum) = try? reader.readFourUInt64(), magic == Self.magic,
+            checksum == XXH3.hash(Array(bytes.prefix(24)))
+        else { return nil }
+        (self.first, self.salt) = (first, salt)
     }
 
     // MARK: Names

@@ -57,20 +57,18 @@ final class ReadAhead: Sendable {
         in piece: [UInt8],
         _ each: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(StoreError) -> Void
     ) throws(StoreError) {
-        var problem: StoreError?
-        piece.withUnsafeBytes { bytes in
-            var rest = bytes[...]
+        try piece.withUnsafeBufferPointer { bytes throws(StoreError) in
+            var rest = UnsafeRawBufferPointer(bytes)[...]
             func take(_ count: Int) -> UnsafeRawBufferPointer {
                 defer { rest = rest.dropFirst(count) }
                 return UnsafeRawBufferPointer(rebasing: rest.prefix(count))
             }
             func takeCount() -> Int { Int(take(4).loadUnaligned(as: UInt32.self)) }
-            while problem == nil, !rest.isEmpty {
+            while !rest.isEmpty {
                 let (keyCount, valueCount) = (takeCount(), takeCount())
-                do throws(StoreError) { try each(take(keyCount), take(valueCount)) } catch { problem = error }
+                try each(take(keyCount), take(valueCount))
             }
         }
-        if let problem { throw problem }
     }
 
     // MARK: On the other thread

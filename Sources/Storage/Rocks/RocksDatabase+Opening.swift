@@ -35,7 +35,7 @@ extension RocksDatabase {
     /// to delete there (`RocksTuning.hasHint`).
     private static func bringHome(_ path: String, _ tuning: RocksTuning) throws(RocksError) {
         let logs = FileSystem.names(in: path).filter { $0.hasSuffix(".log") }
-        guard logs.contains(where: { FileSystem.size("\(path)/\($0)") != 0 }) else { return }
+        guard logs.contains(where: { FileSystem.size(of: "\(path)/\($0)") != 0 }) else { return }
         var tuning = tuning
         tuning.hasHint = false
         let database = try RocksDatabase(path: path, tuning: tuning)

@@ -92,7 +92,7 @@ final class RocksDatabase: @unchecked Sendable {
         guard let slice else { return nil }
         defer { rocksdb_pinnableslice_destroy(slice) }
         var count = 0
-        return Self.bytes(rocksdb_pinnableslice_value(slice, &count), count)
+        return Array(UnsafeRawBufferPointer(start: rocksdb_pinnableslice_value(slice, &count), count: count))
     }
 
     /// The record at which a scan is: valid only within the call that it is given to. What is not asked for
@@ -100,15 +100,9 @@ final class RocksDatabase: @unchecked Sendable {
     struct Record {
         fileprivate let iterator: OpaquePointer?
 
-        var key: [UInt8] {
-            var count = 0
-            return bytes(rocksdb_iter_key(iterator, &count), count)
-        }
+        var key: [UInt8] { Array(rawKey) }
 
-        var value: [UInt8] {
-            var count = 0
-            return bytes(rocksdb_iter_value(iterator, &count), count)
-        }
+        var value: [UInt8] { Array(rawValue) }
 
         /// Where key and value lie; valid only until the scan goes on.
         var rawKey: UnsafeRawBufferPointer {
@@ -189,10 +183,9 @@ final class RocksDatabase: @unchecked Sendable {
 
     /// What the next merge of level 0 takes: all that is there, and level 1 with it.
     var unmergedBytes: Int {
-        guard let text = rocksdb_property_value_cf(database, handle(.data), "rocksdb.levelstats") else { return 0 }
-        defer { rocksdb_free(text) }
+        let text: String = property("rocksdb.levelstats", of: .data)
         // A line for each level: its number, how many files it has, and their megabytes.
-        let levels = String(cString: text).split(separator: "\n").map { $0.split(separator: " ").compactMap { Int($0) } }
+        let levels = text.split(separator: "\n").map { $0.split(separator: " ").compactMap { Int($0) } }
         let sizes = levels.filter { $0.count == 3 && $0[0] < 2 }
         guard sizes.first?[1] ?? 0 >= Self.mergedFilesMin else { return 0 }
         return sizes.reduce(0) { $0 + $1[2] } << 20
@@ -200,22 +193,22 @@ final class RocksDatabase: @unchecked Sendable {
 
     /// The records in the family's table files, obsolete ones included, and their size before compression.
     func totals(of family: RocksFamily) -> (count: Int, bytes: Int) {
-        guard let text = rocksdb_property_value_cf(database, handle(family), "rocksdb.aggregated-table-properties") else {
-            return (0, 0)
-        }
-        defer { rocksdb_free(text) }
+        let text: String = property("rocksdb.aggregated-table-properties", of: family)
         // As in "# entries=12; raw key size=340; ".
-        let fields: [[Substring]] = String(cString: text).split(separator: ";").map { $0.split(separator: "=") }
+        let fields: [[Substring]] = text.split(separator: ";").map { $0.split(separator: "=") }
         func number(_ name: String) -> Int {
             fields.first { $0.first?.drop { $0 == " " } == name[...] }?.last.flatMap { Int($0) } ?? 0
         }
         return (number("# entries"), number("raw key size") + number("raw value size"))
     }
 
-    func unmergedFiles(of family: RocksFamily) -> Int {
-        guard let text = rocksdb_property_value_cf(database, handle(family), "rocksdb.num-files-at-level0") else { return 0 }
+    func unmergedFiles(of family: RocksFamily) -> Int { Int(property("rocksdb.num-files-at-level0", of: family)) ?? 0 }
+
+    /// Empty if RocksDB has no such property.
+    private func property(_ name: String, of family: RocksFamily) -> String {
+        guard let text = rocksdb_property_value_cf(database, handle(family), name) else { return "" }
         defer { rocksdb_free(text) }
-        return Int(String(cString: text)) ?? 0
+        return String(cString: text)
     }
 
     func number(_ property: String, of family: RocksFamily) -> UInt64 {
@@ -225,10 +218,6 @@ final class RocksDatabase: @unchecked Sendable {
     }
 
     func handle(_ family: RocksFamily) -> OpaquePointer? { families[family.rawValue] }
-
-    fileprivate static func bytes(_ start: UnsafePointer<CChar>?, _ count: Int) -> [UInt8] {
-        Array(UnsafeRawBufferPointer(start: start, count: start == nil ? 0 : count))
-    }
 }
 
 extension [UInt8] {
