@@ -15,7 +15,9 @@ enum Malloc {
     /// Begins the program anew, as the same process, with the setting. Returns where it is there already or the environment
     /// has another, and where that cannot be done: it is only slower without.
     static func restartWithSetting() {
-        guard torc_may_restart() != 0, let program = path("/proc/self/exe"), var text = read("/proc/self/environ") else { return }
+        guard torc_may_restart() != 0, let program = path("/proc/self/exe"),
+            var text = try? SettingsText.contents(of: "/proc/self/environ", bytesMax: .max)
+        else { return }
         // Variable after variable, each with a 0 behind it.
         if text.last != 0, !text.isEmpty { text.append(0) }
         let name = "\(setting.name)="
@@ -40,21 +42,5 @@ enum Malloc {
         guard let path = realpath(link, nil) else { return nil }
         defer { free(path) }
         return String(cString: path)
-    }
-
-    /// All of a file whose length is not known before; nil: it cannot be read.
-    private static func read(_ path: String) -> [UInt8]? {
-        let file = open(path, O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { return nil }
-        defer { close(file) }
-        var bytes: [UInt8] = []
-        var piece = [UInt8](repeating: 0, count: 1 << 16)
-        while true {
-            let count = Glibc.read(file, &piece, piece.count)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { return nil }
-            if count == 0 { return bytes }
-            bytes += piece[..<count]
-        }
     }
 }

@@ -71,7 +71,7 @@ final class ProcedureRun {
     var now: Timestamp { draft.now }
 
     func begin(in database: Database, seed: UInt64, hasRoom: Bool) {
-        (context.database, context.seed, context.attempt, context.pieces) = (database, seed, .only, Pieces())
+        (context.database, context.random, context.attempt, context.pieces) = (database, Random(seed: seed), .only, Pieces())
         (neededSlot, share, looks, context.hasRoom) = (nil, TimeShare(), 0, hasRoom)
         (context.lookups, context.repliesWithOldString) = ((0, 0), false)
         (looksBeforeGuess, hasLeftSlot) = (nil, false)

@@ -37,7 +37,7 @@ package final class Context {
     package var repliesWithOldString: Bool = false
     /// Keys that were looked up, and how many of them were missing.
     package var lookups: (all: UInt32, misses: UInt32) = (0, 0)
-    package var seed: UInt64 = 0
+    package var random: Random = Random(seed: 0)
 
     package var attempt = Attempt.only
     /// How many wait in a line; nil: nobody waits in any.
@@ -116,13 +116,8 @@ package final class Context {
     /// The command's name in lower case, for errors.
     var name: String { String(decoding: words[0], as: UTF8.self).lowercased() }
 
-    /// From 0 on. SplitMix64.
-    package func draw(below bound: Int) -> Int {
-        seed &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = (seed ^ seed >> 30) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ mixed >> 27) &* 0x94D0_49BB_1331_11EB
-        return Int((mixed ^ mixed >> 31).multipliedFullWidth(by: UInt64(bound)).high)
-    }
+    /// A random number from 0 up to `bound`.
+    package func draw(below bound: Int) -> Int { Int(random.next().multipliedFullWidth(by: UInt64(bound)).high) }
 
     /// For every loop whose length a client decides. A step is some hundred instructions, or a hundred bytes copied.
     /// - Throws: where the command has taken too much time or memory.

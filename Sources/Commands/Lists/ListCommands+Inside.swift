@@ -134,10 +134,7 @@ extension ListCommands {
         for index in stride(from: 3, to: context.count, by: 2) {
             guard index + 1 < context.count else { throw .syntax }
             if context[index].means("rank") {
-                rank = try context.integer(index + 1)
-                guard rank != .min else {
-                    throw RedisFault("ERR value is out of range, value must between \(-Int.max) and \(Int.max)")
-                }
+                rank = try context.signedAmount(index + 1)
                 guard rank != 0 else { throw zeroRank }
             } else if context[index].means("count") {
                 wanted = try context.integer(index + 1, atLeast: 0, or: "ERR COUNT can't be negative")

@@ -6,7 +6,7 @@ extension SortedSetCommands {
     private static func keys(countedAt index: Int, _ context: Context) throws(RedisFault) -> Range<Int> {
         let count = try context.integer(index)
         guard count > 0 else {
-            throw RedisFault("ERR at least 1 input key is needed for '\(ArraySlice(context[0]).text.lowercased())' command")
+            throw RedisFault("ERR at least 1 input key is needed for '\(context.name)' command")
         }
         guard count < context.count - index else { throw .syntax }
         return index + 1..<index + 1 + count

@@ -107,16 +107,7 @@ struct Stream {
     /// As the end of a reply.
     func replyInPieces(messages ranks: Range<Int>, reversed: Bool = false) throws(RedisFault) {
         context.reply.array(ranks.count)
-        try context.replyInPieces(ranks.count, of: head.entry) { first throws(RedisFault) in
-            var cursor = try messages.cursor(
-                at: reversed ? ranks.upperBound - 1 - first : ranks.lowerBound + first, reversed: reversed)
-            var written = 0
-            repeat {
-                try reply(message: cursor.take())
-                written += 1
-            } while first + written < ranks.count && !context.isPieceFull
-            return written
-        }
+        try context.replyInPieces(ranks, of: messages, reversed: reversed) { item throws(RedisFault) in try reply(message: item) }
     }
 
     // MARK: How far a group is

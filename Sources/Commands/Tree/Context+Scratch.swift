@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Bytes that last as long as the write, and cost no allocation.
 extension Context {
     @inline(__always)
@@ -21,18 +23,10 @@ extension Context {
     }
 
     func decimal(_ number: Int) -> Bytes {
-        let end = room(20) + 20
-        var (start, rest) = (end, number.magnitude)
-        repeat {
-            start -= 1
-            start.storeBytes(of: UInt8(ascii: "0") | UInt8(truncatingIfNeeded: rest % 10), as: UInt8.self)
-            rest /= 10
-        } while rest > 0
-        if number < 0 {
-            start -= 1
-            start.storeBytes(of: UInt8(ascii: "-"), as: UInt8.self)
-        }
-        return Bytes(start: start, count: end - start)
+        let start: UnsafeMutablePointer<UInt8> = room(1 + Digits.countMax).assumingMemoryBound(to: UInt8.self)
+        let signBytes: Int = number < 0 ? 1 : 0
+        start[0] = UInt8(ascii: "-")
+        return Bytes(start: start, count: signBytes + Digits.write(UInt64(number.magnitude), to: start + signBytes))
     }
 
     /// With a zero behind it, for the C library.

@@ -33,10 +33,6 @@ extension Draft {
     }
 
     private func forEachKey(_ body: (DraftEntry) -> Void) {
-        var next: DraftEntry? = first
-        while let entry = next {
-            if entry.kind != .unread, Space(of: entry.name, in: slot) == .database { body(entry) }
-            next = entry.cell.pointee.next
-        }
+        for entry in entries where entry.kind != .unread && Space(of: entry.name, in: slot) == .database { body(entry) }
     }
 }

@@ -80,7 +80,7 @@ package final class Draft {
 
     package var hasPages: Bool { entries.contains { Space(of: $0.name, in: slot) == .pages } }
 
-    private var entries: some Sequence<DraftEntry> { sequence(state: first) { exchange(&$0, with: $0?.cell.pointee.next) } }
+    var entries: some Sequence<DraftEntry> { sequence(state: first) { exchange(&$0, with: $0?.cell.pointee.next) } }
 
     package var memoryBytes: Int { memory.bytes + journal.memory.bytes }
 

@@ -77,8 +77,7 @@ extension SlotFetch: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(owner)
         writer.write(ticket)
-        writer.write(UInt32(names.count))
-        for name in names { writer.write(name) }
+        writer.write(keys: names)
         writer.write(wantsLongValues)
         writer.write(isBrief)
         writer.write(UInt32(watches.count))
@@ -101,7 +100,7 @@ extension SlotFetch: WireFormat {
     package init(from reader: inout ByteReader) throws(DecodeError) {
         self.init(for: try reader.read())
         ticket = try reader.readOptional()
-        for _ in 0..<(try reader.readCount(elementBytesMin: 4)) { names.append(try reader.readBytes(max: Limits.nameBytesMax)) }
+        names = try reader.readKeys()
         (wantsLongValues, isBrief) = try (reader.readBool(), reader.readBool())
         for _ in 0..<(try reader.readCount(elementBytesMin: 12)) {
             watches.append(try Watch(key: reader.readBytes(max: Limits.keyBytesMax), position: reader.read()))

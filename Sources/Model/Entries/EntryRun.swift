@@ -47,8 +47,6 @@ package struct EntryRun: Equatable, Sendable {
         }
     }
 
-    package mutating func reserve(bytes count: Int) { bytes.reserveCapacity(count) }
-
     private mutating func begin(payload: Int) {
         lastStart = bytes.count
         payloadBytes += payload

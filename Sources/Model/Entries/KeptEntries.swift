@@ -38,13 +38,12 @@ package struct KeptEntries: Equatable, Sendable {
 
 extension KeptEntries: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(through != nil)
-        if let through { writer.write(through) }
+        writer.write(through)
         writer.write(marks)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let through = try reader.readBool() ? try reader.readBytes(max: Limits.nameBytesMax) : nil
+        let through = try reader.readOptionalKey()
         self.init(try reader.readArray(elementBytesMin: 8), through: through)
     }
 }

@@ -91,19 +91,17 @@ extension SlotPiece: WireFormat {
         writer.write(kind.rawValue)
         writer.write(isLast)
         writer.write(version)
-        writer.write(UInt32(removed.count))
-        for key in removed { writer.write(key) }
+        writer.write(keys: removed)
         writer.write(entries)
         if kind.isNewer { writer.write(kept) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        guard let slot = Slot(Int(try reader.readUInt16())) else { throw .invalid("slot") }
+        let slot: Slot = try reader.read()
         guard let kind = Kind(rawValue: try reader.readUInt8()) else { throw .invalid("piece of a slot") }
         let isLast = try reader.readBool()
         let version: Version = try reader.read()
-        var removed: [[UInt8]] = []
-        for _ in 0..<(try reader.readCount(elementBytesMin: 4)) { removed.append(try reader.readBytes(max: Limits.nameBytesMax)) }
+        let removed: [[UInt8]] = try reader.readKeys()
         let entries: EntryRun = try reader.read()
         let kept = kind.isNewer ? try reader.read() as KeptEntries : KeptEntries()
         self.init(slot: slot, kind: kind, isLast: isLast, version: version, removed: removed, entries: entries, kept: kept)

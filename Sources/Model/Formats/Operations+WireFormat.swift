@@ -83,9 +83,7 @@ extension WriteAnswer: WireFormat {
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        switch try reader.readUInt8() {
-        case let kind: self = try WriteAnswer.one(kind, &reader, depth: 2)
-        }
+        self = try WriteAnswer.one(reader.readUInt8(), &reader, depth: 2)
     }
 
     /// Logs of 0.1.0 hold answers to transactions, which nest batches one level deep.

@@ -5,8 +5,7 @@ extension SlotQuery: WireFormat {
         switch self {
         case .entries(let keys):
             writer.write(UInt8(1))
-            writer.write(UInt32(keys.count))
-            for key in keys { writer.write(key) }
+            writer.write(keys: keys)
         case .keys(let after, let countMax, let withExpired):
             writer.write(UInt8(2))
             writer.write(after)
@@ -23,8 +22,7 @@ extension SlotQuery: WireFormat {
         case .emptySlots: writer.write(UInt8(20))
         case .entriesSince(let keys, let version):
             writer.write(UInt8(6))
-            writer.write(UInt32(keys.count))
-            for key in keys { writer.write(key) }
+            writer.write(keys: keys)
             writer.write(version)
         case .page(let after, let known, let takesLarge, let cut):
             if let cut { writer.write(kind: 21, cut) } else { writer.write(UInt8(7)) }
@@ -84,8 +82,7 @@ extension SlotAnswer: WireFormat {
             writer.write(entries)
         case .keys(let keys, let after, let total):
             writer.write(UInt8(2))
-            writer.write(UInt32(keys.count))
-            for key in keys { writer.write(key) }
+            writer.write(keys: keys)
             writer.write(after)
             writer.write(total)
         case .count(let count):
@@ -132,6 +129,11 @@ extension ByteWriter {
         for entry in entries { write(Present(entry)) }
     }
 
+    mutating func write(keys: [[UInt8]]) {
+        write(UInt32(keys.count))
+        for key in keys { write(key) }
+    }
+
     package mutating func write(_ key: [UInt8]?) {
         write(key != nil)
         if let key { write(key) }
@@ -151,7 +153,7 @@ extension ByteReader {
         return entries
     }
 
-    fileprivate mutating func readKeys() throws(DecodeError) -> [[UInt8]] {
+    mutating func readKeys() throws(DecodeError) -> [[UInt8]] {
         var keys: [[UInt8]] = []
         for _ in 0..<(try readCount(elementBytesMin: 4)) { keys.append(try readBytes(max: Limits.nameBytesMax)) }
         return keys

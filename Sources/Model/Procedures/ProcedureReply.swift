@@ -173,9 +173,5 @@ extension RequestID {
 
 extension Outcome {
     /// The outcome of a read-only procedure with this one reply.
-    package init(reply: [UInt8]) {
-        var replies: ProcedureReply = ProcedureReply()
-        reply.withUnsafeBytes { replies.append(reply: $0) }
-        self = .answer(.reply(replies.bytes))
-    }
+    package init(reply: [UInt8]) { self = .answer(.reply(reply.withUnsafeBytes(ProcedureReply.init(only:)).bytes)) }
 }

@@ -8,12 +8,8 @@ package enum Consistency: UInt8, Sendable, CaseIterable {
     case all = 2
 
     package init?(name: String) {
-        switch name.lowercased() {
-        case "one": self = .one
-        case "quorum": self = .quorum
-        case "all": self = .all
-        default: return nil
-        }
+        guard let level = Self.allCases.first(where: { $0.name == name.lowercased() }) else { return nil }
+        self = level
     }
 
     package var name: String {

@@ -20,14 +20,12 @@ package struct ReplyRow: Equatable, Sendable {
 
 extension ReplyRow: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(UInt32(numbers.count))
-        for number in numbers { writer.write(UInt64(bitPattern: number)) }
+        writer.write(numbers)
         writer.write(bytes)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        var numbers: [Int64] = []
-        for _ in 0..<(try reader.readCount(elementBytesMin: 8)) { numbers.append(Int64(bitPattern: try reader.readUInt64())) }
+        let numbers: [Int64] = try reader.readArray(elementBytesMin: 8)
         self.init(numbers, bytes: try reader.readBytes(max: Limits.procedureBytesMax))
     }
 }

@@ -6,6 +6,17 @@ enum SettingsText {
 
     static func read(_ path: String) throws(SettingsError) -> [UInt8] {
         let shown = SettingsError.shown(path)
+        let bytes: [UInt8] = try contents(of: path, bytesMax: bytesMax)
+        guard bytes.count <= bytesMax else {
+            throw SettingsError("\(shown): has more than 1 MiB, so it is no configuration file")
+        }
+        try check(bytes, shown)
+        return bytes
+    }
+
+    /// Reads a file or pipe to its end, or until it has more than `bytesMax` bytes.
+    static func contents(of path: String, bytesMax: Int) throws(SettingsError) -> [UInt8] {
+        let shown: String = SettingsError.shown(path)
         let file = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY)
         guard file >= 0 else { throw SettingsError("\(shown): \(String(cString: strerror(errno)))") }
         defer { close(file) }
@@ -18,10 +29,6 @@ enum SettingsText {
             if count == 0 { break }
             bytes += piece[..<count]
         }
-        guard bytes.count <= bytesMax else {
-            throw SettingsError("\(shown): has more than 1 MiB, so it is no configuration file")
-        }
-        try check(bytes, shown)
         return bytes
     }
 

@@ -20,7 +20,7 @@ struct TreeTests {
 
     @Test(arguments: [0, 55, 63, 239])
     func randomChanges_agreeWithAnArray(common: Int) throws {
-        slot.context.seed = UInt64(common)
+        slot.context.random = TorcBase.Random(seed: UInt64(common))
         var model: [(number: Int, value: [UInt8])] = []
         var deepest = 0
         for step in 0..<4_000 {
