@@ -1,4 +1,5 @@
 import CTorcXXHash
+import TorcBase
 import TorcEngine
 import TorcRedis
 
@@ -41,10 +42,7 @@ struct Comparison: Equatable {
         let hash: UInt64 = XXH3_64bits(value.baseAddress, value.count)
         let text: UnsafeMutableRawBufferPointer = UnsafeMutableRawBufferPointer(
             start: context.room(digestLength), count: digestLength)
-        for index in text.indices {
-            let digit: UInt8 = UInt8(hash >> (60 - 4 * index) & 0xF)
-            text[index] = digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
-        }
+        for index in text.indices { text[index] = Hex.digits[Int(hash >> (60 - 4 * index) & 0xF)] }
         return Bytes(text)
     }
 }

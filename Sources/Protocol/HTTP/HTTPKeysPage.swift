@@ -38,16 +38,10 @@ package struct HTTPKeysPage: Equatable, Sendable {
 
     /// - Parameter next: nil: there are no more.
     package static func text(_ keys: [[UInt8]], next: Cursor?) -> [UInt8] {
-        var text = Array(#"{"keys":["#.utf8)
-        for (index, key) in keys.enumerated() {
-            text += (index == 0 ? "\"" : ",\"").utf8
-            PercentText.append(key, to: &text)
-            text.append(JSONText.quote)
-        }
-        text += "],\"cursor\":".utf8
-        if let next { text += "\"\(next.text)\"".utf8 } else { text += "null".utf8 }
-        text += "}\n".utf8
-        return text
+        var object: JSONObject = JSONObject()
+        object.add("keys", keys: keys)
+        object.add("cursor", next?.text)
+        return object.line
     }
 }
 
@@ -55,27 +49,17 @@ extension HTTPKeysPage.Cursor {
     /// The slot, and behind a point the key in hexadecimal digits: nothing that a URL would have to escape.
     fileprivate var text: String {
         guard let after else { return "\(slot)" }
-        return "\(slot)." + after.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        return "\(slot)." + String(decoding: Hex.encode(after), as: UTF8.self)
     }
 
     fileprivate init(_ text: String) throws(HTTPFault) {
         let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
-        let after = parts.count == 2 ? Self.bytes(Array(parts[1].utf8)) : nil
+        let after = parts.count == 2 && !parts[1].isEmpty ? Hex.decode(ArraySlice(parts[1].lowercased().utf8)) : nil
         guard let slot = Int(parts[0]), (0..<Slot.count).contains(slot), parts.count == 1 || after != nil,
             (after?.count ?? 0) <= Limits.nameBytesMax
         else {
             throw HTTPFault(.badRequest, "this cursor is none that an earlier answer gave")
         }
         self.init(slot: slot, after: after)
-    }
-
-    private static func bytes(_ digits: [UInt8]) -> [UInt8]? {
-        guard !digits.isEmpty, digits.count % 2 == 0 else { return nil }
-        var bytes: [UInt8] = []
-        for at in stride(from: 0, to: digits.count, by: 2) {
-            guard let byte = UInt8(String(decoding: digits[at...at + 1], as: UTF8.self), radix: 16) else { return nil }
-            bytes.append(byte)
-        }
-        return bytes
     }
 }

@@ -47,13 +47,7 @@ package struct HTTPResponseWriter {
                 JSONNumber.append(UInt64(length), to: &output)
             }
         }
-        if let version = response.version {
-            JSONText.append(literal: "\r\nETag: \"", to: &output)
-            JSONNumber.append(UInt64(version.epoch), to: &output)
-            output.append(UInt8(ascii: "."))
-            JSONNumber.append(version.sequence, to: &output)
-            output.append(UInt8(ascii: "\""))
-        }
+        if let version = response.version { JSONResponseWriter.write(version, as: "\r\nETag: \"", &output) }
         JSONText.append(literal: "\r\nCache-Control: no-cache\r\nContent-Security-Policy: ", to: &output)
         if let policy = response.policy {
             output += policy.utf8

@@ -69,9 +69,7 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
     }
 
     private static func versions(_ text: String) throws(HTTPFault) -> [Version] {
-        var versions: [Version] = []
-        for part in text.split(separator: ",", omittingEmptySubsequences: false) { versions.append(try version(String(part))) }
-        return versions
+        try text.split(separator: ",", omittingEmptySubsequences: false).map(String.init).map(version)
     }
 
     /// As it is asked for.

@@ -51,6 +51,12 @@ package struct JSONObject {
     /// A key, as it stands in a path.
     package mutating func add(_ name: StaticString, _ key: [UInt8]) {
         begin(name)
+        Self.append(key: key, to: &text)
+    }
+
+    mutating func add(_ name: StaticString, keys: [[UInt8]]) { addItems(name, keys, Self.append) }
+
+    private static func append(key: [UInt8], to text: inout [UInt8]) {
         text.append(JSONText.quote)
         PercentText.append(key, to: &text)
         text.append(JSONText.quote)

@@ -8,10 +8,10 @@ extension JSONRequestDraft {
         amount = JSONText.copy(bytes, field.value)
     }
 
-    mutating func readOffset(_ field: JSONField, _ bytes: Span<UInt8>) throws(JSONFault) {
-        guard field.kind == .number else { throw field.wrongType(.offset, wanted: "a number") }
-        offset = JSONNumber.integer(bytes.extracting(field.value))
-        guard offset != nil else { throw JSONFault("offset must be a whole number from 0 on, of at most 64 bits") }
+    func count(_ field: JSONField, _ name: JSONFieldName, _ bytes: Span<UInt8>) throws(JSONFault) -> UInt64 {
+        guard field.kind == .number else { throw field.wrongType(name, wanted: "a number") }
+        if let number: UInt64 = JSONNumber.integer(bytes.extracting(field.value)) { return number }
+        throw JSONFault("\(name.text) must be a whole number from 0 on, of at most 64 bits")
     }
 
     func flag(_ field: JSONField, _ name: JSONFieldName, _ bytes: Span<UInt8>) throws(JSONFault) -> Bool {
@@ -39,21 +39,10 @@ extension JSONRequestDraft {
         self.expectation = expectation
     }
 
-    mutating func readName(
-        _ field: JSONField, _ name: JSONFieldName?, _ bytes: Span<UInt8>
-    ) throws(JSONFault) {
-        switch name {
-        case .client:
-            let text = try field.text(named: .client, in: bytes)
-            try JSONRequestDraft.checkClient(text)
-            client = text
-        case .seq:
-            guard field.kind == .number else { throw field.wrongType(.seq, wanted: "a number") }
-            sequence = JSONNumber.integer(bytes.extracting(field.value))
-            guard sequence != nil else { throw JSONFault("seq must be a whole number from 0 on, of at most 64 bits") }
-        default:
-            isRetry = try flag(field, .retry, bytes)
-        }
+    mutating func readClient(_ field: JSONField, _ bytes: Span<UInt8>) throws(JSONFault) {
+        let text: [UInt8] = try field.text(named: .client, in: bytes)
+        try JSONRequestDraft.checkClient(text)
+        client = text
     }
 
     static func checkClient(_ client: [UInt8]) throws(JSONFault) {

@@ -8,6 +8,12 @@ struct JSONRequestDraft {
         case get, set, delete, incr, incrByFloat, append, setRange, cas, expire, batch, status, slots, administration, command
         case auth
     }
+
+    private static let verbs: [(StaticString, Verb)] = [
+        ("get", .get), ("set", .set), ("delete", .delete), ("incr", .incr), ("incrbyfloat", .incrByFloat),
+        ("setrange", .setRange), ("expire", .expire), ("batch", .batch), ("append", .append), ("cas", .cas), ("status", .status),
+        ("slots", .slots), ("admin", .administration), ("command", .command), ("auth", .auth),
+    ]
     /// What `ttl` says.
     enum TTL { case forever, milliseconds(UInt64) }
 
@@ -75,10 +81,12 @@ struct JSONRequestDraft {
         case .ifPresent: if try flag(field, .ifPresent, bytes) { try expect(.present) }
         case .keepTTL: keepsTTL = try flag(field, .keepTTL, bytes)
         case .get: answersOld = try flag(field, .get, bytes)
-        case .offset: try readOffset(field, bytes)
+        case .offset: offset = try count(field, .offset, bytes)
         case .database: try readDatabase(field, bytes)
         case .seen: try readSeen(field, bytes)
-        case .client, .seq, .retry: try readName(field, name, bytes)
+        case .client: try readClient(field, bytes)
+        case .seq: sequence = try count(field, .seq, bytes)
+        case .retry: isRetry = try flag(field, .retry, bytes)
         case .user where field.kind == .string: user = try field.decode(in: bytes)
         case .user: isUserNoString = field.kind != .null
         case .password: if field.kind == .string { password = try field.decode(in: bytes) }
@@ -92,37 +100,8 @@ struct JSONRequestDraft {
     // MARK: - Fields
 
     private mutating func readType(_ type: JSONWord, _ bytes: Span<UInt8>) throws(JSONFault) {
-        if type.equals("get", in: bytes) {
-            verb = .get
-        } else if type.equals("set", in: bytes) {
-            verb = .set
-        } else if type.equals("delete", in: bytes) {
-            verb = .delete
-        } else if type.equals("incr", in: bytes) {
-            verb = .incr
-        } else if type.equals("incrbyfloat", in: bytes) {
-            verb = .incrByFloat
-        } else if type.equals("setrange", in: bytes) {
-            verb = .setRange
-        } else if type.equals("expire", in: bytes) {
-            verb = .expire
-        } else if type.equals("batch", in: bytes) {
-            verb = .batch
-        } else if type.equals("append", in: bytes) {
-            verb = .append
-        } else if type.equals("cas", in: bytes) {
-            verb = .cas
-        } else if type.equals("status", in: bytes) {
-            verb = .status
-        } else if type.equals("slots", in: bytes) {
-            verb = .slots
-        } else if type.equals("admin", in: bytes) {
-            verb = .administration
-        } else if type.equals("command", in: bytes) {
-            verb = .command
-        } else if type.equals("auth", in: bytes) {
-            verb = .auth
-        } else if type.equals("response", in: bytes) {
+        for (name, verb) in Self.verbs where type.equals(name, in: bytes) { return self.verb = verb }
+        if type.equals("response", in: bytes) {
             throw JSONFault("type RESPONSE is not a request")
         } else if !needsDatabase, let plain = type.without(end: "_in_database", in: bytes) {
             needsDatabase = true

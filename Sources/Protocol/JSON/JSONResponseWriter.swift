@@ -170,7 +170,7 @@ package enum JSONResponseWriter {
         write(version, &output)
     }
 
-    private static func write(
+    static func write(
         _ version: Version, as name: StaticString = ",\"version\":\"", _ output: inout [UInt8]
     ) {
         JSONText.append(literal: name, to: &output)

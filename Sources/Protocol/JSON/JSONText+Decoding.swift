@@ -77,22 +77,6 @@ extension JSONText {
 
     /// - Parameter scalar: not a surrogate, at most 0x10FFFF.
     private static func append(_ scalar: UInt32, to text: inout [UInt8]) {
-        func continuation(_ shift: UInt32) -> UInt8 { UInt8(0x80 | (scalar >> shift) & 0x3F) }
-        switch scalar {
-        case ..<0x80:
-            text.append(UInt8(scalar))
-        case ..<0x800:
-            text.append(UInt8(0xC0 | scalar >> 6))
-            text.append(continuation(0))
-        case ..<0x10000:
-            text.append(UInt8(0xE0 | scalar >> 12))
-            text.append(continuation(6))
-            text.append(continuation(0))
-        default:
-            text.append(UInt8(0xF0 | scalar >> 18))
-            text.append(continuation(12))
-            text.append(continuation(6))
-            text.append(continuation(0))
-        }
+        if let scalar = Unicode.Scalar(scalar) { UTF8.encode(scalar) { text.append($0) } }
     }
 }

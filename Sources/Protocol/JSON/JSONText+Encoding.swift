@@ -29,13 +29,9 @@ extension JSONText {
     /// - Parameter name: of the field, with comma, quotes and colon.
     static func append(_ value: [UInt8], as name: StaticString, to output: inout [UInt8]) {
         append(literal: name, to: &output)
-        if isUTF8(value) {
-            append(value.span, to: &output)
-        } else {
-            output.append(quote)
-            Base64.append(value, to: &output)
-            append(literal: "\",\"encoding\":\"base64\"", to: &output)
-        }
+        let isText: Bool = isUTF8(value)
+        append(value, asText: isText, to: &output)
+        if !isText { append(literal: ",\"encoding\":\"base64\"", to: &output) }
     }
 
     /// Appends `value` as a string with its quotes: as it is, being UTF-8, or as base64.
@@ -62,12 +58,8 @@ extension JSONText {
         case 0x09: append(literal: "\\t", to: &output)
         default:
             append(literal: "\\u00", to: &output)
-            output.append(hexadecimalDigit(byte >> 4))
-            output.append(hexadecimalDigit(byte & 0xF))
+            output.append(Hex.digits[Int(byte >> 4)])
+            output.append(Hex.digits[Int(byte & 0xF)])
         }
-    }
-
-    private static func hexadecimalDigit(_ value: UInt8) -> UInt8 {
-        value < 10 ? UInt8(ascii: "0") + value : UInt8(ascii: "a") + value - 10
     }
 }
