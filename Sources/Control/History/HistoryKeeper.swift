@@ -84,16 +84,16 @@ package final class HistoryKeeper {
         case unknown(String)
     }
 
-    private func read(_ completion: @escaping (Result<(RingHistory, Expectation), ReadError>) -> Void) {
+    private func read(_ completion: @escaping (Result<(RingHistory, Expectation), RefusedChange>) -> Void) {
         records.submit(.get, on: RingHistory.name) { outcome in
             switch outcome {
             case .found(let entry):
                 guard let history = try? RingHistory(entry.value) else {
-                    return completion(.failure(ReadError("it is of a later release: upgrade this node")))
+                    return completion(.failure(RefusedChange(reason: "it is of a later release: upgrade this node")))
                 }
                 completion(.success((history, .version(entry.version))))
             case .notFound: completion(.success((RingHistory(), .absent)))
-            default: completion(.failure(ReadError(outcome.reason)))
+            default: completion(.failure(RefusedChange(reason: outcome.reason)))
             }
         }
     }
@@ -183,11 +183,6 @@ extension RefusedChange {
     fileprivate static func ofSettings(_ reason: String) -> RefusedChange {
         RefusedChange(reason: "the ring's settings: \(reason); nothing was changed")
     }
-}
-
-private struct ReadError: Error {
-    let reason: String
-    init(_ reason: String) { self.reason = reason }
 }
 
 extension RingHistory.State {

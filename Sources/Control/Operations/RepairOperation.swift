@@ -7,19 +7,17 @@ import TorcWire
 /// Invariant: nothing is forced until every node of the ring has answered with the same configurations, since the repair would
 /// override a later one. An absent node must return first, or be forgotten.
 package final class RepairOperation {
-    private struct Inquiry {
-        let number: UInt64
-        let word: RepairWord
-        let deadline: Instant
-        var awaited: [NodeID]
-        var reports: [NodeID: RepairReport]
-        let completion: (AdministrationAnswer) -> Void
+    /// What the nodes have answered.
+    private struct Survey {
+        let mode: RepairWord
+        let silent: [NodeID]
+        let reports: [NodeID: RepairReport]
     }
 
-    private static let patience = Duration.seconds(2)
+    private static let timeout: Duration = .seconds(2)
     private static let shownMax = 20
 
-    private var inquiries: [Inquiry] = []
+    private var inquiries: Inquiries<RepairReport> = Inquiries()
     private unowned let local: any LocalNode
     private let ownMember: Member
     private let directory: any SlotDirectory
@@ -28,63 +26,58 @@ package final class RepairOperation {
         (self.local, ownMember, self.directory) = (local, member, directory)
     }
 
-    func begin(_ word: RepairWord, _ completion: @escaping (AdministrationAnswer) -> Void) {
-        let number = (inquiries.map(\.number).max() ?? 0) + 1
-        let others = local.ring.records.filter { $0.status != .gone && $0.node != local.me }.map(\.node)
-        inquiries.append(
-            Inquiry(
-                number: number, word: word, deadline: local.now + Self.patience,
-                awaited: others, reports: [local.me: directory.repairReport()], completion: completion))
+    func begin(_ mode: RepairWord, _ completion: @escaping (AdministrationAnswer) -> Void) {
+        let others: [NodeID] = local.ring.records.filter { $0.status != .gone && $0.node != local.me }.map(\.node)
+        let own: RepairReport = directory.repairReport()
+        let number: UInt64 = inquiries.begin(awaiting: others, now: local.now, waitMax: Self.timeout) { [unowned self] in
+            var reports: [NodeID: RepairReport] = $0
+            reports[local.me] = own
+            completion(answer(to: Survey(mode: mode, silent: others.filter { reports[$0] == nil }, reports: reports)))
+        }
         for node in others { local.send(.repairQuery(number: number), to: node) }
         if others.isEmpty { completeFinished() }
     }
 
     package func onReport(_ report: RepairReport, from node: NodeID, number: UInt64) {
-        guard let index = inquiries.firstIndex(where: { $0.number == number }),
-            inquiries[index].awaited.contains(node)
-        else { return }
-        inquiries[index].awaited.removeAll { $0 == node }
-        inquiries[index].reports[node] = report
-        if inquiries[index].awaited.isEmpty { completeFinished() }
+        inquiries.onAnswer(report, from: node, number: number)
+        completeFinished()
     }
 
     /// Every tick, and when the last one has answered.
     package func completeFinished() {
-        guard !inquiries.isEmpty else { return }
-        let finished = inquiries.filter { $0.awaited.isEmpty || local.now >= $0.deadline }
-        inquiries.removeAll { $0.awaited.isEmpty || local.now >= $0.deadline }
-        for inquiry in finished { inquiry.completion(answer(to: inquiry)) }
+        inquiries.expire(now: local.now) { _ in false }
+        for complete in inquiries.removeFinished() { complete() }
     }
 
-    private func answer(to inquiry: Inquiry) -> AdministrationAnswer {
-        let troubles = troubles(inquiry)
+    private func answer(to survey: Survey) -> AdministrationAnswer {
+        let troubles = troubles(survey)
         guard !troubles.isEmpty else {
-            return .done("no slot of the nodes that answered has lost its majority" + silence(of: inquiry.awaited))
+            return .done("no slot of the nodes that answered has lost its majority" + silence(of: survey.silent))
         }
-        let text = Self.shortened(troubles.map(\.words))
-        guard inquiry.word != .ask else { return .done(([text] + advice(troubles, inquiry)).joined(separator: "\n")) }
-        if let obstacle = obstacle(inquiry) { return .refused(obstacle) }
+        let text = Self.shortened(troubles.map(\.summary))
+        guard survey.mode != .ask else { return .done(([text] + advice(troubles, survey)).joined(separator: "\n")) }
+        if let obstacle = obstacle(survey) { return .refused(obstacle) }
         let orders = troubles.compactMap { trouble in
-            trouble.order(inquiry.word, fallback: directory.preferredLeader(of: trouble.item.slot) ?? ownMember)
+            trouble.order(survey.mode, fallback: directory.preferredLeader(of: trouble.item.slot) ?? ownMember)
         }
         guard !orders.isEmpty else {
-            return .refused((["nothing was done:", text] + advice(troubles, inquiry)).joined(separator: "\n"))
+            return .refused((["nothing was done:", text] + advice(troubles, survey)).joined(separator: "\n"))
         }
         for node in local.linkedNodes { local.send(.repair(orders), to: node) }
         directory.repair(orders)
-        local.note(.warning("an operator has \(orders.count) slots repaired: \(inquiry.word)"))
+        local.note(.warning("an operator has \(orders.count) slots repaired: \(survey.mode)"))
         let rest = troubles.count - orders.count
         let stays = rest == 0 ? "" : "; \(rest) slots stay as they are, REPAIR says why"
         return .done("\(text)\n\(orders.count) slots begin anew from these copies\(stays); STATUS shows what still waits")
     }
 
     /// All slots that are stuck, according to all reports.
-    private func troubles(_ inquiry: Inquiry) -> [SlotTrouble] {
+    private func troubles(_ survey: Survey) -> [SlotTrouble] {
         var copies: [SlotEpoch: [(node: Member, copy: SlotCopy)]] = [:]
         for item in directory.slotsWithoutMajority { copies[item] = [] }
-        for node in inquiry.reports.keys.sorted() {
+        for node in survey.reports.keys.sorted() {
             guard let member = node == local.me ? ownMember : local.ring.record(of: node)?.member else { continue }
-            for copy in inquiry.reports[node]?.copies ?? [] { copies[copy.item, default: []].append((member, copy)) }
+            for copy in survey.reports[node]?.copies ?? [] { copies[copy.item, default: []].append((member, copy)) }
         }
         let items = copies.keys.sorted { ($0.slot, $0.epoch) < ($1.slot, $1.epoch) }
         return items.compactMap { item in
@@ -106,7 +99,7 @@ package final class RepairOperation {
     }
 
     /// What can be done, and what that costs.
-    private func advice(_ troubles: [SlotTrouble], _ inquiry: Inquiry) -> [String] {
+    private func advice(_ troubles: [SlotTrouble], _ survey: Survey) -> [String] {
         var lines: [String] = []
         let lost = troubles.filter { $0.kind == .majorityLost }
         if lost.contains(where: \.hasCompleteCopy) {
@@ -126,17 +119,17 @@ package final class RepairOperation {
                 "Where copies differ they are counted anew first, which may settle it. Else REPAIR -take NODE makes all "
                     + "others equal to the copy of that node, and whatever only they had is lost")
         }
-        if let obstacle = obstacle(inquiry) { lines.append("Not yet: \(obstacle)") }
+        if let obstacle = obstacle(survey) { lines.append("Not yet: \(obstacle)") }
         return lines
     }
 
-    private func obstacle(_ inquiry: Inquiry) -> String? {
-        guard inquiry.awaited.isEmpty else {
-            let silent = inquiry.awaited.map(\.text).joined(separator: ", ")
+    private func obstacle(_ survey: Survey) -> String? {
+        guard survey.silent.isEmpty else {
+            let silent = survey.silent.map(\.text).joined(separator: ", ")
             return "no answer from \(silent), which may know more: start it again, or forget it"
         }
-        let digests = inquiry.reports[local.me]?.digests
-        let differing = inquiry.reports.keys.sorted().filter { inquiry.reports[$0]?.digests != digests }
+        let digests = survey.reports[local.me]?.digests
+        let differing = survey.reports.keys.sorted().filter { survey.reports[$0]?.digests != digests }
         guard differing.isEmpty else { return "slots are changing hands; try again in a second" }
         return nil
     }

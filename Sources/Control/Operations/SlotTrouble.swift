@@ -20,13 +20,10 @@ struct SlotTrouble {
     /// The copy that has most: of a whole state before part of one, the later before the earlier, the one with more
     /// keys. Members first, since what follows is decided by them.
     private var mostAdvanced: (node: Member, copy: SlotCopy)? {
-        copies.max { one, other in
-            let ranks = (one.copy.state, one.copy.position, one.copy.keys, configuration.members.contains(one.node) ? 1 : 0)
-            let others = (
-                other.copy.state, other.copy.position, other.copy.keys, configuration.members.contains(other.node) ? 1 : 0
-            )
-            return ranks < others
+        func rank(_ item: (node: Member, copy: SlotCopy)) -> (SlotCopy.State, Version, UInt64, Int) {
+            (item.copy.state, item.copy.position, item.copy.keys, configuration.members.contains(item.node) ? 1 : 0)
         }
+        return copies.max { rank($0) < rank($1) }
     }
 
     /// At or beyond everything that any copy, or the slot's configuration, names.
@@ -34,10 +31,10 @@ struct SlotTrouble {
         copies.reduce(configuration.base) { max($0, $1.copy.position, $1.copy.floor) }
     }
 
-    /// What `word` comes to for this slot; nil: it stays as it is.
+    /// What `mode` comes to for this slot; nil: it stays as it is.
     /// - Parameter fallback: begins with nothing where there is no copy at all.
-    func order(_ word: RepairWord, fallback: Member) -> RepairOrder? {
-        switch (word, kind) {
+    func order(_ mode: RepairWord, fallback: Member) -> RepairOrder? {
+        switch (mode, kind) {
         case (.acceptLoss, .majorityLost) where hasCompleteCopy, (.acceptIncomplete, .majorityLost) where hasCompleteCopy:
             // Where nobody is left who could decide, whoever has all does.
             guard left.isEmpty, let source = mostAdvanced?.node else {
@@ -53,9 +50,9 @@ struct SlotTrouble {
         }
     }
 
-    // MARK: Words
+    // MARK: Text
 
-    var words: String {
+    var summary: String {
         let had = copies.filter { $0.copy.state != .nothing }.map { describe($0.node, $0.copy) }
         switch kind {
         case .majorityLost:

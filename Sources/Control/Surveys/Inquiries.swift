@@ -3,15 +3,15 @@ import TorcModel
 
 /// Questions to several nodes that wait for their answers.
 ///
-/// Invariant: who asked hears once of what has come, with `takeFinished`: when nobody is awaited any more, or the time is over.
+/// Invariant: who asked hears once of what has come, with `removeFinished`: when nobody is awaited any more, or the time is over.
 struct Inquiries<Answer> {
-    typealias Taker = ([NodeID: Answer]) -> Void
+    typealias Completion = ([NodeID: Answer]) -> Void
 
     private struct Inquiry {
         let number: UInt64
         let since: Instant
         let waitMax: Duration
-        let take: Taker
+        let completion: Completion
         var awaited: [NodeID]
         var answers: [NodeID: Answer] = [:]
     }
@@ -27,13 +27,16 @@ struct Inquiries<Answer> {
     var isEmpty: Bool { open.isEmpty }
 
     /// - Returns: the number under which the answers will come.
-    mutating func begin(awaiting nodes: [NodeID], now: Instant, waitMax: Duration? = nil, _ take: @escaping Taker) -> UInt64 {
+    mutating func begin(awaiting nodes: [NodeID], now: Instant, waitMax: Duration? = nil, _ completion: @escaping Completion)
+        -> UInt64
+    {
         lastNumber += 1
-        open.append(Inquiry(number: lastNumber, since: now, waitMax: waitMax ?? Self.busyMax, take: take, awaited: nodes))
+        open.append(
+            Inquiry(number: lastNumber, since: now, waitMax: waitMax ?? Self.busyMax, completion: completion, awaited: nodes))
         return lastNumber
     }
 
-    mutating func take(_ answer: Answer, of node: NodeID, number: UInt64) {
+    mutating func onAnswer(_ answer: Answer, from node: NodeID, number: UInt64) {
         guard let index = open.firstIndex(where: { $0.number == number }), open[index].awaited.contains(node) else { return }
         open[index].awaited.removeAll { $0 == node }
         open[index].answers[node] = answer
@@ -55,10 +58,10 @@ struct Inquiries<Answer> {
     }
 
     /// Those that are over: each is to be called, which may ask anew.
-    mutating func takeFinished() -> [() -> Void] {
+    mutating func removeFinished() -> [() -> Void] {
         guard open.contains(where: \.awaited.isEmpty) else { return [] }
         let finished = open.filter(\.awaited.isEmpty)
         open.removeAll(where: \.awaited.isEmpty)
-        return finished.map { inquiry in { inquiry.take(inquiry.answers) } }
+        return finished.map { inquiry in { inquiry.completion(inquiry.answers) } }
     }
 }

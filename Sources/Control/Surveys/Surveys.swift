@@ -63,11 +63,11 @@ package final class Surveys {
     // MARK: Inputs
 
     package func onAnswer(_ answer: PeerAnswer, from node: NodeID, number: UInt64) {
-        answers.take(answer, of: node, number: number)
+        answers.onAnswer(answer, from: node, number: number)
     }
 
     package func onStatus(_ status: NodeStatus, from node: NodeID, number: UInt64) {
-        statuses.take(status, of: node, number: number)
+        statuses.onAnswer(status, from: node, number: number)
     }
 
     package func onLinkClosed(with node: NodeID) {
@@ -84,7 +84,7 @@ package final class Surveys {
     package var isIdle: Bool { statuses.isEmpty && answers.isEmpty }
 
     package func endTurn() {
-        for complete in statuses.takeFinished() + answers.takeFinished() { complete() }
+        for complete in statuses.removeFinished() + answers.removeFinished() { complete() }
     }
 
     private func isSilent(_ node: NodeID) -> Bool {
