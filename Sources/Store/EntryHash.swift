@@ -1,18 +1,18 @@
 import CTorcXXHash
 import TorcModel
 
-/// Numbers for an entry under its key, the same on every machine: XXH3 over version, time stamp, expiry, key and
-/// value; of a value with a digest, over that. They are kept on disk and compared between nodes: do not change them.
+/// Hashes of an entry and its key, equal on every machine: XXH3 over version, timestamp, expiry, key and value. A value that has a
+/// digest is represented by it. The hashes are stored on disk and compared between nodes: do not change them.
 package enum EntryHash {
-    /// What the digest of a slot adds up.
+    /// The entry's contribution to its slot's digest.
     package static func sum(of entry: Entry, key: [UInt8]) -> UInt64 { hash(entry, key, seed: 0) }
 
-    /// What names the entry in lists: 128 bits, since a chance must not make two different ones look the same.
+    /// Identifies the entry when copies are compared. It has 128 bits to rule out collisions.
     package static func name(of entry: Entry, key: [UInt8]) -> EntryName {
         EntryName(high: hash(entry, key, seed: 0x9E37_79B9_7F4A_7C15), low: hash(entry, key, seed: 0))
     }
 
-    /// As that of the entry that `view` shows.
+    /// The same hash as `sum(of:key:)`, without copying the entry.
     package static func sum(of view: EntryView) -> UInt64 {
         if let digest = view.digest { return sum(of: view, digest: digest) }
         return hash(head(view.version, view.timestamp, view.expiry, view.isCollection), view.key, view.value, seed: 0)
@@ -40,7 +40,7 @@ package enum EntryHash {
         }
     }
 
-    /// Key and value are hashed where they lie, each with what came before as its seed.
+    /// Hashes key and value in place, each seeded with the previous hash.
     private static func hash(
         _ head: Head, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, seed: UInt64
     ) -> UInt64 {

@@ -1,8 +1,8 @@
 import TorcModel
 
-/// That the entry under a key expires.
+/// A key and its expiry time.
 package struct Expiry: Hashable, Comparable, Sendable {
-    /// From when on it reads as missing.
+    /// The key reads as missing from this time on.
     package let at: Timestamp
     package let key: [UInt8]
 
@@ -17,7 +17,7 @@ package struct Expiry: Hashable, Comparable, Sendable {
 }
 
 extension Expiry {
-    /// Those of a whole table, soonest first: for stores that keep no index of them.
+    /// Scans a whole table for expiries, soonest first. For stores that have no index of them.
     package static func all(
         of table: [[UInt8]: Entry], from: Timestamp, countMax: Int
     ) -> [Expiry] {

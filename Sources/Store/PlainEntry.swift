@@ -1,13 +1,13 @@
 import TorcModel
 
-/// A value that is to be put, shown where it lies. What it shows is valid within the call that is given it.
+/// A borrowed value to store. Its bytes are valid only during the call that receives it.
 package struct PlainEntry {
     package let value: UnsafeRawBufferPointer
     package let version: Version
     package let timestamp: Timestamp
     package var expiry: Timestamp?
     package var isCollection = false
-    /// The same value, where it has a digest. Not counted: most have none.
+    /// The value's owner, if it has a digest. It is unmanaged so that the common case needs no reference counting.
     private let unmanagedLarge: Unmanaged<DigestedValue>?
 
     package init(value: UnsafeRawBufferPointer, version: Version, timestamp: Timestamp) {

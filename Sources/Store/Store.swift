@@ -3,20 +3,18 @@ import TorcModel
 /// The number of a batch of changes; batches become durable in this order.
 package typealias Ticket = UInt64
 
-/// Why a store could not do what was asked. A store that failed once stays failed: what a disk holds after
-/// a failed write or sync is unknown, so it is never tried again.
+/// A storage failure. It is permanent: the disk's content is unknown after a failed write or sync, so the store never retries.
 package struct StoreError: Error, Equatable {
     /// One line for the operator: what failed and what to do.
     package let message: String
     package init(_ message: String) { self.message = message }
 }
 
-/// What a node must remember beside entries and logs, each under a key of its own. The values are opaque
-/// to the store.
+/// The keys of a node's metadata. The values are opaque to the store.
 package enum MetaKey: Hashable, Sendable {
-    /// What section "how a slot changes hands" must remember: configuration, promises, completeness.
+    /// A shard's consensus state: configuration, promises, completeness.
     case shard(ShardID)
-    /// How far the table of a slot is, and what it counts.
+    /// A shard's applied position and tally.
     case progress(ShardID)
     /// A recent request id of a slot, under the version of its write.
     case request(ShardID, Version)
@@ -28,7 +26,7 @@ package enum MetaKey: Hashable, Sendable {
 package struct StoreChunk: Sendable {
     /// Keys ascend bytewise.
     package let entries: [(key: [UInt8], entry: Entry)]
-    /// Whether nothing of the slot lies beyond the last of them.
+    /// True if the slot has no further entries.
     package let isLast: Bool
 
     package init(entries: [(key: [UInt8], entry: Entry)], isLast: Bool) {
@@ -43,23 +41,23 @@ package struct StoreChunk: Sendable {
 /// Changes gather in an open batch, which `commit` closes. Contract:
 /// - a read sees every change made before it, committed or not;
 /// - batches become durable whole and in order: after a crash a prefix of them is there;
-/// - who is shown an `EntryView` neither changes the store nor calls `entry` meanwhile: either may move entries of any slot;
-/// - nothing here waits for a disk to sync; `durable` tells how far that has come.
+/// - while a caller holds an `EntryView`, it must not change the store or call `entry`: either may move entries of any slot;
+/// - no call waits for a sync; `durable` reports the progress.
 ///
 /// All calls are made on the node's loop thread.
 package protocol Store: AnyObject {
-    /// Whether what is committed outlives the process. Where not, its members get a new disk id at each start.
+    /// True if committed data survives a restart. Otherwise the node gets a new disk id at each start.
     var isPersistent: Bool { get }
 
-    /// What there is no room for any more, of what data takes; nil: there is room. Asked in every tick.
+    /// The resource that has run out, or nil. It is polled on every tick.
     var shortage: Shortage? { get }
 
     // MARK: Reading
 
     func entry(in slot: Slot, key: [UInt8]) throws(StoreError) -> Entry?
 
-    /// Shows `body` what is under the key, within the call, where no disk has to be asked for it.
-    /// - Returns: whether it has been shown, or that there is nothing.
+    /// Passes the key's entry, or nil if it is missing, to `body`. Never reads the disk.
+    /// - Returns: false if the key is cold; `body` was not called.
     func look(in slot: Slot, at key: UnsafeRawBufferPointer, _ body: (EntryView?) -> Void) -> Bool
 
     /// Whether the entry under `key` no longer matches the checksum taken when it was put. False if there is no entry, or if it is on disk
@@ -69,25 +67,24 @@ package protocol Store: AnyObject {
     /// Accepts the entry under `key` as it is now: `isCorrupt` compares with that from here on. Nothing is written to disk.
     func renewChecksum(of key: [UInt8], in slot: Slot)
 
-    /// The keys of these requests will be looked at, or written, in a moment. Nothing happens but that it may be quicker then.
+    /// Hints that the keys of these requests are about to be used.
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>)
 
-    /// Entries of `slot` after `key` (nil: from the start), in key order: at least one where there is one,
-    /// about `bytesMax` in all.
+    /// About `bytesMax` of entries after `key` (nil: from the start), in key order. Returns at least one if any is left.
     func chunk(of slot: Slot, after key: [UInt8]?, bytesMax: Int) throws(StoreError) -> StoreChunk
 
-    /// As `chunk`, in the form in which it is sent.
+    /// Like `chunk`, in the wire format.
     func run(of slot: Slot, after key: [UInt8]?, bytesMax: Int) throws(StoreError) -> (entries: EntryRun, isLast: Bool)
 
-    /// Shows `body` the entries of `slot` behind `key` (nil: all) in key order, each within its call, until it returns
-    /// false: at most `countMax`, and fewer where a disk has to be asked for much.
-    /// - Returns: behind which key to go on; nil: there is no more.
+    /// Passes the entries after `key` (nil: all) to `body` in key order, until it returns false. Stops after `countMax` entries, or
+    /// earlier if it has read much from the disk.
+    /// - Returns: the key after which to resume, or nil at the end.
     func forEach(
         in slot: Slot, after key: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool
     ) throws(StoreError) -> [UInt8]?
 
-    /// Some key of the slot, which has `count`: each as likely where all are in memory, about so where some are on disk only.
-    /// - Parameter draw: a number from 0 on, below another one.
+    /// A random one of the slot's `count` keys. The choice is uniform if all are in memory, and roughly so otherwise.
+    /// - Parameter draw: returns a random number from 0 up to its argument.
     func randomKey(in slot: Slot, count: Int, _ draw: (Int) -> Int) throws(StoreError) -> [UInt8]?
 
     /// The name of a random entry of those that are in memory; nil if none was found quickly.
@@ -99,23 +96,22 @@ package protocol Store: AnyObject {
     /// How many entries of `slot` expire at `time` or before.
     func expiryCount(in slot: Slot, through time: Timestamp) -> Int
 
-    // MARK: Sparing the loop a wait for the disk. Nothing depends on these but speed; a turn follows when something is fetched
+    // MARK: Reading ahead. These calls only affect speed; a turn follows each finished fetch
 
-    /// These keys are about to be changed: what is under them on disk only is fetched. `append` does the same by itself.
+    /// Fetches the cold ones among keys that are about to change. `append` does so by itself.
     func prepare(_ keys: [[UInt8]], in slot: Slot)
 
-    /// Whether that is under way for a key of the slot.
+    /// True while such a fetch runs for a key of the slot.
     func isPreparing(_ slot: Slot) -> Bool
 
-    /// Somebody goes through the slot chunk by chunk, and has come to `key`.
-    /// - Returns: false: the next chunk is on its way from the disk; who can wait asks again later.
+    /// Reads ahead for a scan that has reached `key`.
+    /// - Returns: false while the next chunk is being read. A caller that can wait should ask again later.
     func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool
 
-    /// Whether so much is still to be written that changes for which no client waits should wait.
+    /// True if the write-back lags so far that background writes should pause.
     var isBehind: Bool { get }
 
-    // MARK: Reading at a start, before the first change: what an earlier process committed; of a store that is not
-    // persistent nothing
+    // MARK: Recovery, before the first change. A store that is not persistent has nothing to load
 
     /// Everything under the meta keys, in no order.
     func loadMeta(_ each: (MetaKey, [UInt8]) throws(StoreError) -> Void) throws(StoreError)
@@ -130,34 +126,33 @@ package protocol Store: AnyObject {
 
     func put(_ entry: Entry, key: [UInt8], in slot: Slot)
     func remove(key: [UInt8], in slot: Slot)
-    /// As `put`, where no disk has to be asked for what is there.
+    /// Like `put`, but only if the key is not cold.
     /// - Parameters:
-    ///   - before: is shown what is under the key, if there is anything.
-    ///   - after: is shown what is there now, with its `EntryHash.sum`. Neither must ask the store, and what they see is valid within
-    ///     the call.
-    /// - Returns: whether it was put; else neither was called.
+    ///   - before: receives the old entry, if there is one.
+    ///   - after: receives the new entry and its `EntryHash.sum`. Neither closure may call the store or keep its view.
+    /// - Returns: false if nothing was stored; neither closure was called.
     func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
         before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool
-    /// As `put` of each of them: a piece of a copy.
+    /// Puts all entries of a chunk that was copied from another node.
     func putAll(_ run: EntryRun, in slot: Slot)
 
-    /// - Parameter entry: of a version that is not in the log.
+    /// - Parameter entry: its version must not be in the log yet.
     func append(_ entry: LogEntry, to shard: ShardID)
-    /// Takes the entry of that version out of the log; nothing happens where there is none.
+    /// Removes the log entry of that version, if there is one.
     func removeLogEntry(_ version: Version, of shard: ShardID)
 
-    /// Takes every entry and every log entry of the slot away; meta values stay.
+    /// Removes all entries and log entries of the slot. Metadata stays.
     func removeAll(in slot: Slot)
 
-    /// Does what was put off: gives back some of the memory that removed entries have left, and syncs unawaited batches.
+    /// Does deferred work: frees some memory of removed entries, and syncs unawaited batches.
     func onTick()
 
     /// Sets the value under `key`, or removes it when nil.
     func setMeta(_ key: MetaKey, to value: [UInt8]?)
 
-    // MARK: Making it last
+    // MARK: Durability
 
     /// Closes the open batch, which may be empty.
     /// - Parameter mustSync: the batch is synced whatever the store's sync policy says.
@@ -170,16 +165,15 @@ package protocol Store: AnyObject {
     /// All batches up to this ticket are durable in the sense of the store's sync policy.
     var durable: Ticket { get }
 
-    /// How far what is synced reaches, in numbers that go on from one start to the next.
+    /// The number of the last synced batch. Unlike a ticket, it keeps counting across restarts.
     var position: UInt64 { get }
 
-    /// What went wrong, once something did: from then on `durable` stays where it is.
+    /// The first failure. After it, `durable` no longer advances.
     var failure: StoreError? { get }
 }
 
-/// For stores without a quicker way.
+/// Defaults for stores that have no faster implementation.
 extension Store {
-
     package var shortage: Shortage? { nil }
 
     package var position: UInt64 { 0 }
@@ -225,8 +219,8 @@ extension Store {
         var walk = EntryWalk(countMax: countMax)
         var last: [UInt8]?
         run.entries.forEach { view in
-            guard !walk.isCut else { return }
-            if walk.take(view, body) { last = Array(view.key) }
+            guard !walk.isTruncated else { return }
+            if walk.visit(view, body) { last = Array(view.key) }
         }
         return walk.next ?? (run.isLast ? nil : last)
     }
@@ -237,7 +231,7 @@ extension Store {
 
     package func randomKeyInMemory(in slot: Slot, _ draw: (Int) -> Int) -> [UInt8]? { nil }
 
-    /// The key that has so many before it of those behind `after`; behind the last comes the first.
+    /// The key at `index` among those after `after`, wrapping around at the slot's end.
     package func key(at index: Int, in slot: Slot, after: [UInt8]?) throws(StoreError) -> [UInt8]? {
         var from = after
         var left = index + 1

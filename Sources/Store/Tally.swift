@@ -1,24 +1,23 @@
 import TorcBase
 import TorcModel
 
-/// What the entries of a slot add up to, whatever their order: how many there are, what they take, and their
-/// digest. Kept with every change and written in the same batch as it, so that it is known at all times.
+/// The count, size and digest of a slot's entries, independent of their order. Every change updates the tally in the same batch, so
+/// it is always current.
 ///
-/// Two copies with equal entries have equal tallies, and two with unequal ones unequal digests but for chance
-/// (2⁻⁶⁴). The digest is that of what was written: an entry that changes on its way to the disk or there, without
-/// a write, makes the tally of what is read another than the one that was kept (`Scrub`).
+/// Equal copies have equal tallies, and different copies have different digests except with probability 2⁻⁶⁴. The digest covers the
+/// entries as they were written, so a recount (`Scrub`) detects later corruption.
 package struct Tally: Equatable, Sendable {
-    /// What there is beside the keys of database 0 (`Space`).
+    /// Counts of the records other than the keys of database 0 (`Space`).
     package struct Spaces: Equatable, Sendable {
-        /// Of the database that lives in the slot, and those of them that expire.
+        /// The keys of the database that lives in the slot, and how many of them have a TTL.
         package fileprivate(set) var keys: UInt32 = 0
         package fileprivate(set) var expiring: UInt32 = 0
-        /// Replies that are kept; all of them expire.
+        /// Stored replies. Each has a TTL.
         package fileprivate(set) var replies: UInt32 = 0
         package fileprivate(set) var replyBytes: UInt32 = 0
         package fileprivate(set) var pages: UInt32 = 0
         package fileprivate(set) var garbage: UInt32 = 0
-        /// All of them expire.
+        /// Timers of hash fields. Each has a TTL.
         package fileprivate(set) var timers: UInt32 = 0
         package fileprivate(set) var locks: UInt16 = 0
         package fileprivate(set) var decisions: UInt16 = 0
@@ -44,11 +43,11 @@ package struct Tally: Equatable, Sendable {
         }
     }
 
-    /// Of all databases; without what the ring keeps for itself, here and in `bytes`.
+    /// The keys of all databases. The ring's own records count neither here nor in `bytes`.
     package private(set) var keys: UInt64 = 0
-    /// Of keys, values and pages.
+    /// The size of keys, values and pages.
     package private(set) var bytes: UInt64 = 0
-    /// The sum over `EntryHash` of the entries, modulo 2⁶⁴ so that it can be taken apart again.
+    /// The sum of the entries' `EntryHash`, modulo 2⁶⁴ so that a removal can subtract its hash.
     package private(set) var digest: UInt64 = 0
 
     package var spaces = Spaces()
@@ -113,7 +112,7 @@ package struct Tally: Equatable, Sendable {
     }
 }
 
-/// Without `spaces`, which most slots have not.
+/// This encoding leaves out `spaces`, which is empty in most slots.
 extension Tally {
     package func write(to writer: inout ByteWriter) {
         writer.pack(count: 24) { target in

@@ -12,7 +12,7 @@ extension RingNode {
     package var knowsUsers: Bool { isInRing }
     package var slotsWithoutMajority: Int { replicator.reporter.slotsWithoutMajority }
 
-    package var reasonForNoSay: String? {
+    package var nonMemberReason: String? {
         if settings.isGateway { return "this is a gateway, which has no say in the ring: ask one of its nodes" }
         return isInRing ? nil : "this node is in no ring yet"
     }

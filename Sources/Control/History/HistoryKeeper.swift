@@ -61,14 +61,14 @@ package final class HistoryKeeper {
             { [unowned self] history in
                 // Others may have written some of it meanwhile.
                 let state = history.state
-                for (change, words) in changes where !state.has(change) { history.add(change, words, at: local.ringTime) }
+                for (change, summary) in changes where !state.has(change) { history.add(change, summary, at: local.ringTime) }
             }, triesLeft: 1
         ) { [unowned self] _ in isWriting = false }
     }
 
     private func changes(since state: RingHistory.State) -> [(RingHistory.Change, String)] {
         local.ring.records.compactMap { record in
-            record.news(since: state.record(of: record.node)).map { (.node(record), $0) }
+            record.summary(since: state.record(of: record.node)).map { (.node(record), $0) }
         }
     }
 
@@ -78,9 +78,9 @@ package final class HistoryKeeper {
         case written(RingHistory)
         /// There was nothing to write.
         case unchanged(RingHistory)
-        /// Nothing was changed; in words for an operator.
+        /// Nothing was changed. The text tells an operator why.
         case failed(String)
-        /// It may be written, or may yet be.
+        /// The write may have taken effect, or may still do so.
         case unknown(String)
     }
 
@@ -101,22 +101,22 @@ package final class HistoryKeeper {
     typealias HistoryChange = (inout RingHistory) throws(RefusedChange) -> Void
 
     /// The stored history, and the result of a change.
-    struct HistoryDraft {
+    struct HistoryUpdate {
         let known: RingHistory
         let condition: Expectation
         var next: RingHistory
     }
 
     /// Applies `change` to the stored history without writing it.
-    func preview(_ change: @escaping HistoryChange, _ completion: @escaping (Result<HistoryDraft, RefusedChange>) -> Void) {
+    func preview(_ change: @escaping HistoryChange, _ completion: @escaping (Result<HistoryUpdate, RefusedChange>) -> Void) {
         read { [unowned self] in
             switch $0 {
-            case .failure(let fault): completion(.failure(.ofSettings(fault.reason)))
+            case .failure(let error): completion(.failure(.ofSettings(error.reason)))
             case .success((let known, let condition)):
-                var draft = HistoryDraft(known: known, condition: condition, next: known)
-                if let current = settings.current { draft.next.takeOver(current, at: local.ringTime) }
-                do throws(RefusedChange) { try change(&draft.next) } catch { return completion(.failure(error)) }
-                completion(.success(draft))
+                var pending = HistoryUpdate(known: known, condition: condition, next: known)
+                if let current = settings.current { pending.next.takeOver(current, at: local.ringTime) }
+                do throws(RefusedChange) { try change(&pending.next) } catch { return completion(.failure(error)) }
+                completion(.success(pending))
             }
         }
     }
@@ -126,16 +126,16 @@ package final class HistoryKeeper {
         _ change: @escaping HistoryChange, triesLeft: Int = triesMax, _ completion: @escaping (UpdateResult) -> Void
     ) {
         preview(change) { [unowned self] in
-            let draft: HistoryDraft
-            do throws(RefusedChange) { draft = try $0.get() } catch { return completion(.failed(error.reason)) }
-            guard draft.next != draft.known else { return completion(.unchanged(draft.known)) }
-            let condition = local.has(.changeSettingsBlindly) ? .any : draft.condition
-            let write = Write(.set(draft.next.bytes), if: condition, for: .forever)
+            let pending: HistoryUpdate
+            do throws(RefusedChange) { pending = try $0.get() } catch { return completion(.failed(error.reason)) }
+            guard pending.next != pending.known else { return completion(.unchanged(pending.known)) }
+            let condition = local.has(.changeSettingsBlindly) ? .any : pending.condition
+            let write = Write(.set(pending.next.bytes), if: condition, for: .forever)
             records.submit(.write(write), on: RingHistory.name) { [unowned self] outcome in
                 switch outcome {
                 case .written:
-                    if let written = draft.next.state.settings, settings.adopt(written) { settings.broadcast() }
-                    completion(.written(draft.next))
+                    if let written = pending.next.state.settings, settings.adopt(written) { settings.broadcast() }
+                    completion(.written(pending.next))
                 case .conflict where triesLeft > 1: update(change, triesLeft: triesLeft - 1, completion)
                 case .conflict: completion(.failed(RefusedChange.ofSettings("others change the ring at the same time").reason))
                 case .unknown(let reason): completion(.unknown("\(reason); HISTORY shows whether it was done"))
@@ -152,7 +152,7 @@ package final class HistoryKeeper {
         read {
             switch $0 {
             case .success((let history, _)): completion(.told(.history(history.items)))
-            case .failure(let fault): completion(.refused("the ring's history cannot be read: \(fault.reason)"))
+            case .failure(let error): completion(.refused("the ring's history cannot be read: \(error.reason)"))
             }
         }
     }
@@ -161,7 +161,7 @@ package final class HistoryKeeper {
     package func query(after wanted: Int, _ completion: @escaping (AdministrationAnswer) -> Void) {
         read { [unowned self] in
             switch $0 {
-            case .failure(let fault): completion(.refused("the ring's history cannot be read: \(fault.reason)"))
+            case .failure(let error): completion(.refused("the ring's history cannot be read: \(error.reason)"))
             case .success((let history, _)):
                 let number = wanted < 0 ? Int(history.number) + 1 + wanted : wanted
                 guard let item = history.items.first(where: { $0.number == number }),
@@ -200,7 +200,7 @@ extension RingHistory.State {
 
 extension RingRecord {
     /// The history's text for this record, given the previous one; nil if nothing notable changed.
-    fileprivate func news(since old: RingRecord?) -> String? {
+    fileprivate func summary(since old: RingRecord?) -> String? {
         guard status != .joining else { return nil }
         guard let old else { return status == .gone ? nil : "\(node) joined\(isReader ? " as a reader" : ""), at \(address)" }
         guard supersedes(old) else { return nil }

@@ -1,18 +1,18 @@
 import TorcMembership
 import TorcModel
 
-/// How a ring was after a change of its history, and who was to have which slots then.
+/// The ring after one change of its history, with the placement of slots at that time.
 package struct RingPast: Equatable, Sendable {
     package struct Node: Equatable, Sendable {
         package let record: RingRecord
         package let slots: Int
-        /// Those that it was to lead.
+        /// The number of slots that it was to lead.
         package let leads: Int
     }
 
-    /// Slots that the same nodes were to have.
+    /// Slots with the same target nodes.
     package struct Place: Equatable, Sendable {
-        /// First the one that was to lead them.
+        /// The leader comes first.
         package let nodes: [NodeID]
         package fileprivate(set) var slots: [Slot]
     }
@@ -24,7 +24,7 @@ package struct RingPast: Equatable, Sendable {
     package let places: [Place]
 
     /// Computes the table of targets, which takes some milliseconds.
-    /// - Parameter rules: that held then.
+    /// - Parameter rules: the placement rules at that time.
     package init(_ change: RingHistory.Item, _ records: [RingRecord], _ rules: PlacementRules) {
         self.change = change
         (replicas, pins) = (rules.replicas, rules.pins)

@@ -22,28 +22,28 @@ package final class Administration {
         switch operation {
         // Until it is in a ring, this node has only its flags to go by.
         case .settings: answer(local.isInRing ? settings.report : .refused("this node is in no ring yet"))
-        case .change(let wish): editor.change(wish, answer)
+        case .change(let change): editor.change(change, answer)
         case .history: history.list(answer)
         case .query(let number): history.query(after: number, answer)
         case .leave(let node, let isCancelled): order(isCancelled ? .stay : .leave, of: node.text, answer)
         case .forget(let id, let evenIfAlive): answer(forget(named: id, evenIfAlive: evenIfAlive))
-        case .repair(let word): beginRepair(word, answer)
+        case .repair(let mode): beginRepair(mode, answer)
         default: answer(.refused("this node has no handler for \(operation.command)"))
         }
     }
 
-    private func beginRepair(_ word: RepairWord, _ completion: @escaping (AdministrationAnswer) -> Void) {
-        if let reason = local.reasonForNoSay { completion(.refused(reason)) } else { repair.begin(word, completion) }
+    private func beginRepair(_ mode: RepairWord, _ completion: @escaping (AdministrationAnswer) -> Void) {
+        if let reason = local.nonMemberReason { completion(.refused(reason)) } else { repair.begin(mode, completion) }
     }
 
-    /// Has a node do something that it alone can do.
+    /// Forwards an order to the node that has to carry it out.
     private func order(_ order: PeerQuestion, of name: String, _ completion: @escaping (AdministrationAnswer) -> Void) {
         guard let node = NodeID(name), let record = local.ring.record(of: node) else {
             return completion(.refused("there is no node \(name) in this ring"))
         }
         guard record.status != .gone else {
-            let words = "\(name) is out of the ring for ever already"
-            return completion(order == .leave ? .done(words) : .refused(words))
+            let message = "\(name) is out of the ring for ever already"
+            return completion(order == .leave ? .done(message) : .refused(message))
         }
         guard surveys.canAsk(node) else {
             return completion(.refused("\(local.silenceReason(of: node)); nothing was done. SIGINT has it leave, too"))
@@ -58,7 +58,7 @@ package final class Administration {
     }
 
     private func forget(named name: String, evenIfAlive: Bool) -> AdministrationAnswer {
-        if let reason = local.reasonForNoSay { return .refused(reason) }
+        if let reason = local.nonMemberReason { return .refused(reason) }
         guard let id = NodeID(name), let record = local.ring.record(of: id) else {
             return .refused("there is no node \(name) in this ring")
         }
@@ -74,15 +74,15 @@ package final class Administration {
         guard local.ring.record(of: id)?.status == .gone else { return .refused("\(name) cannot be forgotten") }
         local.note(.warning("node \(name) is out of the ring for ever: an operator had it forgotten"))
         let lost = local.slotsWithoutMajority
-        let words = "\(name) is out of the ring for ever, with the disk that it has"
-        return .done(lost == 0 ? words : "\(words); \(lost) slots known here have lost their majority: see REPAIR")
+        let message = "\(name) is out of the ring for ever, with the disk that it has"
+        return .done(lost == 0 ? message : "\(message); \(lost) slots known here have lost their majority: see REPAIR")
     }
 }
 
 /// What FORGET and REPAIR need from the node.
 package protocol AdministeredNode: LocalNode {
     /// Why this node may decide nothing about other nodes; nil if it is a member.
-    var reasonForNoSay: String? { get }
+    var nonMemberReason: String? { get }
     var slotsWithoutMajority: Int { get }
 
     func forget(_ node: NodeID)

@@ -1,10 +1,10 @@
-/// What an operator's command came to.
+/// The result of an admin operation.
 package enum AdministrationAnswer: Equatable, Sendable {
-    /// In words.
+    /// Success, with a message for the operator.
     case done(String)
     case told(RingReport)
     /// Nothing was done.
     case refused(String)
-    /// Nobody said what came of it: it may have been done.
+    /// No answer arrived, so the operation may or may not have taken effect.
     case unknown(String)
 }

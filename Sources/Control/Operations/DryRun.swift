@@ -26,8 +26,8 @@ package final class DryRun {
 
     /// The plan includes moves that are already pending.
     package func plan(of change: RingChange, _ completion: @escaping (Result<MovePlan, RefusedChange>) -> Void) {
-        if case .settings(let wish) = change {
-            return editor.preview(wish) { [unowned self] in
+        if case .settings(let settingsChange) = change {
+            return editor.preview(settingsChange) { [unowned self] in
                 do throws(RefusedChange) { plan(to: local.ring, try $0.get(), completion) } catch { completion(.failure(error)) }
             }
         }

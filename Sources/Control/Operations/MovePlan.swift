@@ -2,63 +2,63 @@ import TorcMembership
 import TorcModel
 import TorcWire
 
-/// What brings a ring's slots to the nodes that should have them, and what each node has then.
+/// The moves that bring all slots to their targets, and each node's load before and after.
 ///
-/// It is the difference between configurations and targets, and the planner goes by nothing else: where it has come to rest a slot
-/// has exactly its targets as members, the first of them as its primary (`Reconfigurer`).
+/// The plan is the difference between configurations and targets. `Reconfigurer` works from the same difference: when it is done, a
+/// slot's members are its targets, and the first one leads.
 package struct MovePlan: Equatable, Sendable {
-    /// Slots of which one node gives up its copy and another one gets one.
+    /// Slots whose copies move from one node to another.
     package struct Move: Equatable, Sendable {
-        /// Nil: nobody gives one up, so there are more copies then.
+        /// Nil if the move only adds a copy.
         package let from: NodeID?
-        /// Nil: nobody gets one, so there are fewer.
+        /// Nil if the move only drops a copy.
         package let to: NodeID?
         package fileprivate(set) var slots: [Slot] = []
         package fileprivate(set) var keys: UInt64 = 0
         package fileprivate(set) var bytes: UInt64 = 0
     }
 
-    /// Slots that one node leads and another one is to lead.
+    /// Slots whose leadership moves from one node to another.
     package struct Lead: Equatable, Sendable {
         package let from: NodeID
         package let to: NodeID
         package fileprivate(set) var slots: [Slot] = []
     }
 
-    /// What a node has copies of.
+    /// The totals of a node's copies.
     package struct Load: Equatable, Sendable {
         package fileprivate(set) var slots = 0
-        /// Those that it leads.
+        /// The number of slots that it leads.
         package fileprivate(set) var leads = 0
         package fileprivate(set) var keys: UInt64 = 0
         package fileprivate(set) var bytes: UInt64 = 0
     }
 
-    /// From whom copies go to whom, sorted.
+    /// Sorted by source and destination.
     package private(set) var moves: [Move] = []
-    /// Who hands the lead of slots to whom, sorted.
+    /// The leadership transfers, sorted likewise.
     package private(set) var leads: [Lead] = []
-    /// What each node has now, and then.
+    /// Each node's load before and after the moves.
     package private(set) var loads: [NodeID: (now: Load, then: Load)] = [:]
     /// Bytes that each node supplies, and how many copies each gets.
     private(set) var supplied: [NodeID: UInt64] = [:]
     private(set) var received: [NodeID: Int] = [:]
-    /// Slots of which nobody has said how much they hold: they count as empty.
+    /// Slots whose size no node has reported. They count as empty.
     package private(set) var unknownSlots = 0
-    /// Who was asked for that and did not say it.
+    /// The nodes that did not report their sizes.
     package internal(set) var silent: [NodeID] = []
-    /// How long it takes, about; nil: nothing bounds the speed but the machines.
+    /// The estimated duration, or nil if the transfer rate is unlimited.
     package internal(set) var time: Duration?
 
-    private struct Way: Hashable {
+    private struct Route: Hashable {
         let from: NodeID?
         let to: NodeID?
     }
 
-    private var places: [Way: Int] = [:]
-    private var leadPlaces: [Way: Int] = [:]
+    private var moveIndices: [Route: Int] = [:]
+    private var leadIndices: [Route: Int] = [:]
 
-    /// - Parameter sizes: of the slots that are known.
+    /// - Parameter sizes: the reported sizes; slots may be missing.
     init(_ configurations: [ShardConfiguration], to targets: Targets, sizes: [SlotSize]) {
         var known = [SlotSize?](repeating: nil, count: Slot.count)
         for size in sizes { known[size.slot.index] = size }
@@ -71,15 +71,15 @@ package struct MovePlan: Equatable, Sendable {
             count(wanted.isEmpty ? present : wanted, size, \.then)
             guard let leader = wanted.first else { continue }
             move(size, from: present, to: wanted)
-            if leader != present[0] { handOver(item.shard.slot, from: present[0].node, to: leader.node) }
+            if leader != present[0] { transferLeadership(item.shard.slot, from: present[0].node, to: leader.node) }
         }
         moves.sort { ($0.from?.text ?? "", $0.to?.text ?? "") < ($1.from?.text ?? "", $1.to?.text ?? "") }
         leads.sort { ($0.from, $0.to) < ($1.from, $1.to) }
     }
 
     private mutating func count(_ members: [Member], _ size: SlotSize, _ time: WritableKeyPath<(now: Load, then: Load), Load>) {
-        for (place, member) in members.enumerated() {
-            loads[member.node, default: (Load(), Load())][keyPath: time].add(size, isLed: place == 0)
+        for (index, member) in members.enumerated() {
+            loads[member.node, default: (Load(), Load())][keyPath: time].add(size, isLed: index == 0)
         }
     }
 
@@ -89,35 +89,35 @@ package struct MovePlan: Equatable, Sendable {
         for index in 0..<max(leaving.count, coming.count) {
             let from = index < leaving.count ? leaving[index].node : nil
             let to = index < coming.count ? coming[index].node : nil
-            add(size, to: Way(from: from, to: to))
+            add(size, to: Route(from: from, to: to))
             guard let to else { continue }
             received[to, default: 0] += 1
-            // Who needs a copy asks the primary first (`Copier.nextSource`).
+            // A learner asks the leader first (`Copier.nextSource`).
             supplied[present[0].node, default: 0] &+= size.bytes
         }
     }
 
-    /// Another disk of the same node is no other leader.
-    private mutating func handOver(_ slot: Slot, from: NodeID, to: NodeID) {
+    /// A new disk on the same node does not count as a transfer.
+    private mutating func transferLeadership(_ slot: Slot, from: NodeID, to: NodeID) {
         guard from != to else { return }
-        let place = leadPlaces[Way(from: from, to: to)] ?? leads.count
-        if place == leads.count {
-            leadPlaces[Way(from: from, to: to)] = place
+        let index = leadIndices[Route(from: from, to: to)] ?? leads.count
+        if index == leads.count {
+            leadIndices[Route(from: from, to: to)] = index
             leads.append(Lead(from: from, to: to))
         }
-        leads[place].slots.append(slot)
+        leads[index].slots.append(slot)
     }
 
-    private mutating func add(_ size: SlotSize, to way: Way) {
-        let place = places[way] ?? moves.count
-        if place == moves.count {
-            places[way] = place
-            moves.append(Move(from: way.from, to: way.to))
+    private mutating func add(_ size: SlotSize, to route: Route) {
+        let index = moveIndices[route] ?? moves.count
+        if index == moves.count {
+            moveIndices[route] = index
+            moves.append(Move(from: route.from, to: route.to))
         }
-        moves[place].slots.append(size.slot)
-        // A node may say anything.
-        moves[place].keys &+= size.keys
-        moves[place].bytes &+= size.bytes
+        moves[index].slots.append(size.slot)
+        // Sizes come from peers, so the sums must not trap.
+        moves[index].keys &+= size.keys
+        moves[index].bytes &+= size.bytes
     }
 
     package static func == (one: MovePlan, other: MovePlan) -> Bool {

@@ -43,36 +43,36 @@ package final class RepairOperation {
         completeFinished()
     }
 
-    /// Every tick, and when the last one has answered.
+    /// Runs on every tick and after each report.
     package func completeFinished() {
         inquiries.expire(now: local.now) { _ in false }
         for complete in inquiries.removeFinished() { complete() }
     }
 
     private func answer(to survey: Survey) -> AdministrationAnswer {
-        let troubles = troubles(survey)
-        guard !troubles.isEmpty else {
+        let stuckSlots = stuckSlots(survey)
+        guard !stuckSlots.isEmpty else {
             return .done("no slot of the nodes that answered has lost its majority" + silence(of: survey.silent))
         }
-        let text = Self.shortened(troubles.map(\.summary))
-        guard survey.mode != .ask else { return .done(([text] + advice(troubles, survey)).joined(separator: "\n")) }
+        let text = Self.shortened(stuckSlots.map(\.summary))
+        guard survey.mode != .ask else { return .done(([text] + advice(stuckSlots, survey)).joined(separator: "\n")) }
         if let obstacle = obstacle(survey) { return .refused(obstacle) }
-        let orders = troubles.compactMap { trouble in
-            trouble.order(survey.mode, fallback: directory.preferredLeader(of: trouble.item.slot) ?? ownMember)
+        let orders = stuckSlots.compactMap { stuck in
+            stuck.order(survey.mode, fallback: directory.preferredLeader(of: stuck.item.slot) ?? ownMember)
         }
         guard !orders.isEmpty else {
-            return .refused((["nothing was done:", text] + advice(troubles, survey)).joined(separator: "\n"))
+            return .refused((["nothing was done:", text] + advice(stuckSlots, survey)).joined(separator: "\n"))
         }
         for node in local.linkedNodes { local.send(.repair(orders), to: node) }
         directory.repair(orders)
         local.note(.warning("an operator has \(orders.count) slots repaired: \(survey.mode)"))
-        let rest = troubles.count - orders.count
+        let rest = stuckSlots.count - orders.count
         let stays = rest == 0 ? "" : "; \(rest) slots stay as they are, REPAIR says why"
         return .done("\(text)\n\(orders.count) slots begin anew from these copies\(stays); STATUS shows what still waits")
     }
 
     /// All slots that are stuck, according to all reports.
-    private func troubles(_ survey: Survey) -> [SlotTrouble] {
+    private func stuckSlots(_ survey: Survey) -> [StuckSlot] {
         var copies: [SlotEpoch: [(node: Member, copy: SlotCopy)]] = [:]
         for item in directory.slotsWithoutMajority { copies[item] = [] }
         for node in survey.reports.keys.sorted() {
@@ -85,7 +85,7 @@ package final class RepairOperation {
                 return nil
             }
             let lost = configuration.members.filter(local.isLost)
-            return SlotTrouble(item: item, configuration: configuration, lost: lost, copies: copies[item] ?? [])
+            return StuckSlot(item: item, configuration: configuration, lost: lost, copies: copies[item] ?? [])
         }
     }
 
@@ -98,10 +98,10 @@ package final class RepairOperation {
         awaited.isEmpty ? "" : "; no answer from \(awaited.map(\.text).joined(separator: ", "))"
     }
 
-    /// What can be done, and what that costs.
-    private func advice(_ troubles: [SlotTrouble], _ survey: Survey) -> [String] {
+    /// The operator's options, and the data that each one loses.
+    private func advice(_ stuckSlots: [StuckSlot], _ survey: Survey) -> [String] {
         var lines: [String] = []
-        let lost = troubles.filter { $0.kind == .majorityLost }
+        let lost = stuckSlots.filter { $0.kind == .majorityLost }
         if lost.contains(where: \.hasCompleteCopy) {
             lines.append(
                 "REPAIR -accept-loss begins these slots anew from the most advanced of these copies. What only lost "
@@ -114,7 +114,7 @@ package final class RepairOperation {
                     + "most advanced of what is left, as it is, or empty. It lacks writes that were acknowledged, and may be "
                     + "a mixture of states")
         }
-        if troubles.contains(where: { $0.kind == .differs }) {
+        if stuckSlots.contains(where: { $0.kind == .differs }) {
             lines.append(
                 "Where copies differ they are counted anew first, which may settle it. Else REPAIR -take NODE makes all "
                     + "others equal to the copy of that node, and whatever only they had is lost")

@@ -1,11 +1,11 @@
 import TorcMembership
 import TorcModel
 
-/// What a ring tells of itself to its owner.
+/// A structured answer to an admin operation.
 package enum RingReport: Equatable, Sendable {
-    /// What all nodes go by; number 0: nobody has changed anything, and each goes by its flags.
+    /// Number 0 means that the ring has stored no settings, so each node uses its flags.
     case settings(RingSettings)
-    /// What became of the ring, the latest last.
+    /// The ring's changes, oldest first.
     case history([RingHistory.Item])
     case past(RingPast)
 }

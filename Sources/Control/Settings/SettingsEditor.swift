@@ -22,17 +22,18 @@ package final class SettingsEditor {
     /// For STATUS, if the ring has too few nodes for its number of copies.
     package var warnings: [String] {
         let nodes = local.ring.records.count(where: \.takesPlaces)
-        guard settings.current?.areChanged == true, nodes < replicas, let lack = lack(for: replicas) else { return [] }
-        return ["each key is to have \(replicas) copies, but \(lack)"]
+        guard settings.current?.areChanged == true, nodes < replicas, let shortfall = shortfall(for: replicas) else { return [] }
+        return ["each key is to have \(replicas) copies, but \(shortfall)"]
     }
 
-    package func change(_ wish: SettingsChange, _ completion: @escaping (AdministrationAnswer) -> Void) {
-        do throws(RefusedChange) { try check(wish) } catch { return completion(.refused(error.reason)) }
-        keeper.update({ [unowned self] history throws(RefusedChange) in try write(wish, into: &history) }) { [unowned self] end in
-            switch end {
+    package func change(_ change: SettingsChange, _ completion: @escaping (AdministrationAnswer) -> Void) {
+        do throws(RefusedChange) { try check(change) } catch { return completion(.refused(error.reason)) }
+        keeper.update({ [unowned self] history throws(RefusedChange) in try write(change, into: &history) }) {
+            [unowned self] result in
+            switch result {
             case .written(let history), .unchanged(let history):
                 if let written = history.state.settings { settings.adopt(written) }
-                guard wish.affectsWrites else { return completion(settings.report) }
+                guard change.affectsWrites else { return completion(settings.report) }
                 // The next write may be at any node, and is to go by the new settings.
                 settings.broadcast()
                 whenDelivered { [unowned self] in completion(settings.report) }
@@ -43,31 +44,31 @@ package final class SettingsEditor {
     }
 
     /// A dry run with the same checks: completes with the placement rules after the change.
-    func preview(_ wish: SettingsChange, _ completion: @escaping (Result<PlacementRules, RefusedChange>) -> Void) {
-        do throws(RefusedChange) { try check(wish) } catch { return completion(.failure(error)) }
-        keeper.preview({ [unowned self] history throws(RefusedChange) in try write(wish, into: &history) }) { [unowned self] in
+    func preview(_ change: SettingsChange, _ completion: @escaping (Result<PlacementRules, RefusedChange>) -> Void) {
+        do throws(RefusedChange) { try check(change) } catch { return completion(.failure(error)) }
+        keeper.preview({ [unowned self] history throws(RefusedChange) in try write(change, into: &history) }) { [unowned self] in
             completion($0.map { PlacementRules($0.next.state.settings) ?? settings.placementRules })
         }
     }
 
     /// Checks it against this node's view of the ring.
-    private func check(_ wish: SettingsChange) throws(RefusedChange) {
+    private func check(_ change: SettingsChange) throws(RefusedChange) {
         guard local.isInRing else { throw RefusedChange(reason: "this node is in no ring yet") }
-        if let obstacle = levels.obstacle(to: wish.level) { throw RefusedChange(reason: "\(obstacle); nothing was changed") }
-        switch wish {
+        if let obstacle = levels.obstacle(to: change.level) { throw RefusedChange(reason: "\(obstacle); nothing was changed") }
+        switch change {
         case .replicas(let wanted, let whenPossible):
-            guard !whenPossible, wanted > replicas, let lack = lack(for: wanted) else { return }
+            guard !whenPossible, wanted > replicas, let shortfall = shortfall(for: wanted) else { return }
             throw RefusedChange(
-                reason: "\(lack); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
+                reason: "\(shortfall); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
         case .pin(let pin): try check(pin)
         case .parameter: break
-        case .several(let changes): for change in changes { try check(change) }
+        case .several(let changes): for part in changes { try check(part) }
         }
     }
 
     /// Checks it against the history, and adds it.
-    private func write(_ wish: SettingsChange, into history: inout RingHistory) throws(RefusedChange) {
-        switch wish {
+    private func write(_ change: SettingsChange, into history: inout RingHistory) throws(RefusedChange) {
+        switch change {
         case .replicas(let wanted, _):
             guard history.state.settings?.replicas != wanted else { return }
             history.add(
@@ -76,20 +77,21 @@ package final class SettingsEditor {
         case .parameter(let parameter):
             guard !(history.state.settings?.parameters ?? Parameters()).contains(parameter) else { return }
             record(.parameter(parameter), parameter.summary, in: &history)
-        case .several(let changes): for change in changes { try write(change, into: &history) }
+        case .several(let changes): for part in changes { try write(part, into: &history) }
         }
     }
 
     /// A ring's settings begin with its number of replicas.
-    func record(_ change: RingHistory.Change, _ words: String, by author: String = "an operator", in history: inout RingHistory) {
+    func record(_ change: RingHistory.Change, _ summary: String, by author: String = "an operator", in history: inout RingHistory)
+    {
         if history.state.settings == nil {
             history.add(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")", at: local.ringTime)
         }
-        history.add(change, "\(words), by \(author) at \(local.me)", at: local.ringTime)
+        history.add(change, "\(summary), by \(author) at \(local.me)", at: local.ringTime)
     }
 
     /// Nil if there are enough nodes and zones.
-    private func lack(for replicas: Int) -> String? {
+    private func shortfall(for replicas: Int) -> String? {
         let nodes = local.ring.records.filter(\.takesPlaces)
         if nodes.count < replicas { return "the ring has \(nodes.count) node\(nodes.count == 1 ? "" : "s")" }
         let zones = Set(nodes.map { Array($0.zone.utf8) }).count
@@ -114,7 +116,7 @@ package final class SettingsEditor {
         guard known != nil || settings.pins.count < RingSettings.pinsMax else {
             throw refusal("\(RingSettings.pinsMax) slots are placed by hand already: UNPIN some")
         }
-        history.add(.pin(pin), "\(pin.words), by an operator at \(local.me)", at: local.ringTime)
+        history.add(.pin(pin), "\(pin.summary), by an operator at \(local.me)", at: local.ringTime)
     }
 }
 
@@ -129,7 +131,7 @@ extension SettingsChange {
 }
 
 extension RingSettings.Pin {
-    fileprivate var words: String {
+    fileprivate var summary: String {
         guard let first = nodes.first else { return "slot \(slot) is to be where the rules say" }
         let others = nodes.dropFirst().map(\.text).joined(separator: ", ")
         return "slot \(slot) is to be led by \(first)" + (others.isEmpty ? "" : ", with copies on \(others)")

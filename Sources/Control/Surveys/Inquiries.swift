@@ -3,7 +3,7 @@ import TorcModel
 
 /// Questions to several nodes that wait for their answers.
 ///
-/// Invariant: who asked hears once of what has come, with `removeFinished`: when nobody is awaited any more, or the time is over.
+/// Invariant: `removeFinished` returns each completion once, when no node is awaited any more or the inquiry has timed out.
 struct Inquiries<Answer> {
     typealias Completion = ([NodeID: Answer]) -> Void
 
@@ -16,9 +16,9 @@ struct Inquiries<Answer> {
         var answers: [NodeID: Answer] = [:]
     }
 
-    /// Who is silent is not waited for any longer.
+    /// The timeout for a silent node.
     private static var silentMax: Duration { .milliseconds(500) }
-    /// Who is heard may only have much to do: it is waited for, but not so long that a client gives up (`torc` after 5 s).
+    /// The timeout for a node that is alive but busy. It is shorter than a client's (5 s in `torc`).
     private static var busyMax: Duration { .seconds(3) }
 
     private var open: [Inquiry] = []
@@ -42,7 +42,7 @@ struct Inquiries<Answer> {
         open[index].answers[node] = answer
     }
 
-    /// Nothing more will come of `node`: its connection has ended.
+    /// Stops waiting for `node`, whose connection has closed.
     mutating func forget(_ node: NodeID) {
         for index in open.indices { open[index].awaited.removeAll { $0 == node } }
     }
@@ -57,7 +57,7 @@ struct Inquiries<Answer> {
         }
     }
 
-    /// Those that are over: each is to be called, which may ask anew.
+    /// Returns the completions for the caller to run, because they may begin new inquiries.
     mutating func removeFinished() -> [() -> Void] {
         guard open.contains(where: \.awaited.isEmpty) else { return [] }
         let finished = open.filter(\.awaited.isEmpty)

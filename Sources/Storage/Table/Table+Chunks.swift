@@ -19,7 +19,7 @@ extension Table {
     /// As `Store.forEach`.
     func forEach(in slot: Slot, after key: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool) -> [UInt8]? {
         var walk = EntryWalk(countMax: countMax)
-        forEach(in: slot, after: key) { walk.take($0, body) }
+        forEach(in: slot, after: key) { walk.visit($0, body) }
         return walk.next
     }
 

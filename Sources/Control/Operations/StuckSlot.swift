@@ -1,24 +1,24 @@
 import TorcModel
 import TorcWire
 
-/// A slot that cannot go on by itself, what is left of it, and what an operator can do.
-struct SlotTrouble {
+/// A slot that cannot recover by itself: its remaining copies, and the repairs that apply to it.
+struct StuckSlot {
     let item: SlotEpoch
     let configuration: Configuration
-    /// Members that will not be back.
+    /// Members that are gone for good.
     let lost: [Member]
-    /// By node, sorted.
+    /// Sorted by node.
     let copies: [(node: Member, copy: SlotCopy)]
 
     var kind: SlotCopy.Trouble { copies.contains { $0.copy.trouble == .differs } ? .differs : .majorityLost }
 
-    /// Whether some copy has all with which the present epoch began.
+    /// True if some copy has every write up to the base of the current epoch.
     var hasCompleteCopy: Bool { copies.contains { $0.copy.state == .complete } }
 
-    private var left: [Member] { configuration.members.filter { !lost.contains($0) } }
+    private var survivors: [Member] { configuration.members.filter { !lost.contains($0) } }
 
-    /// The copy that has most: of a whole state before part of one, the later before the earlier, the one with more
-    /// keys. Members first, since what follows is decided by them.
+    /// Ranks copies by completeness, then log position, then number of keys. A member wins a tie, because members decide the next
+    /// configuration.
     private var mostAdvanced: (node: Member, copy: SlotCopy)? {
         func rank(_ item: (node: Member, copy: SlotCopy)) -> (SlotCopy.State, Version, UInt64, Int) {
             (item.copy.state, item.copy.position, item.copy.keys, configuration.members.contains(item.node) ? 1 : 0)
@@ -26,18 +26,18 @@ struct SlotTrouble {
         return copies.max { rank($0) < rank($1) }
     }
 
-    /// At or beyond everything that any copy, or the slot's configuration, names.
+    /// The highest version that any copy or the configuration mentions.
     private var end: Version {
         copies.reduce(configuration.base) { max($0, $1.copy.position, $1.copy.floor) }
     }
 
-    /// What `mode` comes to for this slot; nil: it stays as it is.
-    /// - Parameter fallback: begins with nothing where there is no copy at all.
+    /// The repair that `mode` calls for, or nil to leave the slot alone.
+    /// - Parameter fallback: the member that restarts the slot empty if no copy is left.
     func order(_ mode: RepairWord, fallback: Member) -> RepairOrder? {
         switch (mode, kind) {
         case (.acceptLoss, .majorityLost) where hasCompleteCopy, (.acceptIncomplete, .majorityLost) where hasCompleteCopy:
-            // Where nobody is left who could decide, whoever has all does.
-            guard left.isEmpty, let source = mostAdvanced?.node else {
+            // If no member survives, a node with a complete copy restarts the slot.
+            guard survivors.isEmpty, let source = mostAdvanced?.node else {
                 return RepairOrder(item, .goOn, source: mostAdvanced?.node)
             }
             return RepairOrder(item, .beginAnew, source: source, position: end)
