@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 import TorcWire
 
 /// All that replication tells, or asks of, the layer that proposes entries. Calls come in the middle of a turn.
@@ -42,6 +43,8 @@ package protocol ReplicationDelegate: AnyObject {
     func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot)
     /// `Replica.soonestExpiry` has become earlier.
     func onSoonerExpiry(in replica: Replica)
+    /// The slot's tally has changed in a way that `Tally.differsInUpkeep`. The store may be in the middle of a change.
+    func onUpkeepChange(in slot: Slot, _ tally: Tally)
     func onDrop(of replica: Replica)
 
     // MARK: Peers

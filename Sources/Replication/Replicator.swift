@@ -35,7 +35,7 @@ package final class Replicator {
     /// Commit positions that are not applied yet (`applicable`).
     var deferredCommits: [ShardID: Version] = [:]
     /// It owns the replicator, and so outlives it.
-    package unowned(unsafe) var delegate: (any ReplicationDelegate)?
+    package unowned(unsafe) var delegate: (any ReplicationDelegate)? { didSet { census.delegate = delegate } }
     /// Whether the delegate hears of each entry before it is applied, and of each record that changes.
     package var reportsEntries: Bool = false
     package var reportsChanges: Bool = false
@@ -96,10 +96,10 @@ package final class Replicator {
     package let sync: SyncReport = SyncReport()
     /// Set once the store failed: nothing is acknowledged any more.
     package private(set) var failure: StoreError?
-    /// Whether writes may go the short way: nothing has failed, and nobody lacks room.
-    package internal(set) var takesAtOnce = true
+    /// Whether writes may take the fast path: the store has not failed, and no node is out of space.
+    package private(set) var takesAtOnce = true
     /// A stopping node transfers its leaderships.
-    package internal(set) var isStopping = false
+    package private(set) var isStopping = false
     /// True while the disk may be an old copy (`DiskGuard`). The node then decides nothing, not even alone.
     package var isOnTrial = false
     /// A gateway holds no shard, and only tracks the leaders.
@@ -165,7 +165,7 @@ package final class Replicator {
     package func onTargets(_ targets: Targets) {
         self.targets = targets
         peers.setReadReplicas(targets.readers)
-        census.unsettled.formUnion(configurations.shards)
+        census.onNewTargets(for: configurations.shards)
         for replica in configuredReplicas
         where replica.leadership != nil || replica.holding != .nothing || replica.invitedEpoch == replica.epoch {
             agenda.review(replica.shard)
@@ -231,6 +231,15 @@ package final class Replicator {
         failure = error
         takesAtOnce = false
         notice(.error(error.message))
+    }
+
+    func onCapacityChange(hasShortage: Bool) { takesAtOnce = failure == nil && !hasShortage }
+    func beginStopping() { isStopping = true }
+
+    func restoreBacklog(of replica: Replica) {
+        for entry in replica.log.entries(after: replica.log.start) where entry.version <= replica.log.commit {
+            backlog.add(entry, of: replica.shard)
+        }
     }
 
     package func watch(_ replica: Replica) { agenda.watch(replica.shard) }

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcReplication
+import TorcStore
 import TorcWire
 
 extension ShardService: ReplicationDelegate {
@@ -57,11 +58,17 @@ extension ShardService: ReplicationDelegate {
         if memory.notesAccesses { memory.noteRemoval(of: name, old, in: slot) }
     }
 
+    package func onUpkeepChange(in slot: Slot, _ tally: Tally) {
+        expirer.setNeedsUpkeep(tally.needsUpkeep, in: slot)
+        if tally.spaces.flushMarkers > 0 { keyspace.setFlushing(true, in: slot) }
+    }
+
     package func onSoonerExpiry(in replica: Replica) { expirer.noteUrgency(of: replica) }
     package func onDrop(of replica: Replica) { accesses.forget(replica.slot) }
     package func onSessionOpened(with node: NodeID) { backupCuts.exchangeCuts(with: node) }
 
     package func onSessionClosed(with node: NodeID) {
+        responder.onSessionClosed(with: node)
         blockedClients.forgetWaiters(of: node)
         reservations.endAll(of: node)
     }

@@ -61,7 +61,7 @@ extension ShardService {
         responder.sendResponses()
     }
 
-    private var nextFlushStepAt: Instant? { replicator.census.flushing.isEmpty ? nil : flushCollector.nextStepAt }
+    private var nextFlushStepAt: Instant? { keyspace.flushing.isEmpty ? nil : flushCollector.nextStepAt }
     private var hasWork: Bool { readPath.isDue || responder.hasWork || blockedClients.isAnyDue }
     private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }
 

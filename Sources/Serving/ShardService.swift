@@ -107,7 +107,11 @@ package final class ShardService {
             replicator.census.expiries[replica.slot].map { $0 != keyQueries.countExpiries(in: replica.slot) } ?? false
         }
         return replicator.reporter.bounds + admission.bounds + [
-            Bound(what: "slots with miscounted expiries", count: miscounted, max: 0)
+            Bound(what: "slots with miscounted expiries", count: miscounted, max: 0),
+            Bound(
+                what: "slots wrongly listed or not listed for housekeeping",
+                count: replicator.configuredReplicas.count { expirer.needingUpkeep.contains($0.slot) != $0.tally.needsUpkeep },
+                max: 0),
         ]
     }
 }

@@ -34,7 +34,7 @@ package final class MemoryStore: Store {
 
     package func renewChecksum(of key: [UInt8], in slot: Slot) { table.renewChecksum(of: key, in: slot) }
 
-    package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { table.prefetch(requests) }
+    package func prefetch(_ records: UnsafeBufferPointer<RecordName>) { table.prefetch(records) }
 
     package func chunk(of slot: Slot, after key: [UInt8]?, bytesMax: Int) -> StoreChunk {
         table.chunk(of: slot, after: key, bytesMax: bytesMax)

@@ -67,8 +67,8 @@ package protocol Store: AnyObject {
     /// Accepts the entry under `key` as it is now: `isCorrupt` compares with that from here on. Nothing is written to disk.
     func renewChecksum(of key: [UInt8], in slot: Slot)
 
-    /// Hints that the keys of these requests are about to be used.
-    func prefetch(_ requests: UnsafeBufferPointer<RequestView>)
+    /// A hint that these records are about to be read or written.
+    func prefetch(_ records: UnsafeBufferPointer<RecordName>)
 
     /// About `bytesMax` of entries after `key` (nil: from the start), in key order. Returns at least one if any is left.
     func chunk(of slot: Slot, after key: [UInt8]?, bytesMax: Int) throws(StoreError) -> StoreChunk
@@ -197,7 +197,7 @@ extension Store {
 
     package func latestVersion(in slot: Slot) -> Version? { nil }
 
-    package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {}
+    package func prefetch(_ records: UnsafeBufferPointer<RecordName>) {}
 
     package func look(in slot: Slot, at key: UnsafeRawBufferPointer, _ body: (EntryView?) -> Void) -> Bool { false }
 

@@ -166,4 +166,10 @@ extension Tally {
 
     /// True if the slot's leader has more to look after than its next expiry.
     package var needsUpkeep: Bool { expiresUrgently || spaces.garbage > 0 || spaces.locks > 0 || spaces.decisions > 0 }
+
+    /// Whether the slot needs other background work than it did with the tally `old`.
+    @inline(__always)
+    package func differsInUpkeep(from old: Tally) -> Bool {
+        needsUpkeep != old.needsUpkeep || spaces.flushMarkers != old.spaces.flushMarkers
+    }
 }

@@ -18,7 +18,7 @@ struct ControlAdapter: SystemRecords, SlotDirectory {
     func isConfigured(_ slot: Slot) -> Bool { replicator.configurations.shards.contains(slot.shard) }
     func leads(_ slot: Slot) -> Bool { replicator.replica(slot).leadership?.phase == .open }
     func localEntry(_ name: [UInt8], in slot: Slot) -> Entry? { try? store.entry(in: slot, key: name) }
-    func verify(_ name: [UInt8], in slot: Slot) -> Bool { replicator.integrity.verifyRecord(name, in: slot.shard) }
+    func verify(_ name: [UInt8], in slot: Slot) -> Bool { coordinator.service.keyspace.verifyRecord(name, in: slot) }
     func isDurable(_ batch: UInt64) -> Bool { store.durable >= batch }
 
     var configurations: [ShardConfiguration] { replicator.reporter.slotConfigurations }

@@ -20,13 +20,16 @@ extension Coordinator {
     /// Looks up the leader, caches the route and batches the request.
     func gather(_ request: RequestView, token: UInt64) -> Bool {
         let replica = replicator.replica(request.slot)
-        guard request.isInOrder, request.isShort, let peer = replicator.connectionToLeader(of: replica) else { return false }
+        guard request.isInOrder, request.isShort, let node = replicator.connectionToLeader(of: replica)?.member?.node
+        else { return false }
+        let peer: RequestBuffer = buffers[node] ?? RequestBuffer(for: node)
+        buffers[node] = peer
         routes.add(request.slot, to: peer, epoch: replica.epoch)
         return gather(request, token: token, for: peer, epoch: replica.epoch)
     }
 
-    private func gather(_ request: RequestView, token: UInt64, for peer: PeerConnection, epoch: Epoch) -> Bool {
-        guard let sent = peer.requests ?? begin(peer) else { return false }
+    private func gather(_ request: RequestView, token: UInt64, for peer: RequestBuffer, epoch: Epoch) -> Bool {
+        let sent: SentRequests = peer.requests ?? begin(peer)
         let lane: Lane = Lane(ofToken: token)
         let place = sent.run.append(request, RequestRun.Address(number: inFlight.next, epoch: epoch, lane: lane))
         inFlight.append(place, in: sent, token: token)
@@ -34,9 +37,8 @@ extension Coordinator {
         return true
     }
 
-    private func begin(_ peer: PeerConnection) -> SentRequests? {
-        guard let node = peer.member?.node else { return nil }
-        let new = SentRequests(RequestRun(origin: origin, reserving: peer.requestBytes), to: node, deadline: nextDeadline)
+    private func begin(_ peer: RequestBuffer) -> SentRequests {
+        let new = SentRequests(RequestRun(origin: origin, reserving: peer.lastSize), to: peer.node, deadline: nextDeadline)
         peer.requests = new
         gathering.append(peer)
         return new
@@ -52,15 +54,15 @@ extension Coordinator {
 
     /// Call this before sending a single request to the node.
     func sendGathered(to node: NodeID) {
-        guard !gathering.isEmpty, let peer = gathering.first(where: { $0.member?.node == node }) else { return }
+        guard !gathering.isEmpty, let peer = gathering.first(where: { $0.node == node }) else { return }
         sendGathered(to: peer)
         gathering.removeAll { $0 === peer }
     }
 
-    private func sendGathered(to peer: PeerConnection) {
+    private func sendGathered(to peer: RequestBuffer) {
         guard let sent = peer.requests else { return }
         peer.requests = nil
-        peer.requestBytes = sent.run.bytes.count
+        peer.lastSize = sent.run.bytes.count
         outbox.send(.requests(sent.run), to: sent.node)
     }
 

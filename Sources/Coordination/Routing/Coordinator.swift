@@ -16,7 +16,7 @@ package final class Coordinator: LocalCoordinator {
     /// Well below the time for which request ids are kept (`RequestTable`).
     private static let sleepMin = Duration.seconds(5)
 
-    let service: ShardService
+    package let service: ShardService
     let replicator: Replicator
     let outbox: any Outbox
     let replies: any Replies
@@ -28,7 +28,8 @@ package final class Coordinator: LocalCoordinator {
     /// Refusals that are delivered at the end of the turn.
     var outcomes: [(token: UInt64, outcome: Outcome)] = []
     /// Nodes for which requests are gathered.
-    var gathering: [PeerConnection] = []
+    var gathering: [RequestBuffer] = []
+    var buffers: NodeTable<RequestBuffer> = NodeTable()
     /// The commands that this node has entered in its own logs in this turn, in case they have to be sent again.
     var ownCommands: SentRequests?
     var routes = Routes()
@@ -325,12 +326,14 @@ package final class Coordinator: LocalCoordinator {
     }
 
     package func onSessionOpened(with node: NodeID) {
+        buffers[node]?.requests = nil
         routes.removeAll()
         continuations.onRoutesChanged()
         sendAgain(inFlight.waiting())
     }
 
     package func onSessionClosed(with node: NodeID) {
+        buffers[node]?.requests = nil
         routes.removeAll()
         continuations.onRoutesChanged()
         let numbers = inFlight.numbers { $0.target == node }

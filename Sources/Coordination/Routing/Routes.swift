@@ -1,5 +1,4 @@
 import TorcModel
-import TorcReplication
 
 /// A compact cache of each slot's remote leader. Forwarding thus avoids the shard's state, which is seldom in the processor's cache.
 ///
@@ -7,7 +6,7 @@ import TorcReplication
 struct Routes {
     /// By slot: the epoch in the upper bits, and an index into `peers` plus 1. Allocated on first use.
     private var words: [UInt64] = []
-    private var peers: [PeerConnection] = []
+    private var peers: [RequestBuffer] = []
 
     var isEmpty: Bool { words.isEmpty }
 
@@ -15,13 +14,13 @@ struct Routes {
     func contains(_ slot: Slot) -> Bool { !words.isEmpty && words[slot.index] != 0 }
 
     @inline(__always)
-    subscript(slot: Slot) -> (peer: PeerConnection, epoch: Epoch)? {
+    subscript(slot: Slot) -> (peer: RequestBuffer, epoch: Epoch)? {
         guard contains(slot) else { return nil }
         let word = words[slot.index]
         return (peers[Int(word & 0xFFFF_FFFF) - 1], Epoch(word >> 32))
     }
 
-    mutating func add(_ slot: Slot, to peer: PeerConnection, epoch: Epoch) {
+    mutating func add(_ slot: Slot, to peer: RequestBuffer, epoch: Epoch) {
         if words.isEmpty { words = Array(repeating: 0, count: Slot.count) }
         if !peers.contains(where: { $0 === peer }) { peers.append(peer) }
         guard let place = peers.firstIndex(where: { $0 === peer }) else { return }

@@ -31,7 +31,7 @@ package final class Capacity: ReplicationPart {
 
     func note(_ shortage: Shortage?, of node: NodeID) {
         shortages[node] = shortage
-        replicator.takesAtOnce = replicator.failure == nil && shortages.isEmpty
+        replicator.onCapacityChange(hasShortage: !shortages.isEmpty)
     }
 
     private func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {

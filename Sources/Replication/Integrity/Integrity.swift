@@ -129,13 +129,6 @@ extension Integrity {
     /// Whether writes verify the entries that they read.
     package func verifiesData(of replica: Replica) -> Bool { replica.memberCount > 1 && !has(.computeFromCorruptEntries) }
 
-    /// Whether one of the ring's own records may be read from the table. Nodes spread these, and write them back.
-    package func verifyRecord(_ name: [UInt8], in shard: ShardID) -> Bool {
-        guard OwnEntry.isName(name) else { return true }
-        let replica = replica(shard)
-        return !verifiesData(of: replica) || verify(name, in: replica)
-    }
-
     package func noteCorruptEntry(in replica: Replica) {
         if !replica.isCorrupt, !hasCorruptEntry(replica) { corruptShards.append(replica.shard) }
     }

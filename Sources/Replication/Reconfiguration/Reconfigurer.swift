@@ -197,7 +197,7 @@ package final class Reconfigurer: ReplicationPart {
     private static let quiet = Duration.seconds(1)
 
     package func onStopping() {
-        replicator.isStopping = true
+        replicator.beginStopping()
         let isQuiet = use.isQuiet(for: Self.quiet, now: now)
         closingMax = isQuiet ? max(settings.closingMax, settings.closingMaxAtQuietStop) : settings.closingMax
         batches = Batches(size: closingMax, rate: 0)

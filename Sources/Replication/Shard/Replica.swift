@@ -71,8 +71,6 @@ package final class Replica {
     /// The leader's stream has skipped past the end of this log, so the missing entries must be fetched.
     var hasGap = false { didSet { unsettle() } }
     var isDigestCheckDue = false
-    /// True while the slot is queued for expiry.
-    package var isExpiring = false
     var isProgressDirty = false
     var isRecordDirty = false
     /// Changes whenever the log is truncated or replaced, which invalidates pending notices of durability.
@@ -117,11 +115,9 @@ package final class Replica {
 
     /// Invalidates what the census has cached about this shard's state.
     package func unsettle() {
-        node.unsettled.insert(shard)
-        node.steady.remove(shard)
+        node.unsettle(shard)
     }
 
-    /// The leadership of this shard went on.
     func phaseChanged(from old: Leadership.Phase, to new: Leadership.Phase) {
         node.note(old, new)
         unsettle()

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// A batch of messages or requests touches many shards, whose state is mostly not in the processor's caches. So it is prefetched
 /// for several shards at once, in stages: each stage follows the pointers that the previous one has loaded. Nothing here changes
@@ -34,19 +35,11 @@ extension Replicator {
         }
     }
 
-    /// What clients' requests will look at in a moment: of their shards, and of their keys in the store.
-    package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {
-        prefetchSlots(of: requests)
-        // What goes through the log changes the table when it is committed.
-        requests.filtered({ !$0.isSet || peers.isEmpty }, { store.prefetch($0) })
-    }
-
-    private func prefetchSlots(of requests: UnsafeBufferPointer<RequestView>) {
-        for start in stride(from: 0, to: requests.count, by: Self.aheadMax) {
-            let some = requests[start..<min(start + Self.aheadMax, requests.count)]
-            withReplicas(of: some) { replicas in
-                // A GET looks at the replica only.
-                if some.contains(where: \.isWrite) { prefetchContents(of: replicas) }
+    /// Prefetches the replicas of the shards and, if entries will be appended, their logs and flows.
+    package func prefetch(_ shards: UnsafeBufferPointer<ShardID>, forAppending: Bool) {
+        for start in stride(from: 0, to: shards.count, by: Self.aheadMax) {
+            withReplicas(of: shards[start..<min(start + Self.aheadMax, shards.count)]) {
+                if forAppending { prefetchContents(of: $0) }
             }
         }
     }
@@ -95,46 +88,42 @@ extension Replicator {
 
     /// Prefetches the records of the first keys of an entry that is about to be applied.
     func prefetchKeys(of entry: LogEntry, in shard: ShardID) {
-        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.aheadMax) { views in
+        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { names in
             var count: Int = 0
             _ = entry.forEachView { change in
-                views.initializeElement(
-                    at: count, to: RequestView(.other(isWrite: true), slot: shard.slot, key: change.key, consistency: .quorum))
+                names.initializeElement(at: count, to: (shard.slot, change.key))
                 count += 1
-                return count < views.count
+                return count < names.count
             }
-            store.prefetch(UnsafeBufferPointer(rebasing: views[..<count]))
+            store.prefetch(UnsafeBufferPointer(rebasing: names[..<count]))
         }
     }
 
     /// Prefetches the record of each entry's first key, for many small writes to one shard.
     func prefetchFirstKeys(ofEntries indices: Range<Int>, in replica: Replica) {
-        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: Self.aheadMax) { views in
+        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { names in
             var count: Int = 0
             for index in indices {
                 guard let key = replica.log.firstKey(ofEntry: index) else { continue }
-                views.initializeElement(
-                    at: count, to: RequestView(.other(isWrite: true), slot: replica.slot, key: key, consistency: .quorum))
+                names.initializeElement(at: count, to: (replica.slot, key))
                 count += 1
             }
-            store.prefetch(UnsafeBufferPointer(rebasing: views[..<count]))
+            store.prefetch(UnsafeBufferPointer(rebasing: names[..<count]))
         }
     }
 
     /// Prefetches the record that each shard's next commit will change.
     private func prefetchEntries(_ replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
-        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: replicas.count) { views in
+        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: replicas.count) { names in
             var count = 0
             for replica in replicas {
                 replica._withUnsafeGuaranteedRef { replica in
                     guard let key = replica.log.nextCommitKey else { return }
-                    let none = UnsafeRawBufferPointer(start: nil, count: 0)
-                    views.initializeElement(
-                        at: count, to: RequestView(.set(none), slot: replica.slot, key: key, consistency: .quorum))
+                    names.initializeElement(at: count, to: (replica.slot, key))
                     count += 1
                 }
             }
-            if count > 0 { store.prefetch(UnsafeBufferPointer(rebasing: views[..<count])) }
+            if count > 0 { store.prefetch(UnsafeBufferPointer(rebasing: names[..<count])) }
         }
     }
 }

@@ -20,6 +20,3 @@ extension ShardPosition: ShardMessage {}
 extension ShardID: ShardMessage {
     var shard: ShardID { self }
 }
-extension RequestView: ShardMessage {
-    var shard: ShardID { slot.shard }
-}

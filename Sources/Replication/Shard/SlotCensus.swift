@@ -38,28 +38,28 @@ package final class SlotCensus {
         }
     }
 
-    package internal(set) var counts = Counts()
+    package private(set) var counts = Counts()
     /// Shards that have changed since they were last seen at rest: there may be something to do, or to wait for.
-    package internal(set) var unsettled = ShardSet()
+    package private(set) var unsettled = ShardSet()
     /// Shards that were seen to be led steadily and have not changed since (`Admission.isLedSteadily`).
     package var steady = ShardSet()
-    /// Shards whose tally `needsUpkeep`.
-    package private(set) var housekept: SlotSet = SlotSet()
 
-    /// The memory that shards counted against `maxmemory` when this node began to lead them, summed since its start.
+    /// The memory that shards used when this node began to lead them, summed since its start.
     package private(set) var bytesTakenOver: UInt64 = 0
 
     package internal(set) var expiries = SlotExpiries()
-    /// Every shard with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
-    package internal(set) var flushing: SlotSet = SlotSet()
+    unowned(unsafe) var delegate: (any ReplicationDelegate)?
 
-    init() {}
+    func unsettle(_ shard: ShardID) {
+        unsettled.insert(shard)
+        steady.remove(shard)
+    }
+
+    func onNewTargets(for shards: ShardSet) { unsettled.formUnion(shards) }
+    func settle(_ shard: ShardID) { unsettled.remove(shard) }
 
     func note(_ old: Tally, _ new: Tally, of slot: Slot, isLed: Bool) {
-        if old.needsUpkeep != new.needsUpkeep {
-            if new.needsUpkeep { housekept.insert(slot) } else { housekept.remove(slot) }
-        }
-        if new.spaces.flushMarkers > 0 { flushing.insert(slot) }
+        if new.differsInUpkeep(from: old) { delegate?.onUpkeepChange(in: slot, new) }
         let keys = new.keys &- old.keys
         counts.keys &+= keys
         let bytes: UInt64 = new.bytes &- old.bytes
@@ -95,8 +95,6 @@ package final class SlotCensus {
     }
 
     package func cacheExpiryCount(_ count: Int, of slot: Slot) { expiries[slot] = count }
-    package func noteFlushBegun(in slot: Slot) { flushing.insert(slot) }
-    package func noteFlushEnded(in slot: Slot) { flushing.remove(slot) }
 }
 
 extension Replica {

@@ -98,10 +98,7 @@ package final class Bootstrap: ReplicationPart {
         applyRestartMutants(replica, configuration)
         recheckCorruption(replica)
         attend(replica)
-        for entry in replica.log.entries(after: replica.log.start)
-        where entry.version <= replica.log.commit {
-            replicator.backlog.add(entry, of: replica.shard)
-        }
+        replicator.restoreBacklog(of: replica)
     }
 
     /// Recounts a copy that is marked corrupt. If the tally matches, the repair had finished, and the copy is only marked

@@ -29,10 +29,6 @@ extension StatusReporter {
                 count: abs(replicas.count { $0.leadership?.isClosing == true } - reconfigurer.closingCount), max: 0),
             Bound(what: "miscounted slots", count: isCensusRight ? 0 : 1, max: 0),
             Bound(
-                what: "slots wrongly listed or not listed for housekeeping",
-                count: replicas.count { replicator.census.housekept.contains($0.shard.slot) != $0.tally.needsUpkeep },
-                max: 0),
-            Bound(
                 what: "slots wrongly taken for settled",
                 count: replicas.count { !replicator.census.unsettled.contains($0.shard) && !isAtRest($0) }, max: 0),
         ]

@@ -34,7 +34,7 @@ package final class StatusReporter: ReplicationPart {
     /// Marks the shard as settled if it is at rest.
     func noteRest(of replica: Replica) {
         guard replicator.census.unsettled.contains(replica.shard), isAtRest(replica) else { return }
-        replicator.census.unsettled.remove(replica.shard)
+        replicator.census.settle(replica.shard)
     }
 
     /// Whether this node has complete copies of all its targets among `shards`, and so is ready.

@@ -8,15 +8,15 @@ package final class Flow {
     package let peer: PeerConnection
     package let member: Member
     /// The last version sent on this connection; nil until the stream can start.
-    package var sent: Version?
+    package internal(set) var sent: Version?
     /// The durable position that it has acknowledged on this connection.
-    package var acknowledged = Version.zero
+    package internal(set) var acknowledged = Version.zero
     /// The last commit position sent.
     var commitSent = Version.zero
     /// The last stable position sent: every member has the log up to there.
     var stableSent = Version.zero
     /// Whether it declared itself complete and unsealed on this connection.
-    package var isDeclared = false
+    package internal(set) var isDeclared = false
     /// False for a learner.
     package let isMember: Bool
     /// True for a read replica, which stays a learner.
@@ -28,9 +28,9 @@ package final class Flow {
     /// True if `isDeclared` was inferred from its acceptance, and its declaration has yet to arrive.
     var isAssumed = false
     /// Whether it was ever complete in this epoch: that is durable and outlives connections.
-    package var wasComplete = false
+    package internal(set) var wasComplete = false
     /// Whether a learner was invited on this connection.
-    package var isInvited = false
+    package internal(set) var isInvited = false
 
     init(to member: Member, _ peer: PeerConnection, isMember: Bool, isReader: Bool = false) {
         self.member = member

@@ -42,14 +42,6 @@ package final class PeerConnection {
     var settled: [ShardPosition] = []
     var acknowledgements: [ShardPosition] = []
 
-    // Requests of clients, on this connection
-    /// Those that are gathered for it; nil: there are none.
-    package var requests: SentRequests?
-    /// What the last of them took that were sent together.
-    package var requestBytes = 0
-    /// What became of its own.
-    package var responses = ResponseRun()
-
     package var isConnected: Bool { session != 0 }
 
     func openSession(_ number: UInt64, with member: Member, now: Instant) {
@@ -69,8 +61,6 @@ package final class PeerConnection {
         appendBytes = 0
         settled.removeAll()
         acknowledgements.removeAll()
-        requests = nil
-        responses.removeAll()
     }
 
     init(lastHeard: Instant) {

@@ -28,13 +28,12 @@ package struct Peers {
 
     /// The peer that sent a request; nil if its connection has closed, or the request is local.
     package subscript(origin: Origin) -> PeerConnection? {
-        let index = Int(origin.session & (1 << Self.indexBits - 1))
-        guard origin != .coordinator, connections[index].session == origin.session else { return nil }
-        return connections[index]
+        guard origin != .coordinator, connections[origin.peerIndex].session == origin.session else { return nil }
+        return connections[origin.peerIndex]
     }
 
     /// The low bits of a connection's number hold the peer's index. The high bits count connections.
-    private static let indexBits: UInt64 = 16
+    fileprivate static let indexBits: UInt64 = 16
 
     mutating func add(_ peer: PeerConnection, as node: NodeID) {
         peer.index = connections.count
@@ -89,6 +88,9 @@ package struct Origin: Equatable, Sendable {
 
     /// The number of the connection to the node whose coordinator asked.
     package let session: UInt64
+    /// A small number that no two connected peers share.
+    @inline(__always)
+    package var peerIndex: Int { Int(session & (1 << Peers.indexBits - 1)) }
 
     package init(session: UInt64) { self.session = session }
 }

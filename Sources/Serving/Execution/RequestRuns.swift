@@ -27,12 +27,13 @@ package final class RequestRuns: ServingPart {
     func onRequests(_ run: RequestRun, from node: NodeID) {
         guard let peer = replicator.peers[node], peer.isConnected else { return }
         let origin = Origin(session: peer.session)
+        guard let buffer = responder.buffer(for: origin) else { return }
         var reads: ReadGroup?
         run.forEach(upTo: Replicator.aheadMax) { requests, addresses in
             if requests.count > 1 { replicator.prefetch(requests) }
             for (request, address) in zip(requests, addresses) {
                 let id = RequestID(origin: run.origin, number: address.number)
-                if !begin(request, address, as: id, from: peer, origin, &reads) {
+                if !begin(request, address, as: id, from: peer, origin, buffer, &reads) {
                     admission.admit(ForwardedRequest(request, address, as: id), from: origin)
                 }
             }
@@ -44,7 +45,7 @@ package final class RequestRuns: ServingPart {
     @inline(__always)
     private func begin(
         _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, from peer: PeerConnection, _ origin: Origin,
-        _ reads: inout ReadGroup?
+        _ buffer: Responder.Buffer, _ reads: inout ReadGroup?
     ) -> Bool {
         guard let replica = replicator.replicasByShard[request.slot.shard.index], replica.epoch == address.epoch,
             replica.leadership != nil,
@@ -56,10 +57,10 @@ package final class RequestRuns: ServingPart {
                 && writePath.enter(request, as: id, number: address.number, from: origin) != nil
         }
         if earlyAnswers.allows(request, in: replica) {
-            defer { responder.sendIfMany(responsesTo: peer) }
-            return earlyAnswers.showEarly(request, of: replica) { responder.answer($0, number: address.number, to: peer) }
+            defer { responder.sendIfMany(responsesTo: buffer) }
+            return earlyAnswers.showEarly(request, of: replica) { responder.answer($0, number: address.number, to: buffer) }
         }
-        if isConfirmed(by: peer, replica) { return answer(request, number: address.number, of: replica, to: peer) }
+        if isConfirmed(by: peer, replica) { return answer(request, number: address.number, of: replica, to: buffer) }
         guard !request.isCommand else { return false }
         let group = reads ?? reader.makeReadGroup(for: origin)
         let isRead = reader.read(request, in: group, token: 0, number: address.number) { _, reception in
@@ -88,14 +89,14 @@ package final class RequestRuns: ServingPart {
 
     /// Answers a read that its coordinator has confirmed.
     /// - Returns: false if it has to wait for something else.
-    private func answer(_ request: RequestView, number: UInt64, of replica: Replica, to peer: PeerConnection) -> Bool {
+    private func answer(_ request: RequestView, number: UInt64, of replica: Replica, to buffer: Responder.Buffer) -> Bool {
         let isShown: Bool =
             if case .command(let command) = request.kind {
-                executor.show(command, of: replica) { responder.answer(.reply($0), number: number, to: peer) }
+                executor.show(command, of: replica) { responder.answer(.reply($0), number: number, to: buffer) }
             } else {
-                reader.show(request, of: replica) { responder.answer(.value($0), number: number, to: peer) }
+                reader.show(request, of: replica) { responder.answer(.value($0), number: number, to: buffer) }
             }
-        responder.sendIfMany(responsesTo: peer)
+        responder.sendIfMany(responsesTo: buffer)
         return isShown
     }
 }

@@ -7,6 +7,15 @@ import TorcWire
 ///
 /// This node's own coordinator gets its responses in `deliverLocal`, not while it is submitting a request.
 package final class Responder: ServingPart {
+    /// The short answers that the current turn has for one connection.
+    final class Buffer {
+        fileprivate let origin: Origin
+        fileprivate let node: NodeID
+        fileprivate var responses: ResponseRun = ResponseRun()
+
+        fileprivate init(_ origin: Origin, _ node: NodeID) { (self.origin, self.node) = (origin, node) }
+    }
+
     /// A message is sent once its values take this much.
     static let answerBytesMax: Int = 1024 * 1024
 
@@ -15,8 +24,10 @@ package final class Responder: ServingPart {
     private var localResponses: Deque<ForwardedResponse> = Deque()
     private var localRun: ResponseRun = ResponseRun()
     private var endedGroups: [(ReadGroup, ReadGroup.End)] = []
-    /// The peers that have gathered responses.
-    private var answering: [PeerConnection] = []
+    /// Indexed by `Origin.peerIndex`.
+    private var buffers: [Buffer?] = []
+    /// The buffers that have responses.
+    private var answering: [Buffer] = []
 
     var hasWork: Bool { !localResponses.isEmpty || !localRun.isEmpty || !endedGroups.isEmpty || !answering.isEmpty }
 
@@ -38,7 +49,7 @@ package final class Responder: ServingPart {
     }
 
     /// Answers a read that ran in place. `sendIfMany` has to follow.
-    func answer(_ found: AnswerView, number: UInt64, to peer: PeerConnection) {
+    func answer(_ found: AnswerView, number: UInt64, to peer: Buffer) {
         if peer.responses.isEmpty { answering.append(peer) }
         peer.responses.append(found, to: number)
     }
@@ -50,7 +61,7 @@ package final class Responder: ServingPart {
         if origin == .coordinator {
             append(&localRun)
         } else {
-            guard let peer = replicator.peers[origin] else { return false }
+            guard let peer = buffer(for: origin) else { return false }
             if peer.responses.isEmpty { answering.append(peer) }
             append(&peer.responses)
         }
@@ -73,6 +84,26 @@ package final class Responder: ServingPart {
 
     // MARK: Sending
 
+    /// Nil if the connection has closed.
+    @inline(__always)
+    func buffer(for origin: Origin) -> Buffer? {
+        let index: Int = origin.peerIndex
+        if index < buffers.count, let known = buffers[index], known.origin == origin { return known }
+        return makeBuffer(for: origin)
+    }
+
+    private func makeBuffer(for origin: Origin) -> Buffer? {
+        guard let node = replicator.peers[origin]?.member?.node else { return nil }
+        while buffers.count <= origin.peerIndex { buffers.append(nil) }
+        buffers[origin.peerIndex] = Buffer(origin, node)
+        return buffers[origin.peerIndex]
+    }
+
+    /// An answer must not leave on a later connection than its request came on.
+    func onSessionClosed(with node: NodeID) {
+        for index in buffers.indices where buffers[index]?.node == node { buffers[index].take()?.responses.removeAll() }
+    }
+
     func deliverLocal() {
         for _ in 0..<localResponses.count {
             if let response = localResponses.popFirst() { coordinator?.onResponse(response, from: me.node) }
@@ -82,7 +113,7 @@ package final class Responder: ServingPart {
     }
 
     @inline(__always)
-    func sendIfMany(responsesTo peer: PeerConnection) { if peer.responses.size > Self.answerBytesMax { sendResponses(to: peer) } }
+    func sendIfMany(responsesTo peer: Buffer) { if peer.responses.size > Self.answerBytesMax { sendResponses(to: peer) } }
 
     func sendResponses() {
         guard !answering.isEmpty else { return }
@@ -90,9 +121,8 @@ package final class Responder: ServingPart {
         answering.removeAll(keepingCapacity: true)
     }
 
-    private func sendResponses(to peer: PeerConnection) {
-        guard let node = peer.member?.node else { return }
-        send(.responses(peer.responses), to: node)
+    private func sendResponses(to peer: Buffer) {
+        send(.responses(peer.responses), to: peer.node)
         peer.responses.removeAll()
     }
 

@@ -34,7 +34,7 @@ final class FlushCollector: ServingPart {
     func wake() { nextStepAt = nextStepAt ?? now + Self.pause }
 
     func step() {
-        let led: [Replica] = census.flushing.map(replica).filter { $0.leadership != nil && $0.isTrusted }
+        let led: [Replica] = keyspace.flushing.map(replica).filter { $0.leadership != nil && $0.isTrusted }
         // A repair may change the table behind the walk.
         walks = walks.filter { slot, _ in led.contains { $0.slot == slot } }
         var isAnyLeft: Bool = false

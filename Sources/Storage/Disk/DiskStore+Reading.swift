@@ -46,7 +46,7 @@ extension DiskStore {
 
     package func renewChecksum(of key: [UInt8], in slot: Slot) { table.renewChecksum(of: key, in: slot) }
 
-    package func prefetch(_ requests: UnsafeBufferPointer<RequestView>) { table.prefetch(requests) }
+    package func prefetch(_ records: UnsafeBufferPointer<RecordName>) { table.prefetch(records) }
 
     package func chunk(of slot: Slot, after key: [UInt8]?, bytesMax: Int) throws(StoreError) -> StoreChunk {
         try checkOpen()

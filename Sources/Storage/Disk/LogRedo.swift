@@ -48,16 +48,15 @@ struct LogRedo {
     private func prefetch(_ changes: [LogChange]) {
         rest.prefetch(changes, of: .meta)
         rest.prefetch(changes, of: .log)
-        withUnsafeTemporaryAllocation(of: RequestView.self, capacity: changes.count) { views in
+        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: changes.count) { records in
             var count: Int = 0
             for case .put(.data, let key, _) in changes {
                 guard let slot = StorageKey.slot(of: key), StorageKey.isEntry(key) else { continue }
                 let name: UnsafeRawBufferPointer = .init(rebasing: key.dropFirst(StorageKey.dataPrefixBytes))
-                views.initializeElement(
-                    at: count, to: RequestView(.other(isWrite: true), slot: slot, key: name, consistency: .quorum))
+                records.initializeElement(at: count, to: (slot, name))
                 count += 1
             }
-            table.prefetch(UnsafeBufferPointer(rebasing: views[..<count]))
+            table.prefetch(UnsafeBufferPointer(rebasing: records[..<count]))
         }
     }
 

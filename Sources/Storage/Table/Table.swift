@@ -91,17 +91,17 @@ final class Table {
 
     /// Has the memory fetched that finding their keys will look at. Each step needs what the one before brought, and takes
     /// it for all keys at once.
-    func prefetch(_ requests: UnsafeBufferPointer<RequestView>) {
-        withUnsafeTemporaryAllocation(of: UInt64.self, capacity: requests.count) { hashes in
-            for item in requests {
+    func prefetch(_ records: UnsafeBufferPointer<RecordName>) {
+        withUnsafeTemporaryAllocation(of: UInt64.self, capacity: records.count) { hashes in
+            for item in records {
                 let slot = slots + item.slot.index * Self.slotBytes
                 torc_prefetch(slot)
                 torc_prefetch(slot + 64)
             }
-            for (index, item) in requests.enumerated() {
+            for (index, item) in records.enumerated() {
                 hashes.initializeElement(at: index, to: place(item.slot.index).pointee.prefetch(item.key))
             }
-            for (index, item) in requests.enumerated() { place(item.slot.index).pointee.prefetchEntry(hash: hashes[index]) }
+            for (index, item) in records.enumerated() { place(item.slot.index).pointee.prefetchEntry(hash: hashes[index]) }
         }
     }
 

@@ -2,14 +2,13 @@ import TorcModel
 import XCTest
 
 @testable import TorcCoordination
-@testable import TorcReplication
 
 final class RoutesTests: XCTestCase {
     /// As a dictionary.
     func test_routes_areThoseThatWereAddedLast() throws {
         var routes = Routes()
-        let peers = (0..<3).map { _ in PeerConnection(lastHeard: .zero) }
-        var model: [Slot: (peer: PeerConnection, epoch: Epoch)] = [:]
+        let peers = try (0..<3).map { RequestBuffer(for: try XCTUnwrap(NodeID("n\($0)"))) }
+        var model: [Slot: (peer: RequestBuffer, epoch: Epoch)] = [:]
         let slots = (0..<Slot.count).compactMap { Slot($0) }
         for step in 0..<5_000 {
             let slot = try XCTUnwrap(slots.randomElement())

@@ -8,7 +8,7 @@ import XCTest
 final class LeaderIndexTests: XCTestCase {
     func test_index_afterRandomMoves_isThatOfTheModel() throws {
         var random = Random(seed: 3)
-        let members = (1...5).map { RingRecord.sample("n\($0)", disk: UInt64($0)).member }
+        let members = (1...5).map { Member.sample("n\($0)", disk: UInt64($0)) }
         let slots = Array(ShardID.all.prefix(40))
         var index = LeaderIndex()
         var model: [ShardID: Member] = [:]

@@ -36,7 +36,7 @@ final class PaxosTests: XCTestCase {
         init(of count: Int, slot: Slot, seed: UInt64) {
             self.slot = slot
             random = Random(seed: seed)
-            let members = (1...count).map { RingRecord.sample("n\($0)", disk: UInt64($0)).member }
+            let members = (1...count).map { Member.sample("n\($0)", disk: UInt64($0)) }
             configuration = Configuration(epoch: 1, members: members, base: .zero)
             var source = random
             voters = members.map { Voter(member: $0, position: Version(rawValue: .random(in: 0..<4, using: &source))) }

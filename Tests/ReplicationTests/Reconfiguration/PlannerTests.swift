@@ -6,7 +6,7 @@ import XCTest
 @testable import TorcReplication
 
 final class PlannerTests: XCTestCase {
-    private let nodes = (0..<7).map { RingRecord.sample("n\($0)", disk: UInt64($0 + 1)).member }
+    private let nodes = (0..<7).map { Member.sample("n\($0)", disk: UInt64($0 + 1)) }
     private let wellStanding: Planner.Standing = [.isAlive, .mayCome, .isReady, .mayLead, .hasEverything]
 
     /// Where all are there a slot comes to its targets, one member at a time, and stays with them. Who does not lead may stand in any

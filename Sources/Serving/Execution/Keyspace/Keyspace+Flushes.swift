@@ -10,7 +10,7 @@ import TorcReplication
 extension Keyspace {
     /// False if the slot certainly has no marker.
     @inline(__always)
-    func mayBeFlushing(_ slot: Slot) -> Bool { !census.flushing.isEmpty && census.flushing.contains(slot) }
+    func mayBeFlushing(_ slot: Slot) -> Bool { !flushing.isEmpty && flushing.contains(slot) }
 
     /// The marker in the table. Must not be called from inside a store callback.
     @inline(__always)
@@ -69,7 +69,7 @@ extension Keyspace {
             draft.put(.plain(marker.value), expiry: nil, at: entry)
         }
         if draft.hasFlushed {
-            census.noteFlushBegun(in: slot)
+            setFlushing(true, in: slot)
             flushCollector.wake()
             blockedClients.noteChangeOfAll(in: slot)
         }
@@ -108,12 +108,12 @@ extension Keyspace {
 
     /// Every tick: finds the markers that an earlier leader has left, and forgets the slots that have none any more.
     func watchFlushes() {
-        guard !census.flushing.isEmpty else { return }
-        for replica in census.flushing.map(replica) {
+        guard !flushing.isEmpty else { return }
+        for replica in flushing.map(replica) {
             if replica.tally.spaces.flushMarkers > 0 {
                 if replica.leadership != nil { flushCollector.wake() }
             } else if replica.lastPending(of: FlushMarker.name(in: replica.slot)) == nil, !lockTable.isLocked(replica) {
-                census.noteFlushEnded(in: replica.slot)
+                setFlushing(false, in: replica.slot)
             }
         }
     }

@@ -7,6 +7,16 @@ import TorcWire
 
 /// Reads keys as clients see them, with or without the pending writes. Expired and flushed keys read as missing.
 package final class Keyspace: ServingPart {
+    /// Every slot with a `FlushMarker` in its table or in a pending write of this leader, and some that had one a moment ago.
+    private(set) var flushing: SlotSet = SlotSet()
+
+    func setFlushing(_ isFlushing: Bool, in slot: Slot) { if isFlushing { flushing.insert(slot) } else { flushing.remove(slot) } }
+
+    /// False if the name is one of the ring's own records and fails its checksum. Nodes spread these, and write them back.
+    package func verifyRecord(_ name: [UInt8], in slot: Slot) -> Bool {
+        !OwnEntry.isName(name) || !integrity.verifiesData(of: replica(slot)) || integrity.verify(name, in: replica(slot))
+    }
+
     func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry? { tableEntry(key, in: replica.slot) }
 
     /// The committed entry, even if it has expired or was flushed. During an attempt a cold one reads as missing.

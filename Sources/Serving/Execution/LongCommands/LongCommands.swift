@@ -92,7 +92,7 @@ package final class LongCommands: ServingPart {
 
     func hasOverdueUpkeep(_ replica: Replica) -> Bool {
         replica.soonestExpiry.milliseconds < wallTime.milliseconds.less(Self.expiryLagMilliseconds)
-            || collector.hasWork(in: replica.slot) || census.flushing.contains(replica.slot)
+            || collector.hasWork(in: replica.slot) || keyspace.flushing.contains(replica.slot)
     }
 
     package var scriptTimeLimit: Duration { .milliseconds(service.parameters.scriptTimeLimitMilliseconds) }

@@ -51,7 +51,7 @@ package final class ReadPath: ServingPart {
     /// The read's result after all writes in the log, committed or not. Nil for a query that is answered from the table later.
     private func snapshot(for request: ForwardedRequest, of replica: Replica) -> Outcome? {
         guard !has(.readWhenConfirmed) else { return nil }
-        guard integrity.verifyRecord(request.key, in: replica.shard) else { return integrity.corruption(in: replica) }
+        guard keyspace.verifyRecord(request.key, in: replica.slot) else { return integrity.corruption(in: replica) }
         let outcome: Outcome
         switch request.operation {
         case .get:

@@ -95,7 +95,7 @@ final class Evictor: ServingPart {
 
     /// Brings this node's part of each pool up to date.
     func review() {
-        guard reviewed != census.counts || !census.flushing.isEmpty else { return }
+        guard reviewed != census.counts || !keyspace.flushing.isEmpty else { return }
         reviewed = census.counts
         usage = measure()
         updatePools()

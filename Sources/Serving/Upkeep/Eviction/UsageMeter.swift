@@ -67,7 +67,7 @@ struct UsageMeter {
         var zero: DatabaseUsage = DatabaseUsage(
             database: .zero, keys: census.counts.keysLed, bytes: census.counts.bytesLed.less(garbage))
         var all: [DatabaseUsage] = []
-        for (database, slot) in Self.oneSlotDatabases where census.housekept.contains(slot) {
+        for (database, slot) in Self.oneSlotDatabases where host.service.expirer.needingUpkeep.contains(slot) {
             let replica: Replica = host.replica(slot)
             guard replica.leadership != nil, case let keys = UInt64(replica.tally.spaces.keys), keys > 0 else { continue }
             let bytes: UInt64 = replica.bytes.less(garbageBytes[slot] ?? 0).less(neighborBytes(in: replica, host))

@@ -33,12 +33,20 @@ package final class Expirer: ServingPart {
     private var urgent: SlotSet = SlotSet()
     /// Slots with expired entries, in the order in which they are served.
     private var queue: [Slot] = []
-    /// Slots whose expired cold entries are being fetched, and how many at most. They count as `isExpiring`.
+    /// Slots whose expired cold entries are being fetched, and how many at most.
     private var fetching: [(slot: Slot, count: Int)] = []
+    /// The slots that are in `queue` or `fetching`.
+    private var expiring: SlotSet = SlotSet()
     /// What is left of `fieldsMax` in this tick.
     private var fieldsLeft: Int = 0
     /// The entries that this node has removed since it started.
     package private(set) var expiredKeys: UInt64 = 0
+    /// The slots whose tally `needsUpkeep`.
+    private(set) var needingUpkeep: SlotSet = SlotSet()
+
+    func setNeedsUpkeep(_ isNeeded: Bool, in slot: Slot) {
+        if isNeeded { needingUpkeep.insert(slot) } else { needingUpkeep.remove(slot) }
+    }
 
     /// The round over the slots also finds the garbage and the locks that an earlier leader has left.
     func onTick() {
@@ -48,7 +56,7 @@ package final class Expirer: ServingPart {
         let time: Timestamp = wallTime
         // Most slots need nothing, which is seen without fetching their replicas from memory.
         for slot in round.next(Self.slotsPerTick, of: slots)
-        where census.expiries.mayHaveExpired(slot, at: time) || census.housekept.contains(slot) || urgent.contains(slot) {
+        where census.expiries.mayHaveExpired(slot, at: time) || needingUpkeep.contains(slot) || urgent.contains(slot) {
             let replica: Replica = replica(slot)
             noteUrgency(of: replica)
             collector.notice(replica)
@@ -64,7 +72,7 @@ package final class Expirer: ServingPart {
         var left = Self.entriesMax
         let batch = queue.prefix(Self.slotsMax).map(replica)
         for replica in batch where left > 0 && fieldsLeft > 0 {
-            replica.isExpiring = false
+            expiring.remove(replica.slot)
             let share: Int = left / (batch.count - served)
             left -= max(removeExpired(of: replica, share: share), fetchExpired(of: replica, share: share))
             served += 1
@@ -81,7 +89,7 @@ package final class Expirer: ServingPart {
         let count: Int = min(max(share, 1), Self.fetchedMax - fetching.reduce(0) { $0 + $1.count })
         guard count > 0 else { return 0 }
         coldStore.fetchExpired(in: replica.slot, through: wallTime, countMax: count)
-        replica.isExpiring = true
+        expiring.insert(replica.slot)
         fetching.append((replica.slot, count))
         return count
     }
@@ -93,7 +101,7 @@ package final class Expirer: ServingPart {
                 continue
             }
             let replica: Replica = replica(item.slot)
-            replica.isExpiring = false
+            expiring.remove(replica.slot)
             _ = removeExpired(of: replica, share: item.count)
             noticeExpired(in: replica)
         }
@@ -109,8 +117,10 @@ package final class Expirer: ServingPart {
     }
 
     private func noticeExpired(in replica: Replica) {
-        guard !replica.isExpiring, replica.soonestExpiry <= wallTime, admission.admitsUpkeep(in: replica) else { return }
-        replica.isExpiring = true
+        guard !expiring.contains(replica.slot), replica.soonestExpiry <= wallTime, admission.admitsUpkeep(in: replica) else {
+            return
+        }
+        expiring.insert(replica.slot)
         queue.append(replica.slot)
     }
 

@@ -62,7 +62,7 @@ final class CommitWordTests: XCTestCase {
         }
     }
 
-    func test_forEachAhead_isEachInItsOrder_whateverIsKnownOfTheirSlots() throws {
+    func test_forEachPrefetched_isEachInItsOrder_whateverIsKnownOfTheirSlots() throws {
         let replicator = try XCTUnwrap(primary().node).replicator
         _ = nodes.submit(try primary(), .set(value: [1], ttlMilliseconds: nil), key)
         let (all, known) = (Array(Slot.all), TestNodes.slots)

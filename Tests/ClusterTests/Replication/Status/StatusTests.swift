@@ -48,7 +48,7 @@ final class StatusTests: XCTestCase {
         let first = nodes.found(slots: Array(Slot.all))
         nodes.run(for: .seconds(1))
         let node = try XCTUnwrap(first.node)
-        node.replicator.census.unsettled.formUnion(node.replicator.configurations.shards)
+        node.replicator.census.onNewTargets(for: node.replicator.configurations.shards)
         var answers: [NodeStatus] = []
         var turns = 0
         node.requestStatus { answers.append($0) }

@@ -2,7 +2,7 @@ import TorcModel
 
 extension UnsafeBufferPointer<RequestView> {
     /// Calls `body` with a buffer of the matching requests, if there are any.
-    package func filtered(_ matches: (RequestView) -> Bool, _ body: (UnsafeBufferPointer<RequestView>) -> Void) {
+    func filtered(_ matches: (RequestView) -> Bool, _ body: (UnsafeBufferPointer<RequestView>) -> Void) {
         withUnsafeTemporaryAllocation(of: RequestView.self, capacity: count) { found in
             var count = 0
             for request in self where matches(request) {
@@ -12,8 +12,4 @@ extension UnsafeBufferPointer<RequestView> {
             if count > 0 { body(UnsafeBufferPointer(rebasing: found[..<count])) }
         }
     }
-}
-
-extension RequestView {
-    var isSet: Bool { if case .set = kind { true } else { false } }
 }
