@@ -8,15 +8,15 @@ extension HTTPConversation {
         case .health: say(http.health, exchange)
         case .metrics: say(http.metrics, exchange)
         case .ring: say(http.layout, exchange)
-        case .events: begin(HTTPWatchJob(exchange))
-        case .explain(let key, let database): begin(HTTPExplainJob(key, in: database, exchange))
-        case .slots(let request): begin(HTTPSlotsJob(request, exchange))
-        case .cut(let closed): begin(HTTPCutJob(closing: closed, exchange))
-        case .entries(let entries, let slot): begin(HTTPEntriesJob(entries, in: slot, clients.layout, exchange))
+        case .events: beginJob(exchange) { streamEvents(exchange) }
+        case .explain(let key, let database): beginJob(exchange) { explain(key, in: database) }
+        case .slots(let request): beginJob(exchange) { readSlots(request) }
+        case .cut(let closed): beginJob(exchange) { changeCut(closing: closed) }
+        case .entries(let entries, let slot): beginJob(exchange) { restore(entries, in: slot) }
         case .pages(let request):
             switch request.step {
-            case .reserve(let count): begin(HTTPIDsJob(request, count: count, exchange))
-            case .write(let parts): begin(HTTPPagesJob(request, parts, exchange))
+            case .reserve(let count): beginJob(exchange) { reserveIDs(request, count: count) }
+            case .write(let parts): beginJob(exchange) { restore(parts, of: request) }
             }
         case .status: askDesk(exchange, .status) { $0.requestStatus(token: $1) }
         case .admin(let operation):

@@ -9,12 +9,15 @@ import TorcRedis
 /// One request is under way at a time; those that come behind it wait until it is answered. So what a client sends ahead is
 /// done in its order, whatever it is about.
 final class HTTPConversation: Conversation {
-    enum Open {
+    /// Continues a job with the outcome of a query. An error becomes the response.
+    typealias Handler = (Outcome) throws(HTTPFault) -> Void
+
+    private enum Open {
         case key(HTTPKeyRequest, HTTPExchange)
         case command(HTTPExchange)
         case desk(HTTPExchange, DeskAnswer)
         /// A question of the job.
-        case question(tag: Int)
+        case question(Handler)
     }
 
     /// What is made of an answer of the node's own.
@@ -35,7 +38,9 @@ final class HTTPConversation: Conversation {
     var isLoggingIn = false
     let reader = HTTPMessageReader()
     private var answers: AnswerQueue<Open>
-    private var job: (any HTTPJob)?
+    /// The exchange that the running job will answer, or nil if there is no job.
+    private var job: HTTPExchange?
+    private var isStreaming: Bool = false
     /// The GET whose form the reader remembers.
     var usual: (request: HTTPKeyRequest, exchange: HTTPExchange)?
     /// The request under way, and since when in the loop's time in nanoseconds.
@@ -71,7 +76,7 @@ final class HTTPConversation: Conversation {
     func clearOutput() { answers.clearOutput() }
 
     func hurry() {
-        job?.hurry()
+        if isStreaming, job != nil { endStream() }
         endWaiting()
     }
 
@@ -190,7 +195,7 @@ final class HTTPConversation: Conversation {
                 return say(HTTPResponse(redirecting: message, to: leader, isEncrypted: isEncrypted), exchange)
             }
             if case .write = request.operation, case let precondition = HTTPPrecondition(message), !precondition.needsOneAttempt {
-                return begin(HTTPConditionalWriteJob(request, under: precondition, exchange))
+                return beginJob(exchange) { compareAndSwap(request, under: precondition) }
             }
             if request.isPlainGet, exchange.isUsual, message.body.isEmpty {
                 usual = (request, exchange)
@@ -200,14 +205,13 @@ final class HTTPConversation: Conversation {
             submit(request.question(in: slot), key: request.name, slot, request.consistency, sequence)
         case .keys(let page):
             http.requestCount += 1
-            if let slot = page.database.slot { return begin(HTTPDatabaseKeysJob(page, in: slot, exchange)) }
-            begin(HTTPKeysJob(page, exchange))
+            beginJob(exchange) { listKeys(page) }
         case .command(let request):
             http.requestCount += 1
             submit(request, exchange)
         case .collection(let page):
             http.requestCount += 1
-            begin(HTTPCollectionJob(page, exchange))
+            beginJob(exchange) { readCollection(page) }
         case .node(let request): carryOut(request, exchange)
         case .login: say(gate.token, exchange)
         case .options: say(http.options(for: message), exchange)
@@ -241,25 +245,35 @@ final class HTTPConversation: Conversation {
 
     // MARK: Jobs
 
-    func begin(_ job: any HTTPJob) {
-        self.job = job
-        job.begin(self)
+    /// A job is a request that takes several steps. It runs alone, and ends with `finish` or `fail`.
+    func beginJob(_ exchange: HTTPExchange, _ start: () -> Void) {
+        job = exchange
+        start()
     }
 
-    /// A question of the job to a slot; it hears the outcome, perhaps at once.
-    func ask(_ operation: Operation, key: [UInt8] = [], _ slot: Slot, at level: Consistency = .quorum, tag: Int) {
-        submit(operation, key: key, slot, level, answers.append(.question(tag: tag)))
+    /// Sends a query of the job. `handle` may be called before this returns, and is not called after the job has ended.
+    func ask(
+        _ operation: Operation, key: [UInt8] = [], _ slot: Slot, at level: Consistency = .quorum, then handle: @escaping Handler
+    ) {
+        submit(operation, key: key, slot, level, answers.append(.question(handle)))
     }
 
-    /// The job is done.
-    func finish(_ response: HTTPResponse, _ exchange: HTTPExchange) {
-        guard job != nil else { return }
-        job = nil
+    func finish(_ response: HTTPResponse) {
+        guard let exchange = job.take() else { return }
         say(response, exchange)
         clients.connection(at: place)?.onAnswer()
     }
 
-    // MARK: Answers that go on
+    func fail(_ error: HTTPFault) { finish(HTTPResponse(error)) }
+
+    // MARK: Streamed responses
+
+    /// `GET /cluster/events`. The job lasts until the client closes its side.
+    func streamEvents(_ exchange: HTTPExchange) {
+        isStreaming = true
+        sayFirst(HTTPResponse(.ok, .events, http.events.greeting), exchange)
+        if exchange.isHead { endStream() } else { http.events.add(self) }
+    }
 
     /// Begins one that ends with the connection: nothing else is taken from the client.
     func sayFirst(_ response: HTTPResponse, _ exchange: HTTPExchange) {
@@ -275,8 +289,7 @@ final class HTTPConversation: Conversation {
         clients.connection(at: place)?.onAnswer()
     }
 
-    /// That was all.
-    func sayNoMore() {
+    private func endStream() {
         job = nil
         clients.connection(at: place)?.onAnswer()
     }
@@ -297,9 +310,10 @@ final class HTTPConversation: Conversation {
             answer(sequence, response, exchange)
         case .command(let exchange):
             answer(sequence, HTTPCommandRequest.response(to: outcome), exchange)
-        case .question(let tag):
+        case .question(let handle):
             answers.answer(sequence) { _, _ in }
-            job?.take(outcome, of: tag)
+            guard job != nil else { return }
+            do { try handle(outcome) } catch { fail(error) }
         case .desk(_, .events): publish(sequence, HTTPResponse(HTTPFault(outcome)).body)
         case .desk(let exchange, _): answer(sequence, HTTPResponse(HTTPFault(ofOrder: outcome)), exchange)
         case nil: return
@@ -308,10 +322,6 @@ final class HTTPConversation: Conversation {
 
     private func answer(_ sequence: UInt64, _ response: HTTPResponse, _ exchange: HTTPExchange) {
         answers.answer(sequence) { write(response, exchange, &$1) }
-    }
-
-    func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
-        complete(sequence, with: Outcome(answer), servedBy: server)
     }
 
     func confirm(_ sequence: UInt64) -> Int {

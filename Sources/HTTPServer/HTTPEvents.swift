@@ -13,7 +13,8 @@ final class HTTPEvents {
     var interval = Duration.seconds(1)
     private unowned let http: HTTPNode
     private var clients: Clients { http.clients }
-    private var watchers: [Int: HTTPWatchJob] = [:]
+    /// By connection index, each with the number of the last `leaders` event that it was sent.
+    private var watchers: [Int: (conversation: HTTPConversation, leaders: Int)] = [:]
     private var timer: Timer?
     /// In whose name the ring is being asked.
     private var asker: Int?
@@ -34,11 +35,10 @@ final class HTTPEvents {
         return Self.event("node", node.line)
     }
 
-    func add(_ watcher: HTTPWatchJob) {
-        guard let place = watcher.conversation?.place else { return }
+    func add(_ conversation: HTTPConversation) {
         if watchers.isEmpty { timer?.start(after: .zero, every: interval) }
-        watchers[place] = watcher
-        tell(watcher, at: place)
+        watchers[conversation.place] = (conversation, 0)
+        sendEvents(to: conversation.place)
     }
 
     func remove(_ place: Int) {
@@ -60,7 +60,7 @@ final class HTTPEvents {
         endStuck()
         guard asker == nil, let (place, watcher) = watchers.first(where: { isListening($0.key) }) else { return }
         asker = place
-        watcher.ask()
+        watcher.conversation.askDesk(.last, .events) { $0.requestStatus(token: $1) }
     }
 
     /// A client that takes nothing keeps a place from others.
@@ -86,15 +86,15 @@ final class HTTPEvents {
             let event = Self.event("leaders", SlotRuns(ring).text)
             if event != leaders.event { leaders = (leaders.number + 1, event) }
         }
-        for (place, watcher) in watchers { tell(watcher, at: place) }
+        for place in Array(watchers.keys) { sendEvents(to: place) }
     }
 
-    private func tell(_ watcher: HTTPWatchJob, at place: Int) {
-        guard !cluster.isEmpty, isListening(place) else { return }
-        watcher.conversation?.sayMore(cluster)
+    private func sendEvents(to place: Int) {
+        guard let watcher = watchers[place], !cluster.isEmpty, isListening(place) else { return }
+        watcher.conversation.sayMore(cluster)
         guard watcher.leaders != leaders.number else { return }
-        watcher.leaders = leaders.number
-        watcher.conversation?.sayMore(leaders.event)
+        watchers[place]?.leaders = leaders.number
+        watcher.conversation.sayMore(leaders.event)
     }
 
     /// - Parameter text: one line, with or without its end.

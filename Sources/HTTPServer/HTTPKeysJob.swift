@@ -3,49 +3,41 @@ import TorcModel
 import TorcProtocol
 
 /// `GET /kv`: a page of the ring's keys.
-final class HTTPKeysJob: HTTPJob, SlotAsker {
+final class HTTPKeysJob: SlotAsker {
     /// Where few keys have the prefix a page ends all the same.
     private static let seenMax = 100_000
     /// So many are looked at in one question, where few may have the prefix.
     private static let searchMin = 1_000
 
     private let page: HTTPKeysPage
-    private let exchange: HTTPExchange
-    private var walk: RingWalk?
     private var keys: [[UInt8]] = []
     private var seen = 0
     /// All before it has been looked at.
     private var place: HTTPKeysPage.Cursor
     /// The latest answer that brought no keys.
     private var failure: Outcome?
-    private weak var conversation: HTTPConversation?
+    private unowned let conversation: HTTPConversation
 
-    init(_ page: HTTPKeysPage, _ exchange: HTTPExchange) {
-        self.page = page
-        self.exchange = exchange
-        place = page.cursor
+    init(_ page: HTTPKeysPage, for conversation: HTTPConversation) {
+        (self.page, self.conversation, place) = (page, conversation, page.cursor)
     }
 
-    func begin(_ conversation: HTTPConversation) {
-        self.conversation = conversation
+    func begin() {
         let position = RingWalk.Position(slot: page.cursor.slot, after: page.cursor.after)
         let walk = RingWalk(self, from: position, pageMax: page.prefix.isEmpty ? page.limit : max(page.limit, Self.searchMin))
-        walk.onKeys = { [unowned self] in take($1, of: $0, next: $2) }
-        walk.onEnd = { [unowned self] fault in end(isWhole: fault == nil) }
-        self.walk = walk
+        walk.onKeys = { [self] in take($1, of: $0, next: $2) }
+        walk.onEnd = { [self] fault in end(isWhole: fault == nil) }
         walk.begin()
     }
 
-    func ask(_ operation: Operation, slot: Slot, tag: Int) {
-        conversation?.ask(operation, slot, tag: tag)
+    func ask(_ query: SlotQuery, of slot: Slot, then handle: @escaping (Outcome) -> Void) {
+        conversation.ask(.query(query), slot) { [self] outcome in
+            if case .answer = outcome {} else { failure = outcome }
+            handle(outcome)
+        }
     }
 
     func walksOver(_ slot: Slot) -> Bool { true }
-
-    func take(_ outcome: Outcome, of tag: Int) {
-        if case .answer = outcome {} else { failure = outcome }
-        walk?.take(outcome, of: tag)
-    }
 
     private func take(_ found: [[UInt8]], of slot: Slot, next: RingWalk.Position) -> RingWalk.Verdict {
         seen += found.count
@@ -68,10 +60,10 @@ final class HTTPKeysJob: HTTPJob, SlotAsker {
 
     private func end(isWhole: Bool) {
         if isWhole { return finish(next: nil) }
-        conversation?.finish(HTTPResponse(HTTPFault(failure ?? .unavailable("a slot does not answer"))), exchange)
+        conversation.fail(HTTPFault(failure ?? .unavailable("a slot does not answer")))
     }
 
     private func finish(next: HTTPKeysPage.Cursor?) {
-        conversation?.finish(HTTPResponse(.ok, .json, HTTPKeysPage.text(keys, next: next)), exchange)
+        conversation.finish(HTTPResponse(.ok, .json, HTTPKeysPage.text(keys, next: next)))
     }
 }

@@ -14,54 +14,36 @@ extension RedisConversation: SlotAsker {
         job.begin(self)
     }
 
-    /// A question of the job; `take` hears the outcome, perhaps at once.
-    func ask(_ operation: Operation, key: [UInt8], slot: Slot, tag: Int) {
-        guard let job else { return }
-        var level: Consistency = session.isReadOnly && !operation.isWrite ? .one : session.consistency
-        // Nobody but the primary knows who has what.
-        switch operation {
-        case .query(.holders), .query(.randomKey), .procedure: level = .quorum
-        default: break
-        }
-        // A copy may lack it.
-        if level == .one, seen?.floor(of: slot) ?? .zero > .zero { level = .quorum }
-        submit(operation, key, slot, level, answers.append(.question(job, tag)))
+    /// Sends a request of the job. `handle` may be called before this returns, or after the job has ended.
+    func ask(
+        _ operation: Operation, key: [UInt8] = [], slot: Slot, at level: Consistency, then handle: @escaping (Outcome) -> Void
+    ) {
+        guard job != nil else { return }
+        submit(operation, key, slot, level, answers.append(.question(handle)))
     }
 
-    func ask(_ operation: Operation, slot: Slot, tag: Int) { ask(operation, key: [], slot: slot, tag: tag) }
-
-    /// As `ask`, whatever level the client has chosen.
-    func askLeader(_ operation: Operation, key: [UInt8], slot: Slot) {
-        guard let job else { return }
-        seen?.seeUnknown(in: slot)
-        submit(operation, key, slot, .quorum, answers.append(.question(job, 0)))
+    func ask(_ query: SlotQuery, of slot: Slot, then handle: @escaping (Outcome) -> Void) {
+        ask(.query(query), slot: slot, at: readLevel(in: slot), then: handle)
     }
 
-    /// As `ask`, but never at `one`.
-    func askLeader(_ operation: Operation, slot: Slot, tag: Int) {
-        guard let job else { return }
-        submit(operation, [], slot, levelOfLeader, answers.append(.question(job, tag)))
+    /// The level that the client has chosen, unless a copy might lack what the client has seen.
+    func readLevel(in slot: Slot) -> Consistency {
+        let level: Consistency = session.isReadOnly ? .one : session.consistency
+        return level == .one && seen?.floor(of: slot) ?? .zero > .zero ? .quorum : level
     }
 
     func walksOver(_ slot: Slot) -> Bool { redis.walksOver(slot) }
 
-    func askKeyCount(tag: Int) {
-        guard let job else { return }
-        let sequence = answers.append(.question(job, tag))
-        let token = ClientToken(place: place, sequence: sequence).rawValue
-        clients.ask(token) { $0.requestKeyCount(token: token) }
+    /// Sends a request of the job to this node instead of a slot.
+    func askNode(_ request: (any NodeDesk, _ token: UInt64) -> Void, then handle: @escaping (Outcome) -> Void) {
+        let token: UInt64 = ClientToken(place: place, sequence: answers.append(.question(handle))).rawValue
+        clients.ask(token) { request($0, token) }
     }
 
-    /// The answer is the number of a slot of a node that was drawn, each as often as it leads keys; beyond the last one:
-    /// there are none.
-    func askForSlotOfDrawnNode(tag: Int) {
-        guard let job else { return }
-        let sequence = answers.append(.question(job, tag))
-        let token = ClientToken(place: place, sequence: sequence).rawValue
-        clients.ask(token) { $0.requestSlotOfDrawnNode(token: token) }
-    }
+    /// Ends the job with an error.
+    func fail(_ error: RedisFault) { finish { $0.refuse(error) } }
 
-    /// The job is done.
+    /// Ends the job with a reply.
     func finish(_ write: (inout RESPWriter) -> Void) {
         end {
             var writer = RESPWriter(session.version)
@@ -74,13 +56,8 @@ extension RedisConversation: SlotAsker {
     /// The job is done, with the reply in the outcome or the reason why it has none.
     func finish(with outcome: Outcome) {
         var reply: ProcedureReply? = outcome.procedureReply
-        finish { writer in
-            if let bytes = reply?.next(publish: { _ in }) {
-                writer.output.append(slice: bytes)
-            } else {
-                writer.refuse(RedisFault(outcome))
-            }
-        }
+        guard let bytes = reply?.next(publish: { _ in }) else { return fail(RedisFault(outcome)) }
+        finish { $0.output.append(slice: bytes) }
     }
 
     /// The job is done, and something else comes of it than a reply.
@@ -112,7 +89,4 @@ extension RedisConversation: SlotAsker {
 
     /// Whether a command of it waits for something other than slots: more writes, or the end of a pause.
     var isWaiting: Bool { (job is WaitJob || job is HeldCommand || job?.series?.isWaiting == true) && isBlocked }
-
-    /// The job has found out what WATCH wants to know.
-    func watch(_ keys: [RedisSession.Watched]) { session.watch(keys) }
 }

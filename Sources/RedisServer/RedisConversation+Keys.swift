@@ -17,6 +17,7 @@ final class OpenSplit {
     let lastSequence: UInt64
     /// Whether a `SplitJob` sends the parts.
     let isInRounds: Bool
+    weak var job: SplitJob?
 
     init(_ split: SplitCommand, in transaction: QueuedTransaction?, of conversation: RedisConversation) {
         reply = MergedReply(split)
@@ -129,7 +130,7 @@ extension RedisConversation {
         open.reply.add(outcome, ofPart: part)
         if open.isInRounds {
             answers.answer(sequence) { _, _ in }
-            return job?.take(outcome, of: part) ?? ()
+            return open.job?.onPartAnswered() ?? ()
         }
         if sequence != open.lastSequence { answers.answer(sequence) { _, _ in } }
         guard open.reply.isComplete else { return }

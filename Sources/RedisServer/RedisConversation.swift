@@ -28,7 +28,7 @@ final class RedisConversation: Conversation {
         indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
         case series(CommandSeries)
         /// A question of the job.
-        indirect case question(any RedisJob, Int)
+        indirect case question((Outcome) -> Void)
     }
 
     /// Kept by the connection, which keeps this: what is asked of it with every command is not to be counted.
@@ -323,9 +323,9 @@ final class RedisConversation: Conversation {
         case .series(let series):
             note(outcome, of: series.procedure, series.slot, servedBy: server)
             complete(sequence, of: series, with: outcome)
-        case .question(let job, let tag):
+        case .question(let handle):
             answers.answer(sequence) { _, _ in }
-            job.take(outcome, of: tag)
+            handle(outcome)
         }
     }
 

@@ -73,7 +73,7 @@ final class RetryGuard {
     }
 
     private func hold(_ fault: RedisFault, command: Int?) {
-        let sequence = conversation.answers.append(.question(ClosureJob { _ in }, 0))
+        let sequence = conversation.answers.append(.question { _ in })
         releaseRefusal()
         guard isLastSent(sequence) else { return write(fault.withoutRetry, to: sequence, command: command) }
         let timer = Timer(loop) { [weak self, weak conversation] in

@@ -64,6 +64,9 @@ package protocol Conversation: AnyObject {
 extension Conversation {
     package var isChangingUsers: Bool { false }
     package func followLayout() {}
+    package func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
+        complete(sequence, with: Outcome(answer), servedBy: server)
+    }
     package func take(_ piece: ArraySlice<UInt8>, ofReplyTo sequence: UInt64) -> PieceReception { .withTheLast }
     package func noteTransaction(writes: [KeyChange.Write], reported: KeyChange.Write) {}
 }

@@ -245,10 +245,6 @@ final class JSONConversation: Conversation {
         sendWaiterIfFirst()
     }
 
-    func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
-        complete(sequence, with: Outcome(answer), servedBy: server)
-    }
-
     func confirm(_ sequence: UInt64) -> Int {
         defer { sendWaiterIfFirst() }
         return answers.confirm(sequence)

@@ -31,8 +31,6 @@ package final class RingWalk {
     private unowned let asker: any SlotAsker
     private let scope: WalkScope
     private let pageMax: UInt32
-    private let tags: Int
-    private let withExpired: Bool
     private var position: Position
     /// Pages of slots that are asked ahead; nil: under way.
     private var pages: [Int: Outcome?] = [:]
@@ -44,18 +42,13 @@ package final class RingWalk {
     private var isTaking = false
 
     /// - Parameters:
-    ///   - tags: a multiple of 2¹⁶ from which its tags count: to tell it from the walks before.
-    ///   - pageMax: keys of a page.
-    ///   - window: slots that are asked at the same time at first.
-    ///   - withExpired: also keys that have expired and are not removed yet.
+    ///   - pageMax: the most keys in a page.
+    ///   - window: how many slots are queried at a time, at first.
     package init(
-        _ asker: any SlotAsker, over scope: WalkScope = .databaseZero, from position: Position, pageMax: Int, tags: Int = 0,
-        window: Int = 8, withExpired: Bool = false
+        _ asker: any SlotAsker, over scope: WalkScope = .databaseZero, from position: Position, pageMax: Int, window: Int = 8
     ) {
         self.window = window
-        self.withExpired = withExpired
         self.asker = asker
-        self.tags = tags
         self.scope = scope
         self.position = scope.slots.contains(position.slot) ? position : Position(slot: scope.slots.lowerBound)
         self.pageMax = UInt32(clamping: pageMax)
@@ -69,12 +62,6 @@ package final class RingWalk {
 
     package func resume() {
         isPaused = false
-        handlePages()
-    }
-
-    package func take(_ outcome: Outcome, of tag: Int) {
-        guard !isOver, (tags..<(tags + Slot.count)).contains(tag) else { return }
-        pages[tag - tags] = .some(outcome)
         handlePages()
     }
 
@@ -125,8 +112,11 @@ package final class RingWalk {
     private func ask(_ number: Int, after: [UInt8]?) {
         guard let slot = Slot(number) else { return }
         pages[number] = .some(nil)
-        asker.ask(
-            .query(scope.page(after: after, countMax: pageMax, withExpired: withExpired)), slot: slot, tag: tags + number)
+        asker.ask(scope.page(after: after, countMax: pageMax, withExpired: false), of: slot) { [self] outcome in
+            guard !isOver else { return }
+            pages[number] = .some(outcome)
+            handlePages()
+        }
     }
 
     private func end(_ fault: RedisFault?) {

@@ -1,9 +1,9 @@
 import TorcModel
 
-/// Takes the questions of a `RingWalk` to slots.
+/// Sends the queries of a `RingWalk`.
 package protocol SlotAsker: AnyObject {
-    /// The walk is told the outcome with its tag, perhaps at once.
-    func ask(_ operation: Operation, slot: Slot, tag: Int)
-    /// Whether the walk is about this slot.
+    /// `handle` may be called before this returns.
+    func ask(_ query: SlotQuery, of slot: Slot, then handle: @escaping (Outcome) -> Void)
+    /// False if the walk should skip this slot.
     func walksOver(_ slot: Slot) -> Bool
 }

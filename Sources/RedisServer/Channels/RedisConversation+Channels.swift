@@ -111,7 +111,7 @@ extension RedisConversation {
     /// its subscriptions are taken up.
     func awaitOtherNodes(then confirm: @escaping () -> Void = {}) {
         guard let router = channels.router, router.hasPeers else { return confirm() }
-        let sequence: UInt64 = answers.append(.question(ClosureJob { _ in }, 0))
+        let sequence: UInt64 = answers.append(.question { _ in })
         unconfirmedSubscriptions += 1
         router.whenAcknowledged { [self] in
             confirm()

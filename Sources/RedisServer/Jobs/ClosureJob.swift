@@ -14,6 +14,4 @@ final class ClosureJob: RedisJob {
     }
 
     func begin(_ conversation: RedisConversation) { body(conversation) }
-
-    func take(_ outcome: Outcome, of tag: Int) {}
 }

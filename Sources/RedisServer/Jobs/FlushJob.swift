@@ -15,50 +15,50 @@ final class FlushJob: RedisJob {
         var after: [UInt8]?
     }
 
-    private enum Question {
-        case emptySlots
-        case page(Part)
-        /// `rest` is what remains to be deleted in the slot after this write.
-        case write(Slot, rest: Part?)
-    }
-
     private static let pageMax: UInt32 = 1_000
     private static let questionsMax: Int = 128
 
     private let scopes: [WalkScope]
-    /// If given, it finishes a job that has deleted everything.
-    private let onSuccess: ((RedisConversation) -> Void)?
+    /// Finishes a job that has deleted everything.
+    private let onSuccess: (RedisConversation) -> Void
     private weak var conversation: RedisConversation?
-    private var unaskedLeaders: [Slot] = []
     private var emptySlots: SlotSet = SlotSet()
-    /// The next one last. Nil until the leaders have answered.
-    private var parts: [Part]?
-    private var questions: [Int: Question] = [:]
-    private var lastTag: Int = 0
-    /// An answer may come while its question is asked.
-    private var isAsking: Bool = false
+    /// A stack of the parts that are left.
+    private var parts: [Part] = []
     private var fault: RedisFault?
     private var mayHaveDeleted: Bool = false
 
-    init(_ scopes: [WalkScope], onSuccess: ((RedisConversation) -> Void)? = nil) {
+    init(_ scopes: [WalkScope], onSuccess: @escaping (RedisConversation) -> Void) {
         self.scopes = scopes
         self.onSuccess = onSuccess
     }
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        if scopes.contains(where: { $0.slots.count > 1 }) { unaskedLeaders = conversation.redis.slotOfEachLeader() }
-        goOn()
+        var leaders: [Slot] = scopes.contains { $0.slots.count > 1 } ? conversation.redis.slotOfEachLeader() : []
+        RequestWindow.run(size: .max) { [self] _, done in
+            guard let slot = leaders.popLast() else { return false }
+            ask(.query(.emptySlots), of: slot) { [self] outcome in
+                defer { done() }
+                guard case .answer(.slots(let words)) = outcome else { return noteFailure(outcome) }
+                emptySlots.formUnion(SlotSet(words: words) ?? SlotSet())
+            }
+            return true
+        } finish: { [self] in
+            deleteAllParts()
+        }
     }
 
-    private func goOn() {
-        guard !isAsking, let conversation else { return }
-        isAsking = true
-        while let slot = unaskedLeaders.popLast() { ask(.query(.emptySlots), of: slot, .emptySlots) }
-        if parts == nil, questions.isEmpty { parts = scopes.flatMap { parts(of: $0, conversation) }.reversed() }
-        while fault == nil, questions.count < Self.questionsMax, let part = parts?.popLast() { begin(part) }
-        isAsking = false
-        if questions.isEmpty { finish(conversation) }
+    private func deleteAllParts() {
+        guard let conversation else { return }
+        parts = scopes.flatMap { parts(of: $0, conversation) }.reversed()
+        RequestWindow.run(size: Self.questionsMax) { [self] _, done in
+            guard fault == nil, let part = parts.popLast() else { return false }
+            delete(part, done)
+            return true
+        } finish: { [self] in
+            finish()
+        }
     }
 
     private func parts(of scope: WalkScope, _ conversation: RedisConversation) -> [Part] {
@@ -66,56 +66,54 @@ final class FlushJob: RedisJob {
         return emptySlots.complement.filter { scope.includes($0, for: conversation) }.map { Part(scope: scope, slot: $0) }
     }
 
-    private func begin(_ part: Part) {
-        guard part.scope.space == .database, let database = Database(in: part.slot) else {
-            let query: SlotQuery = part.scope.page(after: part.after, countMax: Self.pageMax, withExpired: true)
-            return ask(.query(query), of: part.slot, .page(part))
+    /// Deletes the part with a marker, or else deletes its next page and puts the rest back on the stack.
+    private func delete(_ part: Part, _ done: @escaping () -> Void) {
+        if part.scope.space == .database, let database = Database(in: part.slot) {
+            let procedure: Procedure = Procedure([RESPCommand([Array("flushdb".utf8)])], in: database, .two, isWrite: true)
+            return write(.procedure(procedure), in: part.slot, done)
         }
-        let procedure: Procedure = Procedure([RESPCommand([Array("flushdb".utf8)])], in: database, .two, isWrite: true)
-        ask(.procedure(procedure), of: part.slot, .write(part.slot, rest: nil))
-    }
-
-    private func ask(_ operation: Operation, of slot: Slot, _ question: Question) {
-        lastTag += 1
-        questions[lastTag] = question
-        conversation?.askLeader(operation, slot: slot, tag: lastTag)
-    }
-
-    func take(_ outcome: Outcome, of tag: Int) {
-        switch (questions.removeValue(forKey: tag), outcome) {
-        case (nil, _): return
-        case (.emptySlots, .answer(.slots(let words))): emptySlots.formUnion(SlotSet(words: words) ?? SlotSet())
-        case (.page(let part), .answer(.keys(let keys, let after, _))):
-            let keys: [[UInt8]] = part.scope.space == .scripts ? keys.filter(Space.isScript) : keys
-            delete(keys, in: part.slot, rest: after.map { Part(scope: part.scope, slot: part.slot, after: $0) })
-        case (.write(let slot, let rest), .batch(let version, _, _)), (.write(let slot, let rest), .written(let version, _, _)):
-            mayHaveDeleted = true
-            conversation?.lastWrite = (slot, version)
-            if let rest { parts?.append(rest) }
-        default:
-            mayHaveDeleted = mayHaveDeleted || outcome.mayHaveWritten
-            fault = fault ?? RedisFault(outcome)
+        ask(.query(part.scope.page(after: part.after, countMax: Self.pageMax, withExpired: true)), of: part.slot) {
+            [self] outcome in
+            guard case .answer(.keys(let names, let after, _)) = outcome else {
+                noteFailure(outcome)
+                return done()
+            }
+            let keys: [[UInt8]] = part.scope.space == .scripts ? names.filter(Space.isScript) : names
+            let batch: [KeyedWrite] = keys.map { KeyedWrite(key: $0, write: Write(.delete, for: .forever), isRequired: false) }
+            let endPage: () -> Void = { [self] in
+                if let after { parts.append(Part(scope: part.scope, slot: part.slot, after: after)) }
+                done()
+            }
+            if batch.isEmpty { endPage() } else { write(.batch(batch), in: part.slot, endPage) }
         }
-        goOn()
     }
 
-    private func delete(_ keys: [[UInt8]], in slot: Slot, rest: Part?) {
-        guard !keys.isEmpty else {
-            if let rest { parts?.append(rest) }
-            return
+    private func write(_ operation: Operation, in slot: Slot, _ done: @escaping () -> Void) {
+        ask(operation, of: slot) { [self] outcome in
+            switch outcome {
+            case .batch(let version, _, _), .written(let version, _, _):
+                mayHaveDeleted = true
+                conversation?.lastWrite = (slot, version)
+            default: noteFailure(outcome)
+            }
+            done()
         }
-        let delete: Write = Write(.delete, for: .forever)
-        ask(.batch(keys.map { KeyedWrite(key: $0, write: delete, isRequired: false) }), of: slot, .write(slot, rest: rest))
     }
 
-    private func finish(_ conversation: RedisConversation) {
-        self.conversation = nil
+    private func ask(_ operation: Operation, of slot: Slot, then handle: @escaping (Outcome) -> Void) {
+        if let conversation { conversation.ask(operation, slot: slot, at: conversation.levelOfLeader, then: handle) }
+    }
+
+    private func noteFailure(_ outcome: Outcome) {
+        mayHaveDeleted = mayHaveDeleted || outcome.mayHaveWritten
+        fault = fault ?? RedisFault(outcome)
+    }
+
+    private func finish() {
+        guard let conversation else { return }
         // A slot that was skipped as empty may still have keys at a lagging copy, which this client must not read.
         conversation.seen?.seeUnknown()
-        if let onSuccess, fault == nil { return onSuccess(conversation) }
-        let fault: RedisFault? = mayHaveDeleted ? fault?.afterPartialWrite : fault
-        conversation.finish { writer in
-            if let fault { writer.refuse(fault) } else { writer.ok() }
-        }
+        guard let fault else { return onSuccess(conversation) }
+        conversation.fail(mayHaveDeleted ? fault.afterPartialWrite : fault)
     }
 }

@@ -16,8 +16,6 @@ final class HeldCommand: RedisJob {
         if conversation.redis.pause == nil { release() }
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {}
-
     func release() { isOver = true }
 
     func hurry() {

@@ -26,13 +26,11 @@ final class KeysJob: RedisJob {
         self.conversation = conversation
         let database = conversation.session.database
         let walk = RingWalk(conversation, over: WalkScope(database), from: RingWalk.Position(slot: 0), pageMax: 1_000)
-        walk.onKeys = { [unowned self] _, names, _ in take(names, of: database) }
-        walk.onEnd = { [unowned self] in end($0) }
+        walk.onKeys = { [weak self] _, names, _ in self?.take(names, of: database) ?? .stop }
+        walk.onEnd = { [weak self] in self?.end($0) }
         self.walk = walk
         walk.begin()
     }
-
-    func take(_ outcome: Outcome, of tag: Int) { walk?.take(outcome, of: tag) }
 
     func cancel() { timer.take()?.close() }
 

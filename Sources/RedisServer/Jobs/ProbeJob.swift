@@ -74,8 +74,6 @@ final class ProbeJob: RedisJob {
         return true
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {}
-
     func cancel() {
         timer?.close()
         (timer, run, longSince) = (nil, nil, nil)

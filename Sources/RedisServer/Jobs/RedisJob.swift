@@ -8,7 +8,6 @@ protocol RedisJob: AnyObject {
     var isOver: Bool { get }
     /// Quicker than a cast.
     var series: CommandSeries? { get }
-    func take(_ outcome: Outcome, of tag: Int)
     /// The client sends nothing more, and may be gone.
     func hurry()
     /// The connection has closed.

@@ -30,8 +30,6 @@ final class RingWaitJob: RedisJob {
         conversation.end { clients.access.isKnown ? resume() : clients.connection(at: conversation.place)?.end() }
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {}
-
     func cancel() {
         timer?.close()
         timer = nil

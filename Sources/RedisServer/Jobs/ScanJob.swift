@@ -8,11 +8,8 @@ import TorcRedis
 final class ScanJob: RedisJob {
     /// Slots of one call that hold nothing.
     private static let emptySlotsMax = 2_048
-    /// Behind the tags of the walk.
-    private static let search = 1 << 16
 
     private let request: ScanRequest
-    private var walk: RingWalk?
     private var keys: [[UInt8]] = []
     private var seen = 0
     private var slots = 0
@@ -29,26 +26,16 @@ final class ScanJob: RedisJob {
         start(after: key)
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {
-        if tag == Self.search { takePlace(outcome) } else { walk?.take(outcome, of: tag) }
-    }
-
     // MARK: The place of a cursor that another node gave
 
-    private func search(_ slot: Slot, _ mark: KeyMark, after key: [UInt8]?) {
-        conversation?.ask(.query(.place(mark, after: key)), slot: slot, tag: Self.search)
-    }
-
-    /// Where the cursor's key is no more, and nobody remembers it, the slot begins anew: some keys are seen twice, none is
-    /// left out.
-    private func takePlace(_ outcome: Outcome) {
-        guard let mark = request.cursor.mark, let slot = Slot(request.cursor.slot) else { return }
-        if case .answer(.keys(let found, let after, _)) = outcome {
-            let key = found.first { KeyMark(of: $0) == mark }
+    /// If the cursor's key is gone and no node remembers it, the slot is scanned from its start. Some keys are then returned twice, but none
+    /// is missed.
+    private func search(_ slot: Slot, _ mark: KeyMark, after previous: [UInt8]?) {
+        conversation?.ask(.place(mark, after: previous), of: slot) { [self] outcome in
+            guard case .answer(.keys(let found, let after, _)) = outcome else { return end(RedisFault(outcome)) }
+            let key: [UInt8]? = found.first { KeyMark(of: $0) == mark }
             if key == nil, let after { return search(slot, mark, after: after) }
             start(after: key)
-        } else {
-            end(RedisFault(outcome))
         }
     }
 
@@ -61,9 +48,8 @@ final class ScanJob: RedisJob {
             conversation, over: WalkScope(database), from: RingWalk.Position(slot: request.cursor.slot, after: key),
             pageMax: request.count,
             window: conversation.redis.slots(with: request.count))
-        walk.onKeys = { [unowned self] in take($1.map(database.key), $2, of: $0) }
-        walk.onEnd = { [unowned self] in end($0) }
-        self.walk = walk
+        walk.onKeys = { [self] in take($1.map(database.key), $2, of: $0) }
+        walk.onEnd = { [self] in end($0) }
         walk.begin()
     }
 
@@ -90,7 +76,7 @@ final class ScanJob: RedisJob {
             writer.bulks(keys)
         }
         if let type = request.type, !keys.isEmpty {
-            conversation.begin(TypeFilterJob(keys, in: conversation.session.database, type: type, write: write))
+            conversation.filter(keys, byType: type, write: write)
         } else {
             conversation.finish { write(keys, &$0) }
         }
@@ -99,7 +85,7 @@ final class ScanJob: RedisJob {
 
     private func end(_ fault: RedisFault?) {
         if let fault {
-            conversation?.finish { $0.refuse(fault) }
+            conversation?.fail(fault)
         } else {
             _ = finish(RingWalk.Position(slot: Slot.count))
         }

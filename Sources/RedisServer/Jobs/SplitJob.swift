@@ -20,6 +20,7 @@ final class SplitJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
+        open.job = self
         timer = Timer(conversation.clients.loop) { [weak self] in self?.sendRound() }
         timer?.start(after: .milliseconds(1))
     }
@@ -40,7 +41,7 @@ final class SplitJob: RedisJob {
     }
 
     /// The conversation has added the outcome to the reply already.
-    func take(_ outcome: Outcome, of tag: Int) {
+    func onPartAnswered() {
         answered += 1
         guard answered == sent, let conversation else { return }
         guard open.reply.isComplete || open.reply.hasFailed else { return timer?.start(after: .milliseconds(1)) ?? () }

@@ -1,3 +1,4 @@
+import TorcConnections
 import TorcModel
 import TorcRedis
 import TorcUV
@@ -24,24 +25,14 @@ final class WaitJob: RedisJob {
     /// Those that this round asks for, and those of them that too few members have.
     private var writes: [EarlyWrites.Write] = []
     private var lacking: [EarlyWrites.Write] = []
-    private var asked: Int = 0
-    private var answered: Int = 0
     private var fewestLacking: Int64 = .max
     private var fewestSatisfied: Int64 = .max
     private var isAnyUndone: Bool = false
-    /// An answer may come while its question is asked.
-    private var isAsking: Bool = false
     private weak var conversation: RedisConversation?
 
     init(_ wanted: Int64, _ patience: Duration?, goOn: ((Int64) -> Void)? = nil) {
         self.wanted = wanted
         self.patience = min(patience ?? Self.patienceMax, Self.patienceMax)
-        self.goOn = goOn
-    }
-
-    init(before goOn: @escaping (Int64) -> Void) {
-        wanted = 0
-        patience = .zero
         self.goOn = goOn
     }
 
@@ -56,33 +47,30 @@ final class WaitJob: RedisJob {
     }
 
     private func beginRound() {
-        (asked, answered, lacking, fewestLacking) = (0, 0, [], .max)
-        goOnAsking()
-    }
-
-    private func goOnAsking() {
-        guard !isAsking, let conversation else { return }
-        isAsking = true
-        while asked < writes.count, asked - answered < Self.questionsMax, !isAnyUndone {
-            asked += 1
-            conversation.ask(.query(.holders(writes[asked - 1].version)), slot: writes[asked - 1].slot, tag: asked - 1)
+        (lacking, fewestLacking) = ([], .max)
+        RequestWindow.run(size: Self.questionsMax) { [self] index, done in
+            guard index < writes.count, !isAnyUndone else { return false }
+            // Only the leader knows which members have a write.
+            conversation?.ask(.query(.holders(writes[index].version)), slot: writes[index].slot, at: .quorum) { [self] outcome in
+                add(outcome, of: writes[index])
+                done()
+            }
+            return true
+        } finish: { [self] in
+            if let conversation { endRound(conversation) }
         }
-        isAsking = false
-        if answered == asked { endRound(conversation) }
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {
+    private func add(_ outcome: Outcome, of write: EarlyWrites.Write) {
         var holders: Int64 = 0
         if case .answer(.count(let count)) = outcome { holders = Int64(clamping: count) }
         if outcome == .notFound { isAnyUndone = true }
         if holders < wanted {
-            lacking.append(writes[tag])
+            lacking.append(write)
             fewestLacking = min(fewestLacking, holders)
         } else {
             fewestSatisfied = min(fewestSatisfied, holders)
         }
-        answered += 1
-        goOnAsking()
     }
 
     private func endRound(_ conversation: RedisConversation) {

@@ -20,23 +20,26 @@ final class WatchJob: RedisJob {
         self.conversation = conversation
         missing = keys.count
         found = Array(repeating: nil, count: keys.count)
-        for (tag, key) in keys.enumerated() {
+        for (index, key) in keys.enumerated() {
             let name = database.name(of: key)
-            conversation.ask(.query(.entriesSince([name], .zero)), key: name, slot: database.slot(of: key), tag: tag)
+            let slot: Slot = database.slot(of: key)
+            conversation.ask(.query(.entriesSince([name], .zero)), key: name, slot: slot, at: conversation.readLevel(in: slot)) {
+                self.add($0, at: index)
+            }
         }
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {
+    private func add(_ outcome: Outcome, at index: Int) {
         missing -= 1
         switch outcome {
         case .answer(.entriesAt(let entries, let position)):
-            found[tag] = RedisSession.Watched(key: keys[tag], in: database, version: entries.first??.version)
-            found[tag]?.position = position
+            found[index] = RedisSession.Watched(key: keys[index], in: database, version: entries.first??.version)
+            found[index]?.position = position
         default: fault = RedisFault(outcome)
         }
         guard missing == 0, let conversation else { return }
         if let fault { return fail(fault, conversation) }
-        conversation.watch(found.compactMap(\.self))
+        conversation.session.watch(found.compactMap(\.self))
         conversation.finish { $0.ok() }
     }
 
@@ -44,8 +47,8 @@ final class WatchJob: RedisJob {
     /// are watched at a version that no entry has.
     private func fail(_ fault: RedisFault, _ conversation: RedisConversation) {
         if conversation.hasUntakenInput {
-            conversation.watch(keys.map { RedisSession.Watched(key: $0, in: database, version: SeenVersions.unknown) })
+            conversation.session.watch(keys.map { RedisSession.Watched(key: $0, in: database, version: SeenVersions.unknown) })
         }
-        conversation.finish { $0.refuse(fault) }
+        conversation.fail(fault)
     }
 }

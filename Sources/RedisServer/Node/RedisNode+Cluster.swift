@@ -1,3 +1,4 @@
+import TorcBase
 import TorcCluster
 import TorcConnections
 import TorcModel
@@ -32,25 +33,22 @@ extension RedisNode {
         case ("myid", 2), ("myshardid", 2): writer.bulk(ring.member.clusterID)
         case ("links", 2): writeLinks(ring, &writer)
         case ("keyslot", 3): writer.integer(Slot(key: command[2]).index)
-        case ("countkeysinslot", 3): return .job(SlotKeysJob(try slot(command), countMax: nil))
+        case ("countkeysinslot", 3):
+            guard let slot = Slot(Int(clamping: try command.integer(2))) else { throw RedisFault("ERR Invalid slot") }
+            return .job(ClosureJob { $0.listKeys(in: slot, countMax: nil) })
         case ("getkeysinslot", 4):
             let number = try command.integer(2)
             let count = try command.integer(3)
             guard count >= 0, let slot = Slot(Int(clamping: number)) else {
                 throw RedisFault("ERR Invalid slot or number of keys")
             }
-            return .job(SlotKeysJob(slot, countMax: Int(min(count, 1_000_000))))
+            return .job(ClosureJob { $0.listKeys(in: slot, countMax: Int(min(count, 1_000_000))) })
         case ("slots", _), ("shards", _), ("nodes", _), ("info", _), ("myid", _), ("links", _), ("keyslot", _),
             ("countkeysinslot", _), ("getkeysinslot", _):
             throw .arity("cluster|\(name)")
         default: throw .unknownSubcommand(command.slice(1), of: "CLUSTER")
         }
         return .answered
-    }
-
-    private func slot(_ command: RESPCommand) throws(RedisFault) -> Slot {
-        guard let slot = Slot(Int(clamping: try command.integer(2))) else { throw RedisFault("ERR Invalid slot") }
-        return slot
     }
 
     private func writeSlots(_ ring: any RingView, _ writer: inout RESPWriter) {
@@ -159,9 +157,6 @@ extension Member {
     /// 40 hexadecimal digits, as Redis Cluster names its nodes.
     var clusterID: String {
         let hashes = (0..<3).map { XXH3.hash(Array("\($0) \(node.text) \(disk.rawValue)".utf8)) }
-        let digits = hashes.flatMap { hash in
-            (0..<16).map { Array("0123456789abcdef")[Int(hash >> UInt64(60 - 4 * $0) & 15)] }
-        }
-        return String(digits.prefix(40))
+        return String(hashes.map(Hex.padded).joined().prefix(40))
     }
 }

@@ -131,11 +131,11 @@ package final class RedisNode {
         if let taken = try takeForRing(kind, command, of: conversation, &writer) { return taken }
         switch kind {
         case .databaseSize:
-            guard redirects, let ring else { return .job(CountJob()) }
+            guard redirects, let ring else { return .job(ClosureJob { $0.countKeys() }) }
             writer.integer(Int64(clamping: ring.keysLed.keys))
         case .scan: return .job(ScanJob(try ScanRequest(command)))
         case .keys: return .job(KeysJob(command[1]))
-        case .randomKey: return .job(RandomKeyJob())
+        case .randomKey: return .job(ClosureJob { $0.drawKey() })
         case .flush, .flushAll:
             guard NodeCommand.isFlush(command) else { throw .syntax }
             let scopes: [WalkScope] =

@@ -69,7 +69,6 @@ final class CommandSeries: RedisJob {
         return true
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {}
     func hurry() { cancel() }
 
     func cancel() {

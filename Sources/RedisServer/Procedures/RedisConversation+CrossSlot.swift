@@ -6,7 +6,6 @@ import TorcRedis
 /// Holds back the rest of a pipeline until all before it is answered.
 final class Barrier: RedisJob {
     func begin(_ conversation: RedisConversation) { conversation.end {} }
-    func take(_ outcome: Outcome, of tag: Int) {}
 }
 
 /// The order of a pipeline in the sharded database 0, where only commands of one slot keep their order by themselves.

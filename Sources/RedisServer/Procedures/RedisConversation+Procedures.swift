@@ -51,10 +51,10 @@ extension RedisConversation {
         if call.transaction?.needsHolders == true {
             var call = call
             return schedule(
-                WaitJob(before: { [unowned self] in
+                WaitJob(0, .zero) { [unowned self] in
                     call.transaction?.holders = $0
                     carryOut(call)
-                }))
+                })
         }
         if let split = call.split, !redis.hasCrossSlotTransactions { return send(split, in: call.transaction) }
         if call.commands.isEmpty, let transaction = call.transaction {
@@ -73,10 +73,9 @@ extension RedisConversation {
                 call, session.version, scripts: redis.scripts, functions: functions, rights: session.rights)
             if !prepared.missing.isEmpty {
                 guard hasAskedRing else {
-                    return schedule(
-                        ScriptFetchJob(prepared.missing) {
-                            $0.carryOut(call, hasAskedRing: true, hasLease: true, functions: functions)
-                        })
+                    return fetchScripts(prepared.missing) {
+                        $0.carryOut(call, hasAskedRing: true, hasLease: true, functions: functions)
+                    }
                 }
                 guard call.transaction != nil else { throw .noScript }
             }

@@ -22,10 +22,9 @@ extension RedisConversation {
         let (version, isMuted, command): (RESPVersion, Bool, Int) = (
             session.version, session.muting != .none, session.lastCommand
         )
-        let gate: ClosureJob = ClosureJob { _ in }
         catchUp()
-        begin(gate)
-        let sequence: UInt64 = answers.append(.question(gate, 0))
+        begin(ClosureJob { _ in })
+        let sequence: UInt64 = answers.append(.question { _ in })
         redis.ask(query.question) { [weak self] rows in
             guard let self else { return }
             end {

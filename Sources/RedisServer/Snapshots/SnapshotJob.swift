@@ -12,7 +12,7 @@ import TorcUV
 /// Invariants:
 /// - The last mark is sent only if every slot has answered. Otherwise the connection is closed, so no client keeps a part for the whole.
 /// - Few keys are asked for at a time, and none while the client has much to read.
-final class SnapshotJob: RedisJob {
+final class SnapshotJob: RedisJob, SlotAsker {
     private typealias Key = (database: Database, name: [UInt8], slot: Slot)
 
     private static let keysUnderWayMax: Int = 32
@@ -30,11 +30,8 @@ final class SnapshotJob: RedisJob {
     private var scopes: ArraySlice<WalkScope> = []
     private var position: RingWalk.Position = RingWalk.Position(slot: 0)
     private var walk: RingWalk?
-    private var walkCount: Int = 0
     private var waiting: Deque<Key> = Deque()
-    /// By their tags, which are negative to tell them from the walk's.
-    private var underWay: [Int: Key] = [:]
-    private var lastTag: Int = 0
+    private var keysUnderWay: Int = 0
     private var troubleSince: UInt64?
     /// An answer may come while its question is asked.
     private var isAsking: Bool = false
@@ -79,12 +76,12 @@ final class SnapshotJob: RedisJob {
         for _ in 0..<Self.keysPerTurn where !isResting && self.conversation != nil {
             sendToFile(writer.takeRecords())
             guard connection.waitingBytes < Self.unreadBytesMax else { break }
-            guard underWay.count < Self.keysUnderWayMax else { return }
+            guard keysUnderWay < Self.keysUnderWayMax else { return }
             if let key = waiting.popFirst() {
                 ask(for: key)
             } else if scopes.isEmpty {
-                return underWay.isEmpty ? finish(conversation) : ()
-            } else if !advanceWalk(conversation) {
+                return keysUnderWay == 0 ? finish(conversation) : ()
+            } else if !advanceWalk() {
                 return
             }
         }
@@ -99,12 +96,11 @@ final class SnapshotJob: RedisJob {
     // MARK: Names
 
     /// - Returns: false if the walk waits for a page.
-    private func advanceWalk(_ conversation: RedisConversation) -> Bool {
+    private func advanceWalk() -> Bool {
         if let walk {
             walk.resume()
         } else if let scope = scopes.first {
-            walkCount += 1
-            let walk: RingWalk = RingWalk(conversation, over: scope, from: position, pageMax: 1_000, tags: walkCount << 16)
+            let walk: RingWalk = RingWalk(self, over: scope, from: position, pageMax: 1_000)
             walk.onKeys = { [unowned self] slot, names, next in
                 position = next
                 guard let database = scope.space == nil ? .zero : Database(in: slot) else { return .goOn }
@@ -122,28 +118,32 @@ final class SnapshotJob: RedisJob {
         return walk == nil || !waiting.isEmpty
     }
 
+    func ask(_ query: SlotQuery, of slot: Slot, then handle: @escaping (Outcome) -> Void) {
+        conversation?.ask(query, of: slot) { [self] outcome in
+            handle(outcome)
+            goOn()
+        }
+    }
+
+    func walksOver(_ slot: Slot) -> Bool { conversation?.walksOver(slot) ?? true }
+
     // MARK: Values
 
     private func ask(for key: Key) {
-        lastTag -= 1
-        underWay[lastTag] = key
+        guard let conversation else { return }
+        keysUnderWay += 1
         let commands: [RESPCommand] = ["dump", "pexpiretime"].map { RESPCommand([Array($0.utf8), key.name]) }
-        conversation?.askLeader(
-            .procedure(Procedure(commands, in: key.database, .three, isWrite: false)), slot: key.slot, tag: lastTag)
-    }
-
-    func take(_ outcome: Outcome, of tag: Int) {
-        if let key = underWay.removeValue(forKey: tag) {
+        let procedure: Procedure = Procedure(commands, in: key.database, .three, isWrite: false)
+        conversation.ask(.procedure(procedure), slot: key.slot, at: conversation.levelOfLeader) { [self] outcome in
+            keysUnderWay -= 1
             if var reply = outcome.procedureReply {
                 add(key, dump: Self.token(in: &reply), expiry: Self.token(in: &reply))
             } else {
                 waiting.append(key)
                 noteTrouble()
             }
-        } else if let walk {
-            walk.take(outcome, of: tag)
+            goOn()
         }
-        goOn()
     }
 
     private static func token(in reply: inout ProcedureReply) -> RESPTokens.Token? {

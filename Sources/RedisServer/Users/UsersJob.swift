@@ -22,9 +22,7 @@ final class UsersJob: RedisJob {
     }
 
     func begin(_ conversation: RedisConversation) {
-        guard let keeper = conversation.clients.access.keeper else {
-            return conversation.finish { $0.refuse(Denial(.tooEarly).fault) }
-        }
+        guard let keeper = conversation.clients.access.keeper else { return conversation.fail(Denial(.tooEarly).fault) }
         keeper.change(edit) { [reply] result in
             switch result {
             case .success(let number):
@@ -35,6 +33,4 @@ final class UsersJob: RedisJob {
             }
         }
     }
-
-    func take(_ outcome: Outcome, of tag: Int) {}
 }

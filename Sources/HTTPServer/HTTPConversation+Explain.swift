@@ -3,46 +3,29 @@ import TorcModel
 import TorcProtocol
 import TorcWire
 
-/// `GET /cluster/explain`: where a key belongs, what each member has of it, and what anybody waits for there.
-final class HTTPExplainJob: HTTPJob {
-    private let key: [UInt8]
-    private let database: Database
-    private let slot: Slot
-    private let exchange: HTTPExchange
-    private weak var conversation: HTTPConversation?
-    /// What a reader gets, and what the members say: the answer takes both.
-    private var outcome: Outcome?
-    private var copies: [NodeID: KeyCopy]?
-
-    init(_ key: [UInt8], in database: Database, _ exchange: HTTPExchange) {
-        self.key = key
-        self.database = database
-        slot = database.slot(of: key)
-        self.exchange = exchange
-    }
-
-    func begin(_ conversation: HTTPConversation) {
-        self.conversation = conversation
-        conversation.clients.ring?.requestCopies(of: key, in: database) { [weak self] copies in
-            self?.copies = copies
-            self?.finish()
+extension HTTPConversation {
+    /// `GET /cluster/explain`: where a key belongs, which version each member has, and what the members are waiting for.
+    func explain(_ key: [UInt8], in database: Database) {
+        var (outcome, copies): (Outcome?, [NodeID: KeyCopy]?)
+        let finishIfComplete: () -> Void = { [weak self] in
+            guard let self, let outcome, let copies, let ring = clients.ring else { return }
+            finish(HTTPResponse(.ok, .json, explanation(of: key, in: database, ring, outcome, copies)))
         }
-        conversation.ask(.get, key: database.name(of: key), slot, tag: 0)
+        clients.ring?.requestCopies(of: key, in: database) {
+            copies = $0
+            finishIfComplete()
+        }
+        ask(.get, key: database.name(of: key), database.slot(of: key)) {
+            outcome = $0
+            finishIfComplete()
+        }
     }
 
-    func take(_ outcome: Outcome, of tag: Int) {
-        self.outcome = outcome
-        finish()
-    }
-
-    private func finish() {
-        guard let outcome, let copies, let conversation else { return }
-        guard let ring = conversation.clients.ring else { return }
-        conversation.finish(HTTPResponse(.ok, .json, text(ring, outcome, copies)), exchange)
-    }
-
-    private func text(_ ring: any RingView, _ outcome: Outcome, _ copies: [NodeID: KeyCopy]) -> [UInt8] {
-        let configuration = ring.configuration(of: slot)
+    private func explanation(
+        of key: [UInt8], in database: Database, _ ring: any RingView, _ outcome: Outcome, _ copies: [NodeID: KeyCopy]
+    ) -> [UInt8] {
+        let slot: Slot = database.slot(of: key)
+        let configuration: Configuration? = ring.configuration(of: slot)
         var text = JSONObject()
         text.add("key", key)
         if database.number != 0 { text.add("database", Int(database.number)) }
