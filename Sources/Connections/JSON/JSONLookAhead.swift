@@ -32,16 +32,10 @@ struct JSONLookAhead {
         of reader: JSONRequestReader, _ prefetch: (UnsafeBufferPointer<RequestView>) -> Void
     ) throws(JSONRequestError) -> Item? {
         if next == items.count {
-            if let error {
-                self.error = nil
-                throw error
-            }
+            if let error = error.take() { throw error }
             fill(from: reader)
             tell(prefetch)
-            if items.isEmpty, let error {
-                self.error = nil
-                throw error
-            }
+            if items.isEmpty, let error = error.take() { throw error }
         }
         guard next < items.count else { return nil }
         defer {

@@ -59,19 +59,16 @@ package struct Logger: Sendable {
         case .text:
             return "\(time) \(level.rawValue.uppercased()) \(VisibleText.line(message))"
         case .json:
-            return #"{"time":""# + time + #"","level":""# + level.rawValue + #"","message":"#
-                + Logger.quoted(message) + "}"
+            var object: JSONObject = JSONObject()
+            object.add("time", time)
+            object.add("level", level.rawValue)
+            object.add("message", message)
+            return String(decoding: object.closed, as: UTF8.self)
         }
     }
 
     /// One write for the line, so that lines of several processes do not mix.
     package static func emit(_ line: String, to descriptor: Int32) { BlockingWrite.text(line + "\n", to: descriptor) }
-
-    private static func quoted(_ text: String) -> String {
-        var bytes: [UInt8] = []
-        JSONText.append(text, to: &bytes)
-        return String(decoding: bytes, as: UTF8.self)
-    }
 
     private static func now() -> Timestamp {
         var time = timespec()

@@ -39,7 +39,12 @@ package struct JSONObject {
             case .bytes, .integer: .number(parameter.valueText)
             case .choice, .eventClasses: .string(parameter.valueText)
             }
-        text += "\(text.count > 1 ? "," : "")\"\(spec.jsonField)\":".utf8
+        add(field: spec.jsonField, value)
+    }
+
+    /// For a name that is known only at run time. It is not escaped.
+    package mutating func add(field name: String, _ value: JSONValue) {
+        text += "\(text.count > 1 ? "," : "")\"\(name)\":".utf8
         text += value.bytes
     }
 

@@ -65,26 +65,34 @@ final class TorcNode {
     /// Those of `noteSlowTurn`.
     private(set) var slowTurns: UInt64 = 0
 
-    init(_ parts: NodeParts) {
-        options = parts.options
-        log = parts.log
-        loop = parts.loop
-        identity = parts.identity
-        address = parts.address
-        sockets = parts.sockets
-        store = parts.store
-        memory = MemoryBound(memoryBytes: (parts.store as? any MeasuredStore)?.memoryBytesMax ?? .max)
-        descriptors = parts.descriptors
-        trust = parts.trust
-        book = AddressBook(parts.loop)
-        clients = Clients(parts.loop, node: parts.identity.node, limits: parts.clientLimits)
+    /// A list of listeners is empty if the node has no such port.
+    init(
+        options: NodeOptions, log: Logger, loop: Loop, identity: Identity, address: NodeAddress, sockets: NodeSockets,
+        store: any Store, descriptors: Descriptors, trust: Trust, clientAddresses: ClientAddresses, sentinelListeners: [Listener],
+        readOnlyListeners: [Listener]
+    ) {
+        self.options = options
+        self.log = log
+        self.loop = loop
+        self.identity = identity
+        self.address = address
+        self.sockets = sockets
+        self.store = store
+        memory = MemoryBound(memoryBytes: (store as? any MeasuredStore)?.memoryBytesMax ?? .max)
+        self.descriptors = descriptors
+        self.trust = trust
+        book = AddressBook(loop)
+        var limits: ClientLimits = ClientLimits()
+        limits.clientsMax = descriptors.clientsMax(nodes: 1)
+        limits.boundOutput(to: options.outputBufferBytes, of: Memory.available)
+        clients = Clients(loop, node: identity.node, limits: limits)
         (redis, http) = (RedisNode(clients), HTTPNode(clients))
         clients.attach(redis: redis, http: http)
-        turner = Timer(parts.loop) {}
-        clientAddresses = parts.clientAddresses
-        readOnlyListeners = parts.readOnlyListeners
+        turner = Timer(loop) {}
+        self.clientAddresses = clientAddresses
+        self.readOnlyListeners = readOnlyListeners
         wire()
-        openSentinelPort(parts.sentinelListeners)
+        openSentinelPort(sentinelListeners)
     }
 
     private func makeAcceptor() -> Acceptor {

@@ -36,8 +36,7 @@ struct DatabaseReport {
         }
     }
 
-    var jsonText: [UInt8] {
-        var object: JSONObject = JSONObject()
+    func write(to object: inout JSONObject) {
         object.add("number", Int(figures.number))
         object.add("keys", Int(clamping: figures.keys))
         object.add("bytes", Int(clamping: figures.bytes))
@@ -49,6 +48,5 @@ struct DatabaseReport {
         object.add("misses", Int(clamping: figures.misses))
         object.add("evicted_keys", Int(clamping: figures.evictedKeys))
         object.add("leader", leader?.text)
-        return object.closed
     }
 }

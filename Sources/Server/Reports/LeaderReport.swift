@@ -18,21 +18,18 @@ struct LeaderReport {
 
     /// One JSON object without white space, its fields always in this order (docs/json.md).
     var jsonText: [UInt8] {
-        var text = Array("{\"ring\":{\"id\":\"\(ring)\"".utf8)
-        if layout == .single { text += ",\"db0\":\"single\"".utf8 }
-        text += "},\"nodes\":[".utf8
-        for (index, node) in nodes.enumerated() {
-            text += (index > 0 ? ",{\"id\":" : "{\"id\":").utf8
-            JSONText.append(node.record.node.text, to: &text)
-            text += ",\"addr\":".utf8
-            JSONText.append(node.record.address.description, to: &text)
-            text += ",\"liveness\":\"\(node.liveness.name)\",\"slots\":[".utf8
-            for (index, range) in node.slots.enumerated() {
-                text += (index > 0 ? ",\(range.first),\(range.last)" : "\(range.first),\(range.last)").utf8
-            }
-            text += "]}".utf8
+        var text: JSONObject = JSONObject()
+        text.addObject("ring", ring) { ring, object in
+            object.add("id", ring.description)
+            if layout == .single { object.add("db0", "single") }
         }
-        text += (isCutOff ? "],\"cut_off\":true}" : "]}").utf8
-        return text
+        text.addObjects("nodes", nodes) { node, object in
+            object.add("id", node.record.node.text)
+            object.add("addr", node.record.address.description)
+            object.add("liveness", node.liveness.name)
+            object.add("slots", node.slots.flatMap { [$0.first, $0.last] })
+        }
+        if isCutOff { text.add("cut_off", true) }
+        return text.closed
     }
 }

@@ -74,13 +74,12 @@ struct Startup {
             ?? Announcement.following(wanted, boundTo: sockets.address, machine: machine)
         if options.role != .gateway { announcement.tell(log) }
         let node = TorcNode(
-            NodeParts(
-                options: options, log: log, loop: loop, identity: identity, address: announcement.address,
-                sockets: sockets, store: store, descriptors: descriptors, trust: trust,
-                clientAddresses: try clientAddresses(
-                    announced: announcement.address, sentinel: sentinelListeners.first?.address,
-                    readOnly: readOnlyListeners.first?.address),
-                sentinelListeners: sentinelListeners, readOnlyListeners: readOnlyListeners))
+            options: options, log: log, loop: loop, identity: identity, address: announcement.address,
+            sockets: sockets, store: store, descriptors: descriptors, trust: trust,
+            clientAddresses: try clientAddresses(
+                announced: announcement.address, sentinel: sentinelListeners.first?.address,
+                readOnly: readOnlyListeners.first?.address),
+            sentinelListeners: sentinelListeners, readOnlyListeners: readOnlyListeners)
         defer { (store as? DiskStore)?.close() }
         try Startup.make { () throws(IOError) in
             wakeup.set(try Wakeup(loop) { [unowned node] in node.onDurable() })
