@@ -17,102 +17,101 @@ struct Executor {
 
     /// - Returns: nil when the command is to end.
     func run(_ words: [[UInt8]]) -> ExitCode? {
-        do throws(UsageError) {
-            return run(try Command(words: words))
+        do {
+            return try run(Command(words: words))
         } catch {
-            printer.error(error.message)
-            return .usage
+            let failure: CLIError =
+                switch error {
+                case let error as CLIError: error
+                case let error as TorcError: CLIError(error)
+                default: .refused((error as? UsageError)?.message ?? "\(error)")
+                }
+            printer.error(failure.message)
+            return failure.code
         }
     }
 
-    private func run(_ command: Command) -> ExitCode? {
+    private func run(_ command: Command) throws -> ExitCode? {
+        let ring: RingInspector = RingInspector(client: client)
         switch command {
         case .exit: return nil
         case .help(let topic):
             printer.line(topic.flatMap(Command.manual(of:)) ?? Command.manual)
             return .ok
-        case .status(let question): return inspect(StatusCommand(question: question).run)
-        case .doctor(let command): return inspect(command.run)
-        case .support(let command): return inspect(command.run)
-        case .restart(let command): return inspect(command.run)
-        case .get(let key, let showsVersion): return ask(.get, key, showsVersion: showsVersion)
-        case .admin(let operation): return run(operation)
-        case .databases: return tell(JSONRequest(kind: .status)) { UsageTable.lines(of: $0) }
-        case .watch: return WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
+        case .status(let question): return try StatusCommand(question: question).run(ring, printsJSON: printsJSON, printer)
+        case .doctor(let command): return try command.run(ring, printsJSON: printsJSON, printer)
+        case .support(let command): return try command.run(ring, printsJSON: printsJSON, printer)
+        case .restart(let command): return try command.run(ring, printsJSON: printsJSON, printer)
+        case .get(let key, let showsVersion): return try ask(.get, key, showsVersion: showsVersion)
+        case .admin(let operation): return try run(operation)
+        case .databases: return try tell(JSONRequest(kind: .status)) { UsageTable.lines(of: $0) }
+        case .watch: return try WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
         case .secret(let question):
-            return SecretCommand(client: client, servers: servers, printsJSON: printsJSON, printer: printer).run(question)
-        case .backup(let question): return transfer { place throws(BackupError) in try BackupCommand.run(question, place) }
+            return try SecretCommand(client: client, servers: servers, printsJSON: printsJSON, printer: printer).run(question)
+        case .backup(let question): return try transfer { place throws(CLIError) in try BackupCommand.run(question, place) }
         case .restore(let question):
-            return transfer { place throws(BackupError) in try RestoreCommand(question, place, only: database).run() }
+            return try transfer { place throws(CLIError) in try RestoreCommand(question, place, only: database).run() }
         case .setUp(let options): return InitCommand(options: options, printsJSON: printsJSON, printer: printer).run()
-        case .import(let options): return run(options)
+        case .import(let options): return try run(options)
         case .export(let options):
-            return transfer { place throws(BackupError) in try ExportCommand.run(options, place, only: database) }
-        case .redis(let words): return run(words)
-        case .setAll(let items): return ask(.batch(items), items[0].key)
-        case .write(let key, let write): return ask(.write(write), key, showsOld: write.answersOld)
+            return try transfer { place throws(CLIError) in try ExportCommand.run(options, place, only: database) }
+        case .redis(let words): return try run(words)
+        case .setAll(let items): return try ask(.batch(items), items[0].key)
+        case .write(let key, let write): return try ask(.write(write), key, showsOld: write.answersOld)
         }
     }
 
     /// An operation that has no format of its own prints the node's answer.
-    private func run(_ operation: AdminOperation) -> ExitCode {
+    private func run(_ operation: AdminOperation) throws(TorcError) -> ExitCode {
         let request: JSONRequest = JSONRequest(operation)
         return switch operation {
-        case .plan: tell(request, PlanTable.lines)
-        case .settings(.all): tell(request, RingLines.all)
-        case .settings(.replicas): tell(request, RingLines.replicas)
-        case .settings(.pins): tell(request, RingLines.pins)
-        case .change(let change): tell(request) { RingLines.lines(of: change, $0) }
-        case .history: tell(request, RingLines.history)
-        case .query: tell(request, RingLines.past)
+        case .plan: try tell(request, PlanTable.lines)
+        case .settings(.all): try tell(request, RingLines.all)
+        case .settings(.replicas): try tell(request, RingLines.replicas)
+        case .settings(.pins): try tell(request, RingLines.pins)
+        case .change(let change): try tell(request) { RingLines.lines(of: change, $0) }
+        case .history: try tell(request, RingLines.history)
+        case .query: try tell(request, RingLines.past)
         case .leave(let node, isCancelled: false):
-            LeaveCommand(client: client, printsJSON: printsJSON, printer: printer).run(node)
-        default: administer(request)
+            try LeaveCommand(client: client, printsJSON: printsJSON, printer: printer).run(node)
+        default: try administer(request)
         }
     }
 
     private func ask(
         _ operation: Operation, _ key: [UInt8], showsVersion: Bool = false, showsOld: Bool = false
-    ) -> ExitCode {
+    ) throws(TorcError) -> ExitCode {
         let request = JSONRequest(kind: .operation(operation), key: key, consistency: consistency)
-        do throws(TorcError) {
-            let answer = try client.awaitAnswer(to: request)
-            guard !printsJSON else {
-                printer.line(answer.text)
-                return Executor.code(of: answer)
-            }
-            if answer.response.isSuccess {
-                let line =
-                    showsOld
-                    ? Executor.old(answer.response) : Executor.result(answer.response, of: operation, showsVersion: showsVersion)
-                printer.line(line)
-            } else if let error = answer.error, error.denial != nil {
-                printer.error(error.advised)
-            } else {
-                printer.error(Executor.complaint(answer.response))
-            }
+        let answer = try client.awaitAnswer(to: request)
+        guard !printsJSON else {
+            printer.line(answer.text)
             return Executor.code(of: answer)
-        } catch {
-            return report(error)
         }
+        if answer.response.isSuccess {
+            let line =
+                showsOld
+                ? Executor.old(answer.response) : Executor.result(answer.response, of: operation, showsVersion: showsVersion)
+            printer.line(line)
+        } else if let error = answer.error, error.denial != nil {
+            printer.error(error.advised)
+        } else {
+            printer.error(Executor.complaint(answer.response))
+        }
+        return Executor.code(of: answer)
     }
 
-    private func run(_ words: RESPCommand) -> ExitCode {
-        do throws(TorcError) {
-            let answer = try client.awaitAnswer(to: words, consistency: consistency)
-            if printsJSON { printer.line(answer.text) }
-            if printsJSON, let error = answer.error { return Executor.code(of: error) }
-            let reply = try TorcReply(answer)
-            guard reply != .null else {
-                if !printsJSON { printer.error("nothing is there") }
-                return .keyNotFound
-            }
-            guard !printsJSON else { return .ok }
-            for line in ReplyLines.lines(of: reply, to: Command.text(words[0]).uppercased()) { printer.line(line) }
-            return .ok
-        } catch {
-            return report(error)
+    private func run(_ words: RESPCommand) throws(TorcError) -> ExitCode {
+        let answer = try client.awaitAnswer(to: words, consistency: consistency)
+        if printsJSON { printer.line(answer.text) }
+        if printsJSON, let error = answer.error { return Executor.code(of: error) }
+        let reply = try TorcReply(answer)
+        guard reply != .null else {
+            if !printsJSON { printer.error("nothing is there") }
+            return .keyNotFound
         }
+        guard !printsJSON else { return .ok }
+        for line in ReplyLines.lines(of: reply, to: Command.text(words[0]).uppercased()) { printer.line(line) }
+        return .ok
     }
 
     private static func result(_ response: JSONResponse, of operation: Operation, showsVersion: Bool) -> [UInt8] {
@@ -145,69 +144,39 @@ struct Executor {
     }
 
     /// Asks a node, and prints what it says: as it came, or in lines for people.
-    private func tell<Told: RingAnswer>(_ request: JSONRequest, _ lines: (Told) -> [String]) -> ExitCode {
-        do throws(TorcError) {
-            let told = try client.awaitAnswer(to: request).told(Told.self)
-            for line in printsJSON ? [told.json] : lines(told) { printer.line(line) }
-            return .ok
-        } catch {
-            return report(error)
-        }
+    private func tell<Told: RingAnswer>(_ request: JSONRequest, _ lines: (Told) -> [String]) throws(TorcError) -> ExitCode {
+        let told = try client.awaitAnswer(to: request).told(Told.self)
+        for line in printsJSON ? [told.json] : lines(told) { printer.line(line) }
+        return .ok
     }
 
-    private func administer(_ request: JSONRequest) -> ExitCode {
-        do throws(TorcError) {
-            let answer = try client.awaitAnswer(to: request)
-            if printsJSON { printer.line(answer.text) }
-            if let error = answer.error {
-                if !printsJSON { printer.error(error.advised) }
-                return Executor.code(of: error)
-            }
-            if !printsJSON { printer.line(answer.response.value ?? []) }
-            return .ok
-        } catch {
-            return report(error)
+    private func administer(_ request: JSONRequest) throws(TorcError) -> ExitCode {
+        let answer = try client.awaitAnswer(to: request)
+        if printsJSON { printer.line(answer.text) }
+        if let error = answer.error {
+            if !printsJSON { printer.error(error.advised) }
+            return Executor.code(of: error)
         }
+        if !printsJSON { printer.line(answer.response.value ?? []) }
+        return .ok
     }
 
-    private func run(_ options: ImportOptions) -> ExitCode {
-        do throws(BackupError) {
-            guard database == nil else { throw .refused("IMPORT takes -map FROM:TO instead of -database") }
-            let place: RingPlace = try RingPlace(client: client, servers: servers, timeout: timeout)
-            return try ImportCommand.run(options, place, printer: printer, printsJSON: printsJSON)
-        } catch {
-            printer.error(error.message)
-            return error.code
-        }
-    }
-
-    private func inspect(_ run: (RingInspector, _ printsJSON: Bool, Printer) throws(CommandFailure) -> ExitCode) -> ExitCode {
-        do { return try run(RingInspector(client: client), printsJSON, printer) } catch {
-            printer.error(error.message)
-            return error.code
-        }
+    private func run(_ options: ImportOptions) throws(CLIError) -> ExitCode {
+        guard database == nil else { throw .refused("IMPORT takes -map FROM:TO instead of -database") }
+        let place: RingPlace = try RingPlace(client: client, servers: servers, timeout: timeout)
+        return try ImportCommand.run(options, place, printer: printer, printsJSON: printsJSON)
     }
 
     /// Between the ring and a file.
-    private func transfer(_ run: (RingPlace) throws(BackupError) -> TransferReport) -> ExitCode {
-        do throws(BackupError) {
-            let report = try run(try RingPlace(client: client, servers: servers, timeout: timeout))
-            // Standard output may be the backup.
-            if report.isOnOutput {
-                printer.error(report.text)
-            } else {
-                printer.line(printsJSON ? report.json : Array(report.text.utf8))
-            }
-            return .ok
-        } catch {
-            printer.error(error.message)
-            return error.code
+    private func transfer(_ run: (RingPlace) throws(CLIError) -> TransferReport) throws(CLIError) -> ExitCode {
+        let report = try run(try RingPlace(client: client, servers: servers, timeout: timeout))
+        // Standard output may be the backup.
+        if report.isOnOutput {
+            printer.error(report.text)
+        } else {
+            printer.line(printsJSON ? report.json : Array(report.text.utf8))
         }
-    }
-
-    private func report(_ error: TorcError) -> ExitCode {
-        printer.error(error.advised)
-        return Executor.code(of: error)
+        return .ok
     }
 
     static func code(of error: TorcError) -> ExitCode {

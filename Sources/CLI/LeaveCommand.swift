@@ -14,16 +14,11 @@ struct LeaveCommand {
     let printsJSON: Bool
     let printer: Printer
 
-    func run(_ node: NodeID) -> ExitCode {
-        do throws(TorcError) {
-            let answer = try client.awaitAnswer(to: JSONRequest(.leave(node, isCancelled: false)))
-            if let error = answer.error { throw error }
-            if !printsJSON { printer.line(answer.response.value ?? []) }
-            return try follow(node)
-        } catch {
-            printer.error(error.advised)
-            return Executor.code(of: error)
-        }
+    func run(_ node: NodeID) throws(TorcError) -> ExitCode {
+        let answer = try client.awaitAnswer(to: JSONRequest(.leave(node, isCancelled: false)))
+        if let error = answer.error { throw error }
+        if !printsJSON { printer.line(answer.response.value ?? []) }
+        return try follow(node)
     }
 
     private func follow(_ node: NodeID) throws(TorcError) -> ExitCode {

@@ -66,8 +66,6 @@ enum RingLines {
     }
 
     private static func line(of change: TorcChange) -> String {
-        var date: [UInt8] = []
-        Timestamp(milliseconds: change.milliseconds).appendRFC3339(to: &date)
-        return "\(change.number)  \(String(decoding: date, as: UTF8.self))  \(change.cause)"
+        "\(change.number)  \(Timestamp(milliseconds: change.milliseconds).rfc3339)  \(change.cause)"
     }
 }

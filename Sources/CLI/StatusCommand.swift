@@ -4,7 +4,7 @@ import TorcClient
 struct StatusCommand {
     let question: StatusQuestion
 
-    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CommandFailure) -> ExitCode {
+    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
         let status: TorcStatus =
             if question.goal == .settled {
                 // Nodes that have not come yet are unknown to the ring.

@@ -9,17 +9,11 @@ struct WatchCommand {
     let printsJSON: Bool
     let printer: Printer
 
-    func run() -> ExitCode {
+    func run() throws(TorcError) -> ExitCode {
         var watch = RingWatch()
         var shown = ""
         while true {
-            let finding: RingWatch.Finding
-            do throws(TorcError) {
-                finding = try watch.look(client)
-            } catch {
-                printer.error(error.advised)
-                return Executor.code(of: error)
-            }
+            let finding: RingWatch.Finding = try watch.look(client)
             if printsJSON { printer.line(watch.json) }
             switch finding {
             case .underWay where printsJSON: break

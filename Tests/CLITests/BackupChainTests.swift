@@ -108,14 +108,14 @@ final class BackupChainTests: XCTestCase {
             ([other, second], "tuesday has only what changed since"),
         ] {
             XCTAssertThrowsError(try BackupChain(files)) { error in
-                let message = (error as? BackupError)?.message ?? ""
+                let message = (error as? CLIError)?.message ?? ""
                 XCTAssertTrue(message.contains(words), message)
-                XCTAssertEqual((error as? BackupError)?.code, .usage)
+                XCTAssertEqual((error as? CLIError)?.code, .usage)
             }
         }
         XCTAssertNoThrow(try BackupChain([whole, second, third]))
         XCTAssertThrowsError(try OlderBackup(whole, ring: "another")) {
-            XCTAssertTrue(($0 as? BackupError)?.message.contains("is of ring a ring") ?? false, "\($0)")
+            XCTAssertTrue(($0 as? CLIError)?.message.contains("is of ring a ring") ?? false, "\($0)")
         }
     }
 
@@ -142,10 +142,10 @@ final class BackupChainTests: XCTestCase {
         let lost = SlotPiece(
             slot: slot, kind: .firstNewer, isLast: true, version: older.versions[0], kept: KeptEntries([1], through: [7]))
         XCTAssertThrowsError(try BackupChain([whole, try file(older.link, lost)])) {
-            XCTAssertTrue(($0 as? BackupError)?.message.contains("1 entries are missing") ?? false, "\($0)")
+            XCTAssertTrue(($0 as? CLIError)?.message.contains("1 entries are missing") ?? false, "\($0)")
         }
         XCTAssertThrowsError(try BackupChain([try file(nil, lost)])) {
-            XCTAssertTrue(($0 as? BackupError)?.message.contains("out of order") ?? false, "\($0)")
+            XCTAssertTrue(($0 as? CLIError)?.message.contains("out of order") ?? false, "\($0)")
         }
     }
 }

@@ -35,7 +35,7 @@ final class BackupFormatTests: XCTestCase {
         return bytes
     }
 
-    private func reader(_ bytes: [UInt8]) throws(BackupError) -> BackupReader {
+    private func reader(_ bytes: [UInt8]) throws(CLIError) -> BackupReader {
         var place = 0
         return try BackupReader("it") { count in
             defer { place = min(place + count, bytes.count) }
@@ -44,7 +44,7 @@ final class BackupFormatTests: XCTestCase {
     }
 
     @discardableResult
-    private func check(_ bytes: [UInt8]) throws(BackupError) -> BackupCheck {
+    private func check(_ bytes: [UInt8]) throws(CLIError) -> BackupCheck {
         var reader = try reader(bytes)
         return try BackupCheck.run(&reader, name: "it", notesChanges: true)
     }
@@ -81,7 +81,7 @@ final class BackupFormatTests: XCTestCase {
             (Array("PK and so on, a long text".utf8), "not a backup"), ([], "not a backup"),
             (Array("TORCBKUP".utf8) + [9, 0, 0, 0], "format 9"),
         ] as [([UInt8], String)] {
-            do throws(BackupError) {
+            do throws(CLIError) {
                 try check(bytes)
                 XCTFail("it was taken for a backup")
             } catch {
@@ -128,7 +128,7 @@ final class BackupFormatTests: XCTestCase {
         let path = NSTemporaryDirectory() + "/torc-backup-\(UInt64.random(in: 0 ... .max))"
         let first = try BackupFile.create(path)
         XCTAssertThrowsError(try BackupFile.create(path)) {
-            XCTAssertEqual(($0 as? BackupError)?.message, "another backup to \(path) is under way")
+            XCTAssertEqual(($0 as? CLIError)?.message, "another backup to \(path) is under way")
         }
         try first.write([1, 2])
         try first.finish()

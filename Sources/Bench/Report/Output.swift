@@ -17,10 +17,7 @@ struct Output {
 
     /// - Returns: why not.
     func writeFile(_ path: String, _ bytes: [UInt8]) -> String? {
-        let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
-        guard descriptor >= 0 else { return "cannot write \(path): \(String(cString: strerror(errno)))" }
-        defer { close(descriptor) }
-        return BlockingWrite.all(bytes, to: descriptor) ? nil : "cannot write \(path): \(String(cString: strerror(errno)))"
+        BlockingFile.write(bytes, to: path) ? nil : "cannot write \(path): \(String(cString: strerror(errno)))"
     }
 
     /// Reports quote servers' errors, which may contain control characters.

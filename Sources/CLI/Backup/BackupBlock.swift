@@ -24,7 +24,7 @@ struct BackupBlock: Equatable {
     let plain: [UInt8]
 
     /// As it is written.
-    func bytes() throws(BackupError) -> [UInt8] {
+    func bytes() throws(CLIError) -> [UInt8] {
         let stored = try Self.compress(plain)
         var writer = ByteWriter(reserving: Self.headBytes + stored.count + Self.checksumBytes)
         writer.write(kind.rawValue)
@@ -70,7 +70,7 @@ struct BackupBlock: Equatable {
 
     // MARK: Compression
 
-    private static func compress(_ plain: [UInt8]) throws(BackupError) -> [UInt8] {
+    private static func compress(_ plain: [UInt8]) throws(CLIError) -> [UInt8] {
         let bound = ZSTD_compressBound(plain.count)
         var result = 0
         let stored = [UInt8](unsafeUninitializedCapacity: bound) { buffer, count in

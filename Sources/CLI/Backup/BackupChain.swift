@@ -16,7 +16,7 @@ struct BackupChain {
     private let links: [Link]
 
     /// Reads all of each file.
-    init(_ paths: [String]) throws(BackupError) {
+    init(_ paths: [String]) throws(CLIError) {
         var links: [Link] = []
         for path in paths {
             let file = try BackupFile.read(path, twice: true)
@@ -44,12 +44,12 @@ struct BackupChain {
 
     var hasPages: Bool { links.contains(where: \.check.hasPages) }
 
-    private static func open(_ file: BackupFile) throws(BackupError) -> BackupReader {
+    private static func open(_ file: BackupFile) throws(CLIError) -> BackupReader {
         try file.rewind()
-        return try BackupReader(file.name) { count throws(BackupError) in try file.read(count) }
+        return try BackupReader(file.name) { count throws(CLIError) in try file.read(count) }
     }
 
-    private func checkOrder() throws(BackupError) {
+    private func checkOrder() throws(CLIError) {
         for (index, link) in links.enumerated() {
             let name = link.file.name
             guard let older = link.head.older else {
@@ -77,8 +77,8 @@ struct BackupChain {
     /// Every entry as it was at last, once, slot by slot.
     /// - Parameter progress: is told after each slot how much of the files has been read, from 0 to 1.
     func forEachEntry(
-        _ body: (KeyedEntry, Slot) throws(BackupError) -> Void, progress: (Double) -> Void
-    ) throws(BackupError) {
+        _ body: (KeyedEntry, Slot) throws(CLIError) -> Void, progress: (Double) -> Void
+    ) throws(CLIError) {
         let total = Double(max(links.reduce(0) { $0 + $1.check.bytes }, 1))
         var readers: [SlotwiseReader] = []
         for link in links { readers.append(SlotwiseReader(try Self.open(link.file), link.check)) }
@@ -102,12 +102,12 @@ struct BackupChain {
     /// - Returns: what is wanted of those before it, and how many of the marked entries were there.
     private func read(
         _ slot: Slot, _ reader: SlotwiseReader, _ check: BackupCheck, _ rest: Rest,
-        _ body: (KeyedEntry, Slot) throws(BackupError) -> Void
-    ) throws(BackupError) -> (rest: Rest, found: Int) {
+        _ body: (KeyedEntry, Slot) throws(CLIError) -> Void
+    ) throws(CLIError) -> (rest: Rest, found: Int) {
         var marks: [UInt64] = []
         var kind = SlotPiece.Kind.same
         var found = 0
-        try reader.forEachPiece(of: slot) { piece, number throws(BackupError) in
+        try reader.forEachPiece(of: slot) { piece, number throws(CLIError) in
             if piece.kind.isFirst { kind = piece.kind }
             marks += piece.kept.marks
             if case .none = rest { return }

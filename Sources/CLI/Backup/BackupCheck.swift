@@ -37,7 +37,7 @@ struct BackupCheck {
     /// - Parameter notesChanges: the last word of keys will be asked for.
     static func run(
         _ reader: inout BackupReader, name: String, notesChanges: Bool = false
-    ) throws(BackupError) -> BackupCheck {
+    ) throws(CLIError) -> BackupCheck {
         guard reader.head.slots == Slot.count else {
             throw .refused("\(name) has \(reader.head.slots) slots, a ring of this torc \(Slot.count)")
         }

@@ -29,7 +29,7 @@ struct BackupCommand {
     private var pace: Pace
     private var progress = ProgressLine()
 
-    init(_ question: BackupQuestion, _ place: RingPlace) throws(BackupError) {
+    init(_ question: BackupQuestion, _ place: RingPlace) throws(CLIError) {
         self.question = question
         self.place = place
         if question.since.isEmpty {
@@ -44,7 +44,7 @@ struct BackupCommand {
         pace = Pace(bytesPerSecond: question.bytesPerSecond)
     }
 
-    static func run(_ question: BackupQuestion, _ place: RingPlace) throws(BackupError) -> TransferReport {
+    static func run(_ question: BackupQuestion, _ place: RingPlace) throws(CLIError) -> TransferReport {
         guard let count = question.keptCount else { return try BackupCommand(question, place).run() }
         let folder: BackupFolder = try BackupFolder(question.files[0])
         var question: BackupQuestion = question
@@ -54,10 +54,10 @@ struct BackupCommand {
         return report
     }
 
-    private func run() throws(BackupError) -> TransferReport {
+    private func run() throws(CLIError) -> TransferReport {
         let file = try BackupFile.create(question.files[0])
         var copy = self
-        do throws(BackupError) {
+        do throws(CLIError) {
             let configuration: RingConfiguration = try RingConfiguration.fetch(question, from: place)
             if !configuration.users.isEmpty { file.hideFromOthers() }
             let writer = try copy.write(configuration, to: file)
@@ -77,10 +77,10 @@ struct BackupCommand {
         }
     }
 
-    private mutating func write(_ configuration: RingConfiguration, to file: BackupFile) throws(BackupError) -> BackupWriter {
+    private mutating func write(_ configuration: RingConfiguration, to file: BackupFile) throws(CLIError) -> BackupWriter {
         defer { progress.end() }
         let head = BackupHead(ring: place.id, time: Self.now, slots: UInt32(Slot.count), older: older?.link)
-        var writer = try BackupWriter(head, configuration: configuration) { bytes throws(BackupError) in try file.write(bytes) }
+        var writer = try BackupWriter(head, configuration: configuration) { bytes throws(CLIError) in try file.write(bytes) }
         for (attempt, seconds) in Self.pauseSeconds.enumerated() {
             if attempt > 0 { RingConfiguration.warn("the ring could not keep the backup's point in time; starting over") }
             sleep(seconds)
@@ -96,7 +96,7 @@ struct BackupCommand {
             try writer.finish()
             return writer
         }
-        throw BackupError(
+        throw CLIError(
             message:
                 "the ring lost the backup's point in time \(Self.pauseSeconds.count) times: wait until no slots change hands, "
                 + "and use a higher -rate, or give the nodes more -memory",
@@ -104,7 +104,7 @@ struct BackupCommand {
     }
 
     /// - Returns: false if the cut is lost.
-    private mutating func addAllSlots(to writer: inout BackupWriter) throws(BackupError) -> Bool {
+    private mutating func addAllSlots(to writer: inout BackupWriter) throws(CLIError) -> Bool {
         var next = 0
         while next < Slot.count {
             guard let pieces = try source.answer(to: request(from: next)) else { return false }
@@ -131,7 +131,7 @@ struct BackupCommand {
         return HTTPSlotsRequest(slots: slots, known: older.map { Array($0.versions[slots]) } ?? [], cut: cut)
     }
 
-    private mutating func add(_ piece: SlotPiece, to writer: inout BackupWriter) throws(BackupError) {
+    private mutating func add(_ piece: SlotPiece, to writer: inout BackupWriter) throws(CLIError) {
         try writer.add(piece)
         // Changes are not held up: they would never end.
         if piece.kind != .changes { pace.pass(piece.entries.payloadBytes) }
@@ -140,7 +140,7 @@ struct BackupCommand {
     /// Gets a slot that has more than one page.
     /// - Parameter page: the first one; nil: it is to be asked for.
     /// - Returns: false if the cut is lost.
-    private mutating func complete(_ slot: Slot, _ page: SlotPiece?, _ writer: inout BackupWriter) throws(BackupError) -> Bool {
+    private mutating func complete(_ slot: Slot, _ page: SlotPiece?, _ writer: inout BackupWriter) throws(CLIError) -> Bool {
         var page = page
         for _ in 0..<Self.triesMax {
             if page == nil { page = try ask(slot, known: older?.versions[slot.index]) }
@@ -150,13 +150,13 @@ struct BackupCommand {
             if first.isLast { return true }
             if try addRest(behind: first, &writer) { return true }
         }
-        throw BackupError(
+        throw CLIError(
             message: "slot \(slot) is written to faster than it can be copied; try again at another time, or with a higher -rate",
             code: .unavailable)
     }
 
     /// - Returns: whether pages and changes go on from it.
-    private mutating func addRest(behind first: SlotPiece, _ writer: inout BackupWriter) throws(BackupError) -> Bool {
+    private mutating func addRest(behind first: SlotPiece, _ writer: inout BackupWriter) throws(CLIError) -> Bool {
         let known = first.kind.isNewer ? older?.versions[first.slot.index] : nil
         var page = first
         var told = (version: first.version, at: ContinuousClock.now)
@@ -175,7 +175,7 @@ struct BackupCommand {
     /// - Returns: up to where they are told; nil: they are forgotten.
     private mutating func addChanges(
         since version: Version, _ slot: Slot, _ writer: inout BackupWriter
-    ) throws(BackupError) -> Version? {
+    ) throws(CLIError) -> Version? {
         var version = version
         while let changes = try ask(slot, since: version) {
             try add(changes, to: &writer)
@@ -187,7 +187,7 @@ struct BackupCommand {
 
     private func ask(
         _ slot: Slot, after: [UInt8]? = nil, since: Version? = nil, known: Version? = nil
-    ) throws(BackupError) -> SlotPiece? {
+    ) throws(CLIError) -> SlotPiece? {
         let known = known.map { [$0] } ?? []
         let request: HTTPSlotsRequest = HTTPSlotsRequest(
             slots: slot.index...slot.index, after: after, since: since, known: known, cut: cut)

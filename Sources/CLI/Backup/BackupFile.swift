@@ -15,7 +15,7 @@ final class BackupFile {
 
     deinit { if descriptor > STDERR_FILENO { close(descriptor) } }
 
-    static func failure(_ what: String) -> BackupError {
+    static func failure(_ what: String) -> CLIError {
         .refused("\(what): \(String(cString: strerror(errno)))")
     }
 
@@ -25,7 +25,7 @@ final class BackupFile {
     private static func partial(_ path: String) -> String { path + ".partial" }
 
     /// - Parameter path: `-`: standard output.
-    static func create(_ path: String) throws(BackupError) -> BackupFile {
+    static func create(_ path: String) throws(CLIError) -> BackupFile {
         guard path != "-" else { return try standardOutput() }
         let descriptor = open(partial(path), O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw failure("cannot write \(partial(path))") }
@@ -41,7 +41,7 @@ final class BackupFile {
         return file
     }
 
-    private static func standardOutput() throws(BackupError) -> BackupFile {
+    private static func standardOutput() throws(CLIError) -> BackupFile {
         guard isatty(STDOUT_FILENO) == 0 else {
             throw .refused("a backup is no text for a terminal; name a file, or send it on with |")
         }
@@ -55,12 +55,12 @@ final class BackupFile {
         fchmod(descriptor, status.st_mode & 0o770)
     }
 
-    func write(_ bytes: [UInt8]) throws(BackupError) {
+    func write(_ bytes: [UInt8]) throws(CLIError) {
         guard BlockingWrite.all(bytes, to: descriptor) else { throw Self.failure("cannot write \(name)") }
     }
 
     /// It is on the disk, under its name.
-    func finish() throws(BackupError) {
+    func finish() throws(CLIError) {
         guard descriptor != STDOUT_FILENO else { return }
         guard fsync(descriptor) == 0, rename(Self.partial(name), name) == 0 else { throw Self.failure("cannot write \(name)") }
         do { try PrivateFile(name).syncName() } catch { throw .refused(error.description) }
@@ -73,7 +73,7 @@ final class BackupFile {
     /// - Parameters:
     ///   - path: `-`: standard input.
     ///   - twice: or more often: what cannot be read again is kept.
-    static func read(_ path: String, twice: Bool) throws(BackupError) -> BackupFile {
+    static func read(_ path: String, twice: Bool) throws(CLIError) -> BackupFile {
         guard path != "-" else { return twice ? try keptInput() : BackupFile("standard input", STDIN_FILENO) }
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw failure("cannot read \(path)") }
@@ -81,7 +81,7 @@ final class BackupFile {
     }
 
     /// What comes in, in a file that nobody else sees.
-    private static func keptInput() throws(BackupError) -> BackupFile {
+    private static func keptInput() throws(CLIError) -> BackupFile {
         let copy: BackupFile = try temporary(named: "standard input")
         let input = BackupFile("standard input", STDIN_FILENO)
         while case let bytes = try input.read(1 << 20), !bytes.isEmpty { try copy.write(bytes) }
@@ -89,7 +89,7 @@ final class BackupFile {
     }
 
     /// An empty file without a name, in `TMPDIR` or else on a disk: `/tmp` is often in memory.
-    static func temporary(named name: String? = nil) throws(BackupError) -> BackupFile {
+    static func temporary(named name: String? = nil) throws(CLIError) -> BackupFile {
         let chosen: String = getenv("TMPDIR").map { String(cString: $0) } ?? ""
         let disks: [String] = ["/var/tmp", "."]
         let writable: String? = disks.first { (path: String) in access(path, W_OK) == 0 }
@@ -109,14 +109,14 @@ final class BackupFile {
     }
 
     /// From the beginning on.
-    func rewind() throws(BackupError) {
+    func rewind() throws(CLIError) {
         guard lseek(descriptor, 0, SEEK_SET) == 0 else {
             throw Self.failure("cannot read \(name) twice; send it through a pipe, to -")
         }
     }
 
     /// So many bytes, fewer only at the end.
-    func read(_ count: Int) throws(BackupError) -> [UInt8] {
+    func read(_ count: Int) throws(CLIError) -> [UInt8] {
         var code: Int32 = 0
         let bytes = [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
             while filled < count {

@@ -1,3 +1,4 @@
+import TorcBase
 import Glibc
 
 /// BACKUP FOLDER -keep N: whole backups named by their time, of which the latest N are kept.
@@ -11,7 +12,7 @@ struct BackupFolder {
 
     var newFile: String { "\(path)/\(newName)" }
 
-    init(_ path: String) throws(BackupError) {
+    init(_ path: String) throws(CLIError) {
         var (now, parts): (time_t, tm) = (time(nil), tm())
         var text: [CChar] = Array(repeating: 0, count: 64)
         gmtime_r(&now, &parts)
@@ -20,28 +21,16 @@ struct BackupFolder {
         _ = try olderNames()
     }
 
-    func removeAll(butLatest count: Int) throws(BackupError) {
+    func removeAll(butLatest count: Int) throws(CLIError) {
         for name in try olderNames().sorted().dropLast(count - 1) where unlink("\(path)/\(name)") != 0 && errno != ENOENT {
             throw BackupFile.failure("the backup is in \(newFile), but \(name) cannot be removed")
         }
     }
 
-    private func olderNames() throws(BackupError) -> [String] {
-        guard let names = Self.names(in: path) else { throw BackupFile.failure("-keep needs a folder; cannot read \(path)") }
-        return names.filter { $0 != newName && fnmatch(Self.pattern, $0, 0) == 0 }
-    }
-
-    /// Nil, with `errno` set, if the folder cannot be read.
-    static func names(in path: String) -> [String]? {
-        guard let folder = opendir(path) else { return nil }
-        defer { closedir(folder) }
-        var names: [String] = []
-        while let entry = readdir(folder) {
-            let name: String = withUnsafeBytes(of: &entry.pointee.d_name) {
-                String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-            }
-            names.append(name)
+    private func olderNames() throws(CLIError) -> [String] {
+        guard let names = BlockingFile.names(in: path) else {
+            throw BackupFile.failure("-keep needs a folder; cannot read \(path)")
         }
-        return names
+        return names.filter { $0 != newName && fnmatch(Self.pattern, $0, 0) == 0 }
     }
 }

@@ -21,7 +21,7 @@ enum BackupFormat {
 
     /// - Parameter start: as many bytes as there are, at most `bytes`.
     /// - Returns: the number of the format.
-    static func check(_ start: [UInt8], of name: String) throws(BackupError) -> UInt32 {
+    static func check(_ start: [UInt8], of name: String) throws(CLIError) -> UInt32 {
         guard start.starts(with: magic) else { throw .refused("\(name) is not a backup of Torc") }
         var reader = ByteReader(start, in: magic.count..<start.count)
         guard let number = try? reader.readUInt32() else { throw .refused("\(name) is damaged: it ends at its beginning") }

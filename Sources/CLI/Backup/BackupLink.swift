@@ -14,11 +14,7 @@ struct BackupLink: Equatable, WireFormat {
     }
 
     /// How people find it.
-    var text: String {
-        var text: [UInt8] = []
-        time.appendRFC3339(to: &text)
-        return "the backup of \(String(decoding: text, as: UTF8.self))"
-    }
+    var text: String { "the backup of \(time.rfc3339)" }
 
     func write(to writer: inout ByteWriter) {
         writer.write(digest)

@@ -7,7 +7,7 @@ struct BackupReader {
     private(set) var configuration: RingConfiguration = RingConfiguration()
     private let name: String
     /// Gives the next so many bytes, fewer only at the end.
-    private let read: (Int) throws(BackupError) -> [UInt8]
+    private let read: (Int) throws(CLIError) -> [UInt8]
     private var blocks: UInt32 = 0
     /// What has been read.
     private(set) var bytes: UInt64 = 0
@@ -17,7 +17,7 @@ struct BackupReader {
     private let blockChecksums = ContentDigest.Running()
 
     /// - Parameter name: of the file, for errors.
-    init(_ name: String, read: @escaping (Int) throws(BackupError) -> [UInt8]) throws(BackupError) {
+    init(_ name: String, read: @escaping (Int) throws(CLIError) -> [UInt8]) throws(CLIError) {
         self.name = name
         self.read = read
         let format: UInt32 = try BackupFormat.check(try read(BackupFormat.bytes), of: name)
@@ -38,7 +38,7 @@ struct BackupReader {
     var digest: ContentDigest { blockChecksums.digest }
 
     /// The pieces of the next block; nil: that was all.
-    mutating func next() throws(BackupError) -> [SlotPiece]? {
+    mutating func next() throws(CLIError) -> [SlotPiece]? {
         guard sum == nil else { return nil }
         let block = try Self.next(blocks, read, name, blockChecksums)
         defer { blocks += 1 }
@@ -61,8 +61,8 @@ struct BackupReader {
     }
 
     private static func next(
-        _ number: UInt32, _ read: (Int) throws(BackupError) -> [UInt8], _ name: String, _ checksums: ContentDigest.Running
-    ) throws(BackupError) -> BackupBlock {
+        _ number: UInt32, _ read: (Int) throws(CLIError) -> [UInt8], _ name: String, _ checksums: ContentDigest.Running
+    ) throws(CLIError) -> BackupBlock {
         let head = try read(BackupBlock.headBytes)
         guard head.count == BackupBlock.headBytes else { throw torn(name) }
         guard let count = BackupBlock.restBytes(behind: head) else { throw damage(name, number) }
@@ -79,11 +79,11 @@ struct BackupReader {
         return value
     }
 
-    static func torn(_ name: String) -> BackupError {
+    static func torn(_ name: String) -> CLIError {
         .refused("\(name) is not whole: it ends too early")
     }
 
-    private static func damage(_ name: String, _ block: UInt32) -> BackupError {
+    private static func damage(_ name: String, _ block: UInt32) -> CLIError {
         .refused("\(name) is damaged in block \(block)")
     }
 }

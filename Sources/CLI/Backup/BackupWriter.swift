@@ -6,7 +6,7 @@ struct BackupWriter {
     /// A block is written once it has so much.
     private static let blockBytes = 1 << 20
 
-    private let write: ([UInt8]) throws(BackupError) -> Void
+    private let write: ([UInt8]) throws(CLIError) -> Void
     private var pieces = ByteWriter()
     private var blocks: UInt32 = 0
     private(set) var sum = BackupSum()
@@ -19,8 +19,8 @@ struct BackupWriter {
     /// - Parameter write: puts bytes behind the others.
     init(
         _ head: BackupHead, configuration: RingConfiguration = RingConfiguration(),
-        write: @escaping ([UInt8]) throws(BackupError) -> Void
-    ) throws(BackupError) {
+        write: @escaping ([UInt8]) throws(CLIError) -> Void
+    ) throws(CLIError) {
         self.write = write
         try put(BackupFormat.start(of: configuration.isEmpty ? BackupFormat.keysOnlyNumber : BackupFormat.number))
         try put(.head, head)
@@ -30,7 +30,7 @@ struct BackupWriter {
     /// All slots are about to be written again.
     mutating func restartCounts() { (keys, scripts) = (0, 0) }
 
-    mutating func add(_ piece: SlotPiece) throws(BackupError) {
+    mutating func add(_ piece: SlotPiece) throws(CLIError) {
         sum.add(piece)
         piece.entries.forEach { entry in
             let space = Space(of: entry.key, in: piece.slot)
@@ -42,29 +42,29 @@ struct BackupWriter {
     }
 
     /// It is whole.
-    mutating func finish() throws(BackupError) {
+    mutating func finish() throws(CLIError) {
         try flush()
         try put(.end, sum)
     }
 
-    private mutating func flush() throws(BackupError) {
+    private mutating func flush() throws(CLIError) {
         guard pieces.count > 0 else { return }
         try put(.pieces, pieces.bytes)
         pieces = ByteWriter()
     }
 
-    private mutating func put(_ kind: BackupBlock.Kind, _ value: some WireFormat) throws(BackupError) {
+    private mutating func put(_ kind: BackupBlock.Kind, _ value: some WireFormat) throws(CLIError) {
         var writer = ByteWriter()
         writer.write(value)
         try put(kind, writer.bytes)
     }
 
-    private mutating func put(_ kind: BackupBlock.Kind, _ plain: [UInt8]) throws(BackupError) {
+    private mutating func put(_ kind: BackupBlock.Kind, _ plain: [UInt8]) throws(CLIError) {
         try put(BackupBlock(kind: kind, number: blocks, plain: plain).bytes())
         blocks += 1
     }
 
-    private mutating func put(_ new: [UInt8]) throws(BackupError) {
+    private mutating func put(_ new: [UInt8]) throws(CLIError) {
         try write(new)
         bytes += UInt64(new.count)
     }

@@ -26,21 +26,21 @@ struct CollectionRouter {
 
     /// Takes a page or a head.
     /// - Returns: whether it is restored.
-    mutating func add(_ item: KeyedEntry, of id: CollectionID) throws(BackupError) -> Bool {
+    mutating func add(_ item: KeyedEntry, of id: CollectionID) throws(CLIError) -> Bool {
         guard let destination = destinations[id] else { return false }
         let renamed: KeyedEntry = KeyedEntry(key: layout.place(item.key, in: slot).name, entry: item.entry)
         return try writers[destination]?.add(renamed, of: id) == true
     }
 
     /// To be called for every entry. There may be thousands of writers, so they are asked only now and then.
-    mutating func keepReservations() throws(BackupError) {
+    mutating func keepReservations() throws(CLIError) {
         guard !writers.isEmpty, .now - checked >= Self.checkEvery else { return }
         for destination in Array(writers.keys) { try writers[destination]?.keepReservations() }
         checked = .now
     }
 
     /// The slot has no more entries.
-    mutating func finish() throws(BackupError) {
+    mutating func finish() throws(CLIError) {
         while var (_, writer) = writers.popFirst() {
             try writer.finish()
             try keepReservations()

@@ -4,11 +4,11 @@ import TorcProtocol
 /// Where a `CollectionWriter` writes to.
 protocol PageSink {
     /// - Returns: exactly so many.
-    func reserve(_ count: Int, in slot: Slot) throws(BackupError) -> [CollectionID]
+    func reserve(_ count: Int, in slot: Slot) throws(CLIError) -> [CollectionID]
     /// A page, a head, or the name of a reservation that is to go on.
-    func addPart(_ item: KeyedEntry, in slot: Slot) throws(BackupError)
+    func addPart(_ item: KeyedEntry, in slot: Slot) throws(CLIError)
     /// Returns when the ring has acknowledged all so far.
-    func finish() throws(BackupError)
+    func finish() throws(CLIError)
 }
 
 /// Restores those collections of one slot that have pages, under new ids (`HTTPPagesRequest`).
@@ -45,7 +45,7 @@ struct CollectionWriter {
 
     /// Takes a page or a head.
     /// - Returns: whether it is restored.
-    mutating func add(_ item: KeyedEntry, of id: CollectionID) throws(BackupError) -> Bool {
+    mutating func add(_ item: KeyedEntry, of id: CollectionID) throws(CLIError) -> Bool {
         guard var arrival = arrivals[id] else { return false }
         if item.entry.isCollection {
             arrival.head = item
@@ -63,7 +63,7 @@ struct CollectionWriter {
     }
 
     /// To be called often: the rest of a collection may be in an older file, hours away.
-    mutating func keepReservations(at now: @autoclosure () -> ContinuousClock.Instant = .now) throws(BackupError) {
+    mutating func keepReservations(at now: @autoclosure () -> ContinuousClock.Instant = .now) throws(CLIError) {
         guard !arrivals.isEmpty || !whole.isEmpty, now() - renewed >= Self.renewEvery else { return }
         renewed = now()
         try sendHeads()
@@ -75,12 +75,12 @@ struct CollectionWriter {
     }
 
     /// The slot has no more entries.
-    mutating func finish() throws(BackupError) {
+    mutating func finish() throws(CLIError) {
         guard arrivals.isEmpty else { throw .refused("the backup has changed while it was read") }
         try sendHeads()
     }
 
-    private mutating func sendHeads() throws(BackupError) {
+    private mutating func sendHeads() throws(CLIError) {
         guard !whole.isEmpty else { return }
         try ring.finish()
         for head in whole { try ring.addPart(head, in: slot) }
@@ -89,7 +89,7 @@ struct CollectionWriter {
         try ring.finish()
     }
 
-    private mutating func newID(of arrival: inout Arrival) throws(BackupError) -> CollectionID {
+    private mutating func newID(of arrival: inout Arrival) throws(CLIError) -> CollectionID {
         if let id = arrival.newID { return id }
         if spareIDs.isEmpty {
             spareIDs = try ring.reserve(min(unreserved, HTTPPagesRequest.countMax), in: slot).reversed()

@@ -23,10 +23,10 @@ struct ConfigurationRestore {
 
     /// Runs `writeKeys` without those of the target's memory limits and async modes that the backup sets anyway. A repeated restore
     /// could not bring back any others after an interruption, so these stay in force.
-    func suspendingLimits(_ writeKeys: () throws(BackupError) -> TransferReport) throws(BackupError) -> TransferReport {
+    func suspendingLimits(_ writeKeys: () throws(CLIError) -> TransferReport) throws(CLIError) -> TransferReport {
         let current: [SavedSetting] = try ring.settings()
         var suspended: [SavedSetting] = current.contains(where: \.canLoseKeys) ? settings.compactMap(\.suspended) : []
-        do throws(BackupError) { try ring.set(suspended) } catch {
+        do throws(CLIError) { try ring.set(suspended) } catch {
             guard error.isDenied else { throw error }
             suspended = []
         }
@@ -34,7 +34,7 @@ struct ConfigurationRestore {
         if !remaining.isEmpty {
             RingConfiguration.warn("the ring's own settings apply to the restored keys: \(Self.text(of: remaining))")
         }
-        do throws(BackupError) { return try writeKeys() } catch {
+        do throws(CLIError) { return try writeKeys() } catch {
             let previous: [SavedSetting] = suspended.map { setting in
                 current.first { $0.name == setting.name } ?? SavedSetting(name: setting.name, value: Parameter.resetWord)
             }
@@ -46,11 +46,11 @@ struct ConfigurationRestore {
     }
 
     /// - Returns: how many of each were written.
-    func apply() throws(BackupError) -> (settings: Int, users: Int) {
+    func apply() throws(CLIError) -> (settings: Int, users: Int) {
         (try skippingIfDenied("settings", applySettings), try skippingIfDenied("users", applyUsers))
     }
 
-    private func applySettings() throws(BackupError) -> Int {
+    private func applySettings() throws(CLIError) -> Int {
         guard let replicas else { return 0 }
         if let own = Self.replicas(in: try ring.settings()), own < replicas {
             RingConfiguration.warn("the ring keeps replicas=\(own); to match the backup: torc REPLICAS \(replicas)")
@@ -59,7 +59,7 @@ struct ConfigurationRestore {
         return settings.count
     }
 
-    private func applyUsers() throws(BackupError) -> Int {
+    private func applyUsers() throws(CLIError) -> Int {
         guard !users.isEmpty else { return 0 }
         let existing: [SavedUser] = try ring.users()
         let plan: UserPlan = UserPlan(
@@ -70,12 +70,12 @@ struct ConfigurationRestore {
     }
 
     /// A user who may only restore keys still succeeds, unless keys were not asked for.
-    private func skippingIfDenied(_ part: String, _ step: () throws(BackupError) -> Int) throws(BackupError) -> Int {
-        do throws(BackupError) { return try step() } catch {
+    private func skippingIfDenied(_ part: String, _ step: () throws(CLIError) -> Int) throws(CLIError) -> Int {
+        do throws(CLIError) { return try step() } catch {
             let problem: String = "cannot restore the \(part): \(error.message)"
-            guard !question.skipsKeys else { throw BackupError(message: problem, code: error.code) }
+            guard !question.skipsKeys else { throw CLIError(message: problem, code: error.code) }
             let message: String = "\(problem); all keys are restored, and restore -no-keys adds the rest"
-            guard error.isDenied else { throw BackupError(message: message, code: error.code) }
+            guard error.isDenied else { throw CLIError(message: message, code: error.code) }
             RingConfiguration.warn(message)
             return 0
         }

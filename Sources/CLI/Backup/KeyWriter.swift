@@ -24,61 +24,53 @@ final class KeyWriter: PageSink {
     init(_ ring: RingLine) { self.ring = ring }
 
     /// Where the ring keeps database 0.
-    func layout() throws(BackupError) -> DatabaseLayout {
+    func layout() throws(CLIError) -> DatabaseLayout {
         try ring.settings().hasSingleDatabaseZero ? .single : .sharded
     }
 
     /// Some key that the database has, as it is shown to people; nil: it has none.
-    func anyKey(in database: Database) throws(BackupError) -> String? {
+    func anyKey(in database: Database) throws(CLIError) -> String? {
         var page = "limit=1"
         while true {
-            do throws(BackupError) {
-                let line = try ring.current()
+            let answer: JSONValue = try ring.retrying { line throws(CLIError) in
                 try line.ask("GET", "/kv?database=\(database.number)&\(page)")
-                guard let answer = try line.readAnswer().flatMap({ JSONReader.read($0) }), case .array(let keys)? = answer["keys"]
-                else {
+                guard let answer = try line.readAnswer().flatMap(JSONReader.read), case .array? = answer["keys"] else {
                     throw .unreachable("a server sent what is no list of keys")
                 }
-                ring.noteSuccess()
-                guard keys.isEmpty, case .string(let cursor)? = answer["cursor"] else { return keys.first?.text }
-                // All so far had expired.
-                page = "cursor=\(cursor)"
-            } catch {
-                try ring.recover(from: error)
+                return answer
             }
+            if let key = answer["keys"]?.elements.first { return key.text }
+            // All keys of this page had expired.
+            guard case .string(let cursor)? = answer["cursor"] else { return nil }
+            page = "cursor=\(cursor)"
         }
     }
 
-    func add(_ item: KeyedEntry, in slot: Slot) throws(BackupError) {
+    func add(_ item: KeyedEntry, in slot: Slot) throws(CLIError) {
         guard slot.mayHold(item.key) else {
             throw .refused("slot \(slot) has an entry of a kind that this torc does not know: take a newer one")
         }
         try append(item, in: Space(of: item.key, in: slot) == nil ? nil : slot, isPart: false)
     }
 
-    func addPart(_ item: KeyedEntry, in slot: Slot) throws(BackupError) {
+    func addPart(_ item: KeyedEntry, in slot: Slot) throws(CLIError) {
         if next.count >= HTTPPagesRequest.countMax { try flush() }
         try append(item, in: slot, isPart: true)
     }
 
     /// What a lost answer had reserved runs out by itself.
-    func reserve(_ count: Int, in slot: Slot) throws(BackupError) -> [CollectionID] {
+    func reserve(_ count: Int, in slot: Slot) throws(CLIError) -> [CollectionID] {
         try finish()
-        while true {
-            do throws(BackupError) {
-                try send(("\(HTTPPagesRequest.idsPath)?slot=\(slot.index)&count=\(count)", []))
-                guard let bytes = try ring.current().readAnswer(), bytes.count == count * CollectionID.bytes else {
-                    throw .unreachable("a server sent what is no list of ids")
-                }
-                ring.noteSuccess()
-                return (0..<count).map { CollectionID(at: Array(bytes[($0 * CollectionID.bytes)...].prefix(CollectionID.bytes))) }
-            } catch {
-                try ring.recover(from: error)
+        return try ring.retrying { line throws(CLIError) in
+            try line.ask("POST", "\(HTTPPagesRequest.idsPath)?slot=\(slot.index)&count=\(count)", [])
+            guard let bytes = try line.readAnswer(), bytes.count == count * CollectionID.bytes else {
+                throw .unreachable("a server sent what is no list of ids")
             }
+            return (0..<count).map { CollectionID(at: Array(bytes[($0 * CollectionID.bytes)...].prefix(CollectionID.bytes))) }
         }
     }
 
-    private func append(_ item: KeyedEntry, in slot: Slot?, isPart: Bool) throws(BackupError) {
+    private func append(_ item: KeyedEntry, in slot: Slot?, isPart: Bool) throws(CLIError) {
         if slot != self.slot || isPart != areParts { try flush() }
         (self.slot, areParts) = (slot, isPart)
         // A request has room for any entry, but not for more than that.
@@ -87,12 +79,12 @@ final class KeyWriter: PageSink {
     }
 
     /// All is written.
-    func finish() throws(BackupError) {
+    func finish() throws(CLIError) {
         try flush()
         while !open.isEmpty { try settle() }
     }
 
-    private func flush() throws(BackupError) {
+    private func flush() throws(CLIError) {
         guard !next.isEmpty else { return }
         while open.count >= Self.openMax { try settle() }
         var writer = ByteWriter(reserving: next.bytes.count + 4)
@@ -101,20 +93,20 @@ final class KeyWriter: PageSink {
         let request = (path + (slot.map { "?slot=\($0.index)" } ?? ""), writer.bytes)
         open.append(request)
         next = EntryRun()
-        do throws(BackupError) {
+        do throws(CLIError) {
             try send(request)
         } catch {
             try sendAgain(after: error)
         }
     }
 
-    private func send(_ request: Request) throws(BackupError) {
+    private func send(_ request: Request) throws(CLIError) {
         try ring.current().ask("POST", request.target, request.body)
     }
 
     /// Reads the answer to the first that is under way.
-    private func settle() throws(BackupError) {
-        do throws(BackupError) {
+    private func settle() throws(CLIError) {
+        do throws(CLIError) {
             _ = try ring.current().readAnswer()
             ring.noteSuccess()
             open.removeFirst()
@@ -123,11 +115,11 @@ final class KeyWriter: PageSink {
         }
     }
 
-    private func sendAgain(after error: BackupError) throws(BackupError) {
+    private func sendAgain(after error: CLIError) throws(CLIError) {
         var error = error
         while true {
             try ring.recover(from: error)
-            do throws(BackupError) {
+            do throws(CLIError) {
                 for request in open { try send(request) }
                 return
             } catch let again {

@@ -9,9 +9,9 @@ struct OlderBackup {
 
     /// Reads it to its end: on one that is torn or damaged nothing can rest.
     /// - Parameter ring: whose backup is to go on from it.
-    init(_ path: String, ring: String) throws(BackupError) {
+    init(_ path: String, ring: String) throws(CLIError) {
         let file = try BackupFile.read(path, twice: false)
-        var reader = try BackupReader(file.name) { count throws(BackupError) in try file.read(count) }
+        var reader = try BackupReader(file.name) { count throws(CLIError) in try file.read(count) }
         guard reader.head.ring == ring else {
             throw .refused(
                 "\(file.name) is of ring \(reader.head.ring), this one is \(ring): what changed since is not known; make a whole backup"

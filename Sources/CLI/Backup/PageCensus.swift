@@ -8,7 +8,7 @@ struct PageCensus {
     private var pages: [Slot: [CollectionID: Int]] = [:]
 
     /// - Parameter isWanted: whether a key is to be restored.
-    mutating func add(_ item: KeyedEntry, in slot: Slot, isWanted: @autoclosure () -> Bool) throws(BackupError) {
+    mutating func add(_ item: KeyedEntry, in slot: Slot, isWanted: @autoclosure () -> Bool) throws(CLIError) {
         guard let id = item.pagesID(in: slot) else { return }
         guard item.entry.isCollection else { return pages[slot, default: [:]][id, default: 0] += 1 }
         guard isWanted() else { return }

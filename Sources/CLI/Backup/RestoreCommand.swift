@@ -15,31 +15,31 @@ struct RestoreCommand {
         prefix = Array(question.prefix.utf8)
     }
 
-    func run() throws(BackupError) -> TransferReport {
+    func run() throws(CLIError) -> TransferReport {
         let isPartial: Bool = !prefix.isEmpty || database != nil
         guard !isPartial || !(question.skipsKeys || question.replacesUsers) else {
             throw .refused("-prefix and -database restore only keys, so they take neither -no-keys nor -replace-users")
         }
         let chain: BackupChain
         let census: PageCensus
-        do throws(BackupError) {
+        do throws(CLIError) {
             chain = try BackupChain(question.files)
             census = question.skipsKeys ? PageCensus() : try countPages(of: chain)
         } catch {
-            throw BackupError(message: "\(error.message); nothing was restored", code: error.code)
+            throw CLIError(message: "\(error.message); nothing was restored", code: error.code)
         }
         if prefix.isEmpty, !question.skipsKeys { try checkIsEmpty(KeyWriter(place.connect())) }
         return isPartial ? try restoreKeys(chain, census) : try restoreAll(chain, census)
     }
 
-    private func restoreAll(_ chain: BackupChain, _ census: PageCensus) throws(BackupError) -> TransferReport {
+    private func restoreAll(_ chain: BackupChain, _ census: PageCensus) throws(CLIError) -> TransferReport {
         if question.skipsKeys, chain.configuration.isEmpty { throw .refused("the backup has neither users nor settings") }
         if !question.skipsUsers, chain.hasOnlyOlder(\.users) { warnOfMissing("users") }
         if !question.skipsSettings, chain.hasOnlyOlder(\.settings) { warnOfMissing("settings") }
         let configuration: ConfigurationRestore = ConfigurationRestore(chain.configuration, question, place)
         var report: TransferReport = TransferReport(text: "0 keys restored", entries: 0, bytes: 0)
         if !question.skipsKeys {
-            report = try configuration.suspendingLimits { () throws(BackupError) in try restoreKeys(chain, census) }
+            report = try configuration.suspendingLimits { () throws(CLIError) in try restoreKeys(chain, census) }
         }
         let (settings, users): (Int, Int) = try configuration.apply()
         report.configurationCounts = (settings, users)
@@ -53,23 +53,23 @@ struct RestoreCommand {
         RingConfiguration.warn("the latest file has no \(part); to get those of an older one, restore that with -no-keys")
     }
 
-    private func restoreKeys(_ chain: BackupChain, _ census: PageCensus) throws(BackupError) -> TransferReport {
+    private func restoreKeys(_ chain: BackupChain, _ census: PageCensus) throws(CLIError) -> TransferReport {
         let ring: KeyWriter = KeyWriter(place.connect())
         let layout: DatabaseLayout = try ring.layout()
-        do throws(BackupError) {
+        do throws(CLIError) {
             return try write(chain, census, to: ring, layout)
         } catch {
             let emptying = database.map { "empty database \($0.number) with FLUSHDB" } ?? "empty it with FLUSHALL"
             let advice = prefix.isEmpty ? "\(emptying) and restore again" : "restore again"
-            throw BackupError(message: "\(error.message); the ring may have a part of the keys: \(advice)", code: error.code)
+            throw CLIError(message: "\(error.message); the ring may have a part of the keys: \(advice)", code: error.code)
         }
     }
 
-    private func checkIsEmpty(_ ring: KeyWriter) throws(BackupError) {
+    private func checkIsEmpty(_ ring: KeyWriter) throws(CLIError) {
         for database in database.map({ [$0] }) ?? [.zero] + Database.others {
             guard let key = try ring.anyKey(in: database) else { continue }
             let example = database == .zero ? key : "\(key) in database \(database.number)"
-            throw BackupError(
+            throw CLIError(
                 message:
                     "the ring has keys already, such as \(example): restore into an empty one, or only some keys, with -prefix",
                 code: .keyNotFound)
@@ -84,10 +84,10 @@ struct RestoreCommand {
             && (prefix.isEmpty || owner.key(of: item.key).starts(with: prefix))
     }
 
-    private func countPages(of chain: BackupChain) throws(BackupError) -> PageCensus {
+    private func countPages(of chain: BackupChain) throws(CLIError) -> PageCensus {
         var census = PageCensus()
         guard chain.hasPages else { return census }
-        try chain.forEachEntry { item, slot throws(BackupError) in
+        try chain.forEachEntry { item, slot throws(CLIError) in
             try census.add(item, in: slot, isWanted: isWanted(item, in: slot))
         } progress: { _ in
         }
@@ -95,7 +95,7 @@ struct RestoreCommand {
     }
 
     private func write(_ chain: BackupChain, _ census: PageCensus, to ring: KeyWriter, _ layout: DatabaseLayout)
-        throws(BackupError) -> TransferReport
+        throws(CLIError) -> TransferReport
     {
         var pace = Pace(bytesPerSecond: question.bytesPerSecond)
         var progress = ProgressLine()
@@ -103,7 +103,7 @@ struct RestoreCommand {
         var sum = BackupSum()
         var (keys, scripts): (UInt64, UInt64) = (0, 0)
         var collections: CollectionRouter?
-        try chain.forEachEntry { item, slot throws(BackupError) in
+        try chain.forEachEntry { item, slot throws(CLIError) in
             if collections?.slot != slot {
                 try collections?.finish()
                 collections = CollectionRouter(slot, census, to: ring, layout)

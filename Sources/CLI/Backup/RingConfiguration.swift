@@ -10,11 +10,11 @@ struct RingConfiguration: Equatable {
     var isEmpty: Bool { users.isEmpty && settings.isEmpty }
 
     /// Leaves out, with a warning, what the ring refuses to show.
-    static func fetch(_ question: BackupQuestion, from place: RingPlace) throws(BackupError) -> RingConfiguration {
+    static func fetch(_ question: BackupQuestion, from place: RingPlace) throws(CLIError) -> RingConfiguration {
         let ring: ConfigurationClient = ConfigurationClient(place)
         var configuration: RingConfiguration = RingConfiguration()
         if !question.skipsSettings { configuration.settings = try ring.settings() }
-        do throws(BackupError) {
+        do throws(CLIError) {
             if !question.skipsUsers { configuration.users = try ring.users() }
         } catch {
             guard error.isDenied else { throw error }

@@ -30,7 +30,7 @@ final class RingLine {
         self.patience = patience
     }
 
-    func current() throws(BackupError) -> ServerLine {
+    func current() throws(CLIError) -> ServerLine {
         if let line { return line }
         let new = try ServerLine(to: servers[0], access, patience: patience, speaking: language, on: loop)
         line = new
@@ -39,9 +39,9 @@ final class RingLine {
     }
 
     /// Repeats `exchange` on other servers while it fails for a temporary reason.
-    func retrying<Reply>(_ exchange: (ServerLine) throws(BackupError) -> Reply) throws(BackupError) -> Reply {
+    func retrying<Reply>(_ exchange: (ServerLine) throws(CLIError) -> Reply) throws(CLIError) -> Reply {
         while true {
-            do throws(BackupError) {
+            do throws(CLIError) {
                 let reply: Reply = try exchange(current())
                 noteSuccess()
                 return reply
@@ -51,8 +51,8 @@ final class RingLine {
         }
     }
 
-    func settings() throws(BackupError) -> TorcSettings {
-        try retrying { server throws(BackupError) in
+    func settings() throws(CLIError) -> TorcSettings {
+        try retrying { server throws(CLIError) in
             try server.ask("GET", "/cluster/settings")
             guard let settings = try server.readAnswer().flatMap(TorcSettings.init(json:)) else {
                 throw .unreachable("a server sent what is not the ring's settings")
@@ -66,7 +66,7 @@ final class RingLine {
 
     /// Waits a moment and turns to the next server.
     /// - Throws: the error, where it will not pass, or has not for long.
-    func recover(from error: BackupError) throws(BackupError) {
+    func recover(from error: CLIError) throws(CLIError) {
         let now = ContinuousClock.now
         let since = trouble ?? now
         trouble = since

@@ -13,13 +13,13 @@ struct RingPlace {
     let user: String
     private let access: Access
 
-    init(client: TorcClient, servers: [NodeAddress], timeout: Duration) throws(BackupError) {
+    init(client: TorcClient, servers: [NodeAddress], timeout: Duration) throws(CLIError) {
         let status: TorcStatus
         do throws(TorcError) {
             access = try Access(client.options)
             status = try client.awaitAnswer(to: JSONRequest(kind: .status)).status()
         } catch {
-            throw BackupError(message: error.advised, code: Executor.code(of: error))
+            throw CLIError(error)
         }
         id = status.ring.first { $0.name == "id" }?.value ?? ""
         let others = status.nodes.filter { $0.liveness == "alive" }.compactMap { NodeAddress($0.addr) }

@@ -5,14 +5,14 @@ import TorcModel
 /// Requests of HTTP, each of which is answered in its turn.
 extension ServerLine {
     /// - Parameter body: nil: it has none.
-    func ask(_ method: String, _ target: String, _ body: [UInt8]? = nil) throws(BackupError) {
+    func ask(_ method: String, _ target: String, _ body: [UInt8]? = nil) throws(CLIError) {
         let length = body.map { "Content-Length: \($0.count)\r\n" } ?? ""
         try send(Array("\(method) \(target) HTTP/1.1\r\nHost: localhost\r\n\(login)\(length)\r\n".utf8) + (body ?? []))
     }
 
     /// - Returns: the body of an answer that succeeded; nil: `410 Gone`.
     /// - Parameter mayBeUnknown: also return nil for a path that the server does not have.
-    func readAnswer(mayBeUnknown: Bool = false) throws(BackupError) -> [UInt8]? {
+    func readAnswer(mayBeUnknown: Bool = false) throws(CLIError) -> [UInt8]? {
         let words = String(decoding: try readLine(), as: UTF8.self).split(separator: " ")
         guard words.count >= 2, words[0].hasPrefix("HTTP/"), let status = Int(words[1]) else {
             throw .refused("the server does not speak HTTP: it is no node of Torc")
@@ -34,7 +34,7 @@ extension ServerLine {
         case 404 where mayBeUnknown: return nil
         case 404: throw .refused("the server is of an earlier release, which knows nothing of backups")
         // Else there is no room for more.
-        case 503 where !isPassing: throw BackupError(message: Self.reason(body), code: .unavailable)
+        case 503 where !isPassing: throw CLIError(message: Self.reason(body), code: .unavailable)
         case 503, 504: throw .unreachable(Self.reason(body))
         default: throw .refused(Self.reason(body))
         }

@@ -15,7 +15,7 @@ final class ServerLine {
     /// What came; up to `taken` it has been read.
     private var buffer: [UInt8] = []
     private var taken = 0
-    private(set) var failure: BackupError?
+    private(set) var failure: CLIError?
     /// If set, it gets all input in place of the buffer.
     private var sink: ((UnsafeRawBufferPointer) -> Void)?
     private var isWaiting: Bool = false
@@ -25,7 +25,7 @@ final class ServerLine {
     ///   - shared: a loop that outlives the connection; nil: it has its own.
     init(
         to address: NodeAddress, _ access: Access, patience: Duration, speaking language: Language = .http, on shared: Loop? = nil
-    ) throws(BackupError) {
+    ) throws(CLIError) {
         self.address = address
         self.patience = patience
         login = access.httpField
@@ -56,7 +56,7 @@ final class ServerLine {
     }
 
     /// Ends the connection at once. Waiting for it throws `reason` from now on.
-    func close(because reason: BackupError? = nil) {
+    func close(because reason: CLIError? = nil) {
         failure = failure ?? reason ?? .unreachable("the connection to \(address) has ended")
         stream.onClose = nil
         stream.close()
@@ -75,13 +75,13 @@ final class ServerLine {
     func post(_ bytes: [UInt8]) { if failure == nil { stream.write(bytes) } }
 
     /// Where the server ends meanwhile, what it has said before can still be read.
-    func send(_ bytes: [UInt8]) throws(BackupError) {
+    func send(_ bytes: [UInt8]) throws(CLIError) {
         stream.write(bytes)
         while stream.writeQueueBytes > 0 { try wait() }
     }
 
     /// The next line, without its end.
-    func readLine() throws(BackupError) -> [UInt8] {
+    func readLine() throws(CLIError) -> [UInt8] {
         while true {
             if let end = buffer[taken...].firstIndex(of: 0x0A) {
                 let line = buffer[taken..<end]
@@ -93,13 +93,13 @@ final class ServerLine {
         }
     }
 
-    func read(_ count: Int) throws(BackupError) -> [UInt8] {
+    func read(_ count: Int) throws(CLIError) -> [UInt8] {
         while buffer.count - taken < count { try wait() }
         defer { taken += count }
         return Array(buffer[taken..<taken + count])
     }
 
-    private func wait() throws(BackupError) {
+    private func wait() throws(CLIError) {
         buffer.removeFirst(taken)
         taken = 0
         let before = (buffer.count, stream.writeQueueBytes)
@@ -109,7 +109,7 @@ final class ServerLine {
     /// Until bytes have come or gone, or the connection has ended.
     /// - Returns: false if the time ran out.
     @discardableResult
-    func wait(atMost time: Duration) throws(BackupError) -> Bool {
+    func wait(atMost time: Duration) throws(CLIError) -> Bool {
         if let failure { throw failure }
         isWaiting = true
         defer { isWaiting = false }
@@ -118,7 +118,7 @@ final class ServerLine {
 }
 
 extension Loop {
-    static func make() throws(BackupError) -> Loop {
+    static func make() throws(CLIError) -> Loop {
         do throws(IOError) { return try Loop() } catch { throw .unreachable(error.text) }
     }
 

@@ -11,9 +11,9 @@ final class SlotSource {
     init(_ ring: RingLine) { self.ring = ring }
 
     /// - Returns: the number of a new `Cut`, or nil if the ring is of a release that has none.
-    func openCut() throws(BackupError) -> UInt64? {
+    func openCut() throws(CLIError) -> UInt64? {
         asked = nil
-        let body: [UInt8]? = try ring.retrying { line throws(BackupError) in
+        let body: [UInt8]? = try ring.retrying { line throws(CLIError) in
             try line.ask("POST", HTTPSlotsRequest.cutsPath, [])
             return try line.readAnswer(mayBeUnknown: true)
         }
@@ -34,7 +34,7 @@ final class SlotSource {
     /// Has the answer come while something else is done. Where this fails, `answer` asks again.
     func ask(_ request: HTTPSlotsRequest) { try? send(request) }
 
-    private func send(_ request: HTTPSlotsRequest) throws(BackupError) {
+    private func send(_ request: HTTPSlotsRequest) throws(CLIError) {
         let line = try ring.current()
         asked = nil
         try line.ask("GET", request.target)
@@ -42,23 +42,15 @@ final class SlotSource {
     }
 
     /// - Returns: nil if the slot has to be read again from its first page. For a first page: if the cut is lost.
-    func answer(to request: HTTPSlotsRequest) throws(BackupError) -> [SlotPiece]? {
-        while true {
-            do throws(BackupError) {
-                let line = try ring.current()
-                if asked?.line != ring.number || asked?.request != request { try send(request) }
-                let pieces = try readPieces(line, request)
-                asked = nil
-                ring.noteSuccess()
-                return pieces
-            } catch {
-                asked = nil
-                try ring.recover(from: error)
-            }
+    func answer(to request: HTTPSlotsRequest) throws(CLIError) -> [SlotPiece]? {
+        try ring.retrying { line throws(CLIError) in
+            defer { asked = nil }
+            if asked?.line != ring.number || asked?.request != request { try send(request) }
+            return try readPieces(line, request)
         }
     }
 
-    private func readPieces(_ line: ServerLine, _ request: HTTPSlotsRequest) throws(BackupError) -> [SlotPiece]? {
+    private func readPieces(_ line: ServerLine, _ request: HTTPSlotsRequest) throws(CLIError) -> [SlotPiece]? {
         guard let body = try line.readAnswer() else { return nil }
         var reader = ByteReader(body)
         var pieces: [SlotPiece] = []

@@ -20,8 +20,8 @@ final class SlotwiseReader {
 
     /// - Parameter slot: none before it is asked for any more.
     func forEachPiece(
-        of slot: Slot, _ body: (_ piece: SlotPiece, _ number: Int) throws(BackupError) -> Void
-    ) throws(BackupError) {
+        of slot: Slot, _ body: (_ piece: SlotPiece, _ number: Int) throws(CLIError) -> Void
+    ) throws(CLIError) {
         for (piece, number) in early.removeValue(forKey: slot) ?? [] { try body(piece, number) }
         while number < check.spans[slot.index].upperBound, let piece = try next() {
             defer { number += 1 }
@@ -30,7 +30,7 @@ final class SlotwiseReader {
         }
     }
 
-    private func next() throws(BackupError) -> SlotPiece? {
+    private func next() throws(CLIError) -> SlotPiece? {
         while block.isEmpty {
             guard let pieces = try reader.next() else { return nil }
             block = pieces[...]

@@ -1,3 +1,4 @@
+import TorcBase
 import Glibc
 import TorcProtocol
 
@@ -10,7 +11,7 @@ enum BackupAge {
 
     static func check(_ folder: String, ring: String?) -> Finding {
         let remedy: String = "enable torc-backup.timer, or name another folder with -backups"
-        guard let names = BackupFolder.names(in: folder) else {
+        guard let names = BlockingFile.names(in: folder) else {
             return Finding(.backup, .warning, "\(BackupFile.failure("cannot read \(folder)").message); \(remedy)")
         }
         let backups: [(milliseconds: UInt64, name: String)] = names.filter { !$0.hasSuffix(".partial") }.compactMap { name in
@@ -31,6 +32,6 @@ enum BackupAge {
         guard stat(path, &info) == 0, info.st_mode & S_IFMT == S_IFREG, let file = try? BackupFile.read(path, twice: false) else {
             return nil
         }
-        return (try? BackupReader(path) { count throws(BackupError) in try file.read(count) })?.head
+        return (try? BackupReader(path) { count throws(CLIError) in try file.read(count) })?.head
     }
 }

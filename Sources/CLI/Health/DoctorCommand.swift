@@ -19,7 +19,7 @@ struct DoctorCommand: Equatable {
         return command
     }
 
-    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CommandFailure) -> ExitCode {
+    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
         let report: DoctorReport = try DoctorReport(asking: ring, backupFolder: backupFolder == "none" ? nil : backupFolder)
         if printsJSON { printer.line(report.json.bytes) } else { printer.line(report.text(showsDetails: showsDetails)) }
         return report.findings.allSatisfy { $0.level == .ok } ? .ok : .keyNotFound

@@ -15,12 +15,12 @@ struct DoctorReport {
         findings += copies + versions + unchecked(besides: Set(findings.map(\.node))) + overcommittedMachines(checkups)
     }
 
-    init(asking ring: RingInspector, backupFolder: String?) throws(CommandFailure) {
+    init(asking ring: RingInspector, backupFolder: String?) throws(CLIError) {
         let status: TorcStatus = try ring.status()
         var checkups: [JSONValue] = []
         do { checkups = try ring.ask(.inspect(id: nil)).elements } catch {
             // A node of an earlier release refuses the question.
-            guard error.code == .refused, error.denial == nil else { throw CommandFailure(error) }
+            guard error.code == .refused, error.denial == nil else { throw CLIError(error) }
         }
         self.init(status, checkups: checkups)
         if let backupFolder { findings.append(BackupAge.check(backupFolder, ring: status.ring.first { $0.name == "id" }?.value)) }

@@ -32,7 +32,7 @@ struct RestartCommand: Equatable {
         return restart
     }
 
-    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CommandFailure) -> ExitCode {
+    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
         func tell(_ id: String, _ event: String) {
             let json: JSONValue = .object([("node", .string(id)), ("event", .string(event))])
             if printsJSON { printer.line(json.bytes) } else { printer.line("\(id): \(event)") }
@@ -45,12 +45,12 @@ struct RestartCommand: Equatable {
                 left.contains($0.id) && Self.host(of: $0) == Self.host(of: node)
             }
             tell(node.id, "restarting")
-            do throws(CommandFailure) {
+            do throws(CLIError) {
                 try runCommand(for: node)
                 status = try ring.waitUntilSettled(timeout: timeout) { Self.obstacle(afterRestarting: node, $0) }
             } catch {
                 let rest: String = left.joined(separator: ",")
-                throw CommandFailure(
+                throw CLIError(
                     message: "stopped at \(node.id): \(error.message). Go on with -only \(rest)", code: error.code)
             }
             for restarted in neighbours where Self.obstacle(afterRestarting: restarted, status) == nil {
@@ -62,22 +62,22 @@ struct RestartCommand: Equatable {
         return .ok
     }
 
-    private func settledStatus(_ ring: RingInspector) throws(CommandFailure) -> TorcStatus {
+    private func settledStatus(_ ring: RingInspector) throws(CLIError) -> TorcStatus {
         if let absent = try ring.status().nodes.first(where: { $0.holds == nil && !$0.isReader }) {
-            throw CommandFailure(
+            throw CLIError(
                 message: "\(absent.id) does not answer: start or forget it first; nothing was restarted", code: .keyNotFound)
         }
         return try ring.waitUntilSettled(timeout: timeout) { _ in nil }
     }
 
-    private func nodesToRestart(_ status: TorcStatus) throws(CommandFailure) -> [String] {
+    private func nodesToRestart(_ status: TorcStatus) throws(CLIError) -> [String] {
         let running: [String] = status.nodes.filter { $0.holds != nil }.map(\.id)
         if let unknown = only.first(where: { !running.contains($0) }) {
-            throw CommandFailure(message: "the ring has no running node \(unknown); nothing was restarted", code: .usage)
+            throw CLIError(message: "the ring has no running node \(unknown); nothing was restarted", code: .usage)
         }
         let replicas: Int = status.ring.first { $0.name == "replicas" }.flatMap { Int($0.value) } ?? 0
         guard acceptsDowntime || min(replicas, status.nodes.count { !$0.isReader }) >= 3 else {
-            throw CommandFailure(
+            throw CLIError(
                 message: "keys with fewer than three copies are unavailable while a node restarts: add -accept-downtime",
                 code: .usage)
         }
@@ -95,7 +95,7 @@ struct RestartCommand: Equatable {
     }
 
     /// The node's name and address go in variables, so the shell never parses them. The command's output goes to stderr.
-    private func runCommand(for node: TorcStatus.Node) throws(CommandFailure) {
+    private func runCommand(for node: TorcStatus.Node) throws(CLIError) {
         let words: [String] = [
             "env", "NODE_ID=\(node.id)", "NODE_HOST=\(Self.host(of: node))", "NODE_PORT=\(NodeAddress(node.addr)?.port ?? 0)",
             "/bin/sh", "-c", "exec >&2; \(command ?? "")",
@@ -108,6 +108,6 @@ struct RestartCommand: Equatable {
         }
         guard result != 0 else { return }
         let how: String = result < 0 ? "could not be run" : result & 0x7F == 0 ? "exited with \(result >> 8)" : "was killed"
-        throw CommandFailure(message: "the command \(how)", code: .keyNotFound)
+        throw CLIError(message: "the command \(how)", code: .keyNotFound)
     }
 }

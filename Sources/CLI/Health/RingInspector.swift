@@ -11,8 +11,8 @@ struct RingInspector {
 
     let client: TorcClient
 
-    func status() throws(CommandFailure) -> TorcStatus {
-        do { return try askForStatus() } catch { throw CommandFailure(error) }
+    func status() throws(CLIError) -> TorcStatus {
+        do { return try askForStatus() } catch { throw CLIError(error) }
     }
 
     private func askForStatus() throws(TorcError) -> TorcStatus {
@@ -28,20 +28,20 @@ struct RingInspector {
 
     /// Nodes may come and go meanwhile, also the one that is asked. Only the timeout or a denied login ends the wait.
     /// - Parameter obstacle: what else has to be waited for, or nil.
-    func waitUntilSettled(timeout: Duration, _ obstacle: (TorcStatus) -> String?) throws(CommandFailure) -> TorcStatus {
+    func waitUntilSettled(timeout: Duration, _ obstacle: (TorcStatus) -> String?) throws(CLIError) -> TorcStatus {
         let end: ContinuousClock.Instant = .now + timeout
         var polls: Int = 0
         while true {
-            let failure: CommandFailure
+            let failure: CLIError
             do throws(TorcError) {
                 let status: TorcStatus = try askForStatus()
                 let reason: String? = obstacle(status) ?? status.unrest
                 polls = reason == nil ? polls + 1 : 0
                 if polls == Self.settledPollsMin { return status }
-                failure = CommandFailure(message: "not settled: \(reason ?? "it has only just calmed down")", code: .keyNotFound)
+                failure = CLIError(message: "not settled: \(reason ?? "it has only just calmed down")", code: .keyNotFound)
             } catch {
-                guard error.denial == nil else { throw CommandFailure(error) }
-                (polls, failure) = (0, CommandFailure(error))
+                guard error.denial == nil else { throw CLIError(error) }
+                (polls, failure) = (0, CLIError(error))
             }
             guard ContinuousClock.now < end else { throw failure }
             poll(nil, 0, Self.pollMilliseconds)

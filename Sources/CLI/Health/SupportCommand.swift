@@ -19,7 +19,7 @@ struct SupportCommand: Equatable {
         return SupportCommand(path: operands[0])
     }
 
-    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CommandFailure) -> ExitCode {
+    func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
         let report: DoctorReport = try DoctorReport(asking: ring, backupFolder: nil)
         var sections: [(title: String, text: String)] = ringSections(report, ring)
         var missing: [String] = []
@@ -56,15 +56,15 @@ struct SupportCommand: Equatable {
         ]
     }
 
-    private func write(_ text: String) throws(CommandFailure) {
+    private func write(_ text: String) throws(CLIError) {
         var file: BackupFile?
-        do throws(BackupError) {
+        do throws(CLIError) {
             file = try BackupFile.create(path)
             try file?.write(Array(text.utf8))
             try file?.finish()
         } catch {
             file?.discard()
-            throw CommandFailure(message: error.message, code: error.code)
+            throw error
         }
     }
 }

@@ -37,10 +37,10 @@ struct ExportCommand {
     private var keyCount: Int = 0
 
     /// - Parameter only: nil means all databases.
-    static func run(_ options: ExportOptions, _ place: RingPlace, only: Database?) throws(BackupError) -> TransferReport {
+    static func run(_ options: ExportOptions, _ place: RingPlace, only: Database?) throws(CLIError) -> TransferReport {
         let (loop, file): (Loop, BackupFile) = (try Loop.make(), try BackupFile.create(options.path))
         defer { loop.close() }
-        do throws(BackupError) {
+        do throws(CLIError) {
             var command: ExportCommand = ExportCommand(
                 options: options, ring: RingServer(place, on: loop), records: try Spool(),
                 writer: RDBFileWriter(for: options.dialect),
@@ -56,7 +56,7 @@ struct ExportCommand {
         (self.options, self.ring, self.records, self.writer, self.pace) = (options, ring, records, writer, pace)
     }
 
-    private mutating func write(_ databases: [Int], to file: BackupFile) throws(BackupError) -> TransferReport {
+    private mutating func write(_ databases: [Int], to file: BackupFile) throws(CLIError) -> TransferReport {
         defer { progress.end() }
         let counts: [Int] = try databases.map(ring.keyCount)
         let libraries: [[UInt8]] = try ring.libraries()
@@ -80,9 +80,9 @@ struct ExportCommand {
             text: text, entries: UInt64(keyCount), bytes: size, fileBytes: size, isOnOutput: options.path == "-")
     }
 
-    private mutating func add(_ database: Int, of total: Int) throws(BackupError) {
+    private mutating func add(_ database: Int, of total: Int) throws(CLIError) {
         var seen: Set<SIMD2<Int>> = []
-        try ring.scan(database) { page throws(BackupError) in
+        try ring.scan(database) { page throws(CLIError) in
             for group in try ring.groups(
                 of: page.filter { seen.insert(KeyName(database, $0).fingerprint).inserted }, in: database)
             {
@@ -94,7 +94,7 @@ struct ExportCommand {
         }
     }
 
-    private mutating func add(_ key: DumpedKey, in database: Int) throws(BackupError) {
+    private mutating func add(_ key: DumpedKey, in database: Int) throws(CLIError) {
         do throws(RDBError) {
             try writer.add(key: key.name, in: database, expiry: key.expiry, payload: key.payload)
             keyCount += 1
@@ -110,7 +110,7 @@ struct ExportCommand {
     }
 
     /// - Returns: the size of the file.
-    private func assemble(in file: BackupFile) throws(BackupError) -> UInt64 {
+    private func assemble(in file: BackupFile) throws(CLIError) -> UInt64 {
         var (trailer, piece): (RDBFileWriter.Trailer, [UInt8]) = (RDBFileWriter.Trailer(), writer.header)
         let size: Int = piece.count + records.count + trailer.bytes.count
         while !piece.isEmpty {

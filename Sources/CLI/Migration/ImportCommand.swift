@@ -13,7 +13,7 @@ final class ImportCommand {
     let loader: KeyLoader
     var progress: ProgressLine = ProgressLine()
     /// Runs between the records of a snapshot, to keep a replication stream flowing.
-    var upkeep: () throws(BackupError) -> Void = {}
+    var upkeep: () throws(CLIError) -> Void = {}
     private let ring: RingServer
     private let place: RingPlace
     /// Nil with `-verify`, and once it has been applied.
@@ -21,7 +21,7 @@ final class ImportCommand {
     private var loadedLibraries: [[UInt8]] = []
     private var audit: RingAudit?
 
-    static func run(_ options: ImportOptions, _ place: RingPlace, printer: Printer, printsJSON: Bool) throws(BackupError)
+    static func run(_ options: ImportOptions, _ place: RingPlace, printer: Printer, printsJSON: Bool) throws(CLIError)
         -> ExitCode
     {
         let loop: Loop = try Loop.make()
@@ -38,7 +38,7 @@ final class ImportCommand {
         loader = KeyLoader(ring, DatabaseMap(options.moves, only: only), options) { printer.error($0) }
     }
 
-    private func run() throws(BackupError) -> ExitCode {
+    private func run() throws(CLIError) -> ExitCode {
         var code: ExitCode = .ok
         switch options.source {
         case .file(let path):
@@ -60,7 +60,7 @@ final class ImportCommand {
         return code
     }
 
-    private func readConfiguration(from source: SourceServer?) throws(BackupError) {
+    private func readConfiguration(from source: SourceServer?) throws(CLIError) {
         let found: ConfigurationImport = try ConfigurationImport(SourceConfiguration(options, server: source), options, place)
         if let first = found.obstacles.first, !options.skipsUnsupported, !options.isDryRun {
             found.obstacles.dropFirst().forEach(printer.error)
@@ -71,17 +71,17 @@ final class ImportCommand {
     }
 
     /// For the end of `-follow`: users and settings may have changed since its start.
-    func applyLatestConfiguration(of source: SourceServer) throws(BackupError) {
-        do throws(BackupError) { try readConfiguration(from: source) } catch {
+    func applyLatestConfiguration(of source: SourceServer) throws(CLIError) {
+        do throws(CLIError) { try readConfiguration(from: source) } catch {
             printer.error("users and settings are taken as they were at the start of the import: \(error.message)")
         }
         try applyConfiguration()
     }
 
-    private func applyConfiguration() throws(BackupError) {
+    private func applyConfiguration() throws(CLIError) {
         guard let configuration = configuration.take() else { return }
-        do throws(BackupError) { try configuration.apply() } catch {
-            throw BackupError(
+        do throws(CLIError) { try configuration.apply() } catch {
+            throw CLIError(
                 message: "only users or settings are missing, and -no-keys adds them: \(error.message)", code: error.code)
         }
         if let summary = configuration.summary { say("configured", "imported \(summary)", fields: configuration.addFields) }
@@ -99,13 +99,13 @@ final class ImportCommand {
     }
 
     /// Gives the records of the imported databases to `take`, and shows the progress.
-    private func read(_ snapshot: any Snapshot, as step: String, _ take: (RDBRecord) throws(BackupError) -> Void)
-        throws(BackupError)
+    private func read(_ snapshot: any Snapshot, as step: String, _ take: (RDBRecord) throws(CLIError) -> Void)
+        throws(CLIError)
     {
         var bytes: UInt64 = 0
         progress = ProgressLine(step)
         defer { progress.end() }
-        try snapshot.forEach { record, part throws(BackupError) in
+        try snapshot.forEach { record, part throws(CLIError) in
             try upkeep()
             if case .key(let key) = record {
                 guard loader.databases.includes(key.database) else { return }
@@ -118,9 +118,9 @@ final class ImportCommand {
 
     /// - Parameter onLoaded: runs before the user is told that the keys are imported.
     @discardableResult
-    func load(_ snapshot: any Snapshot, onLoaded: () -> Void = {}) throws(BackupError) -> ExitCode {
+    func load(_ snapshot: any Snapshot, onLoaded: () -> Void = {}) throws(CLIError) -> ExitCode {
         var survey: Survey = Survey()
-        try read(snapshot, as: "checking") { record throws(BackupError) in
+        try read(snapshot, as: "checking") { record throws(CLIError) in
             survey.add(record)
             if options.flushes, case .key(let key) = record, case .value(let value) = key.content, value.hasDuplicates {
                 throw .refused("\(key.keyName) is corrupt: it has a duplicate element; nothing was changed")
@@ -139,7 +139,7 @@ final class ImportCommand {
         try loader.claim(survey.keyCounts.keys.sorted())
         try loader.setLibraries(survey.libraries)
         loadedLibraries = survey.libraries
-        try read(snapshot, as: "importing") { record throws(BackupError) in
+        try read(snapshot, as: "importing") { record throws(CLIError) in
             if case .key(let key) = record { try loader.replace(key.keyName, with: key) }
         }
         try loader.send()
@@ -148,7 +148,7 @@ final class ImportCommand {
         return .ok
     }
 
-    private func check(_ snapshot: any Snapshot, _ survey: Survey) throws(BackupError) {
+    private func check(_ snapshot: any Snapshot, _ survey: Survey) throws(CLIError) {
         var preflight: Preflight = try Preflight(ring, survey, loader.databases)
         try preflight.checkLibraries(replacing: loadedLibraries)
         for (text, evicts) in try preflight.exceededLimits(of: place.connect().settings()) {
@@ -156,13 +156,13 @@ final class ImportCommand {
             printer.error("keys will be \(evicts ? "evicted" : "evicted or refused"): \(text)")
         }
         guard options.flushes, try !preflight.checkCommands() else { return }
-        try read(snapshot, as: "checking permissions") { record throws(BackupError) in
+        try read(snapshot, as: "checking permissions") { record throws(CLIError) in
             if case .key(let key) = record { try preflight.probe(key) }
         }
         try preflight.sendProbes()
     }
 
-    private func describe(_ survey: Survey) throws(BackupError) -> ExitCode {
+    private func describe(_ survey: Survey) throws(CLIError) -> ExitCode {
         var (databases, lines): (DatabaseMap, [String]) = (
             loader.databases, options.skipsKeys ? [] : ["would import \(survey.summary)"]
         )
@@ -182,11 +182,11 @@ final class ImportCommand {
         return survey.unsupportedCount > 0 || configuration?.obstacles.isEmpty == false ? .keyNotFound : .ok
     }
 
-    private func verify(_ snapshot: any Snapshot, tolerance: UInt64) throws(BackupError) -> ExitCode {
+    private func verify(_ snapshot: any Snapshot, tolerance: UInt64) throws(CLIError) -> ExitCode {
         var check: Verification = Verification(ring, on: loop, loader.databases, tolerance: tolerance) { [printer] in
             printer.error($0)
         }
-        try read(snapshot, as: "comparing") { record throws(BackupError) in try check.add(record) }
+        try read(snapshot, as: "comparing") { record throws(CLIError) in try check.add(record) }
         let named: Int? = if case .server(let url) = options.source { url.database } else { nil }
         try check.finish(alsoIn: options.moves.keys.sorted() + [named].compactMap { $0 })
         let result: String = check.differenceCount == 0 ? "no differences" : Amount.count(check.differenceCount, "difference")

@@ -15,14 +15,14 @@ struct Preflight {
     private var targets: [Int: Int] = [:]
     private var keyProbes: [(key: KeyName, request: RedisRequest)] = []
 
-    init(_ ring: RingServer, _ survey: Survey, _ databases: DatabaseMap) throws(BackupError) {
+    init(_ ring: RingServer, _ survey: Survey, _ databases: DatabaseMap) throws(CLIError) {
         (self.ring, self.survey) = (ring, survey)
         var databases: DatabaseMap = databases
         for source in survey.keyCounts.keys.sorted() { targets[source] = try databases.use(source).target }
     }
 
     /// - Parameter replaced: libraries that an earlier snapshot of this import has loaded.
-    func checkLibraries(replacing replaced: [[UInt8]]) throws(BackupError) {
+    func checkLibraries(replacing replaced: [[UInt8]]) throws(CLIError) {
         guard !survey.libraries.isEmpty else { return }
         let runner: CommandRunner = CommandRunner()
         var functions: FunctionSet = FunctionSet()
@@ -54,7 +54,7 @@ struct Preflight {
 
     /// Checks that all slots of the databases answer, and that the ring's user may run each command of an import with `-flush`.
     /// - Returns: false if the user may write only some keys, so that each has to be probed.
-    func checkCommands() throws(BackupError) -> Bool {
+    func checkCommands() throws(CLIError) -> Bool {
         if !survey.libraries.isEmpty { try Self.require(RedisRequest("FUNCTION LOAD", []), on: ring) }
         let overlongKey: [UInt8] = [UInt8](repeating: UInt8(ascii: "?"), count: Limits.keyBytesMax + 1)
         var allowsAllKeys: Bool = true
@@ -74,13 +74,13 @@ struct Preflight {
         return allowsAllKeys
     }
 
-    mutating func probe(_ key: RDBKey) throws(BackupError) {
+    mutating func probe(_ key: RDBKey) throws(CLIError) {
         guard key.obstacle == nil, case .value(let value) = key.content else { return }
         if keyProbes.last?.key.database != key.database || keyProbes.count >= KeyLoader.batchCountMax { try sendProbes() }
         keyProbes.append((key.keyName, RedisRequest(value.strings == nil ? "SET" : "RESTORE", key.name, word(0), word("probe"))))
     }
 
-    mutating func sendProbes() throws(BackupError) {
+    mutating func sendProbes() throws(CLIError) {
         let probes: [(key: KeyName, request: RedisRequest)] = exchange(&keyProbes, with: [])
         guard let target = probes.first.flatMap({ targets[$0.key.database] }) else { return }
         for (probe, reply) in zip(probes, try ring.exchange(probes.map(\.request), in: target)) {
@@ -89,20 +89,20 @@ struct Preflight {
     }
 
     /// Checks the permissions for `-settings` and `-users`.
-    static func checkAdministration(_ options: ImportOptions, on ring: RingServer) throws(BackupError) {
+    static func checkAdministration(_ options: ImportOptions, on ring: RingServer) throws(CLIError) {
         if options.importsSettings { try require(RedisRequest("CONFIG SET probe 0"), on: ring) }
         if options.importsUsers { try require(RedisRequest("ACL SETUSER", word("invalid name")), on: ring) }
     }
 
-    private static func require(_ probe: RedisRequest, on ring: RingServer, in database: Int = 0) throws(BackupError) {
+    private static func require(_ probe: RedisRequest, on ring: RingServer, in database: Int = 0) throws(CLIError) {
         if let text = try denial(of: probe, on: ring, in: database) { throw refusal("the import", text) }
     }
 
-    private static func denial(of probe: RedisRequest, on ring: RingServer, in database: Int) throws(BackupError) -> String? {
+    private static func denial(of probe: RedisRequest, on ring: RingServer, in database: Int) throws(CLIError) -> String? {
         try ring.exchange([probe], in: database).first?.errorText.flatMap { $0.hasPrefix("NOPERM") ? $0 : nil }
     }
 
-    private static func refusal(_ subject: String, _ reason: String) -> BackupError {
+    private static func refusal(_ subject: String, _ reason: String) -> CLIError {
         .refused("the ring would refuse \(subject), so nothing was changed: \(reason)")
     }
 }

@@ -8,9 +8,9 @@ final class Spool {
     /// Offsets in the file. Both return to 0 when all has been taken.
     private(set) var end: Int = 0
     private var start: Int = 0
-    private(set) var failure: BackupError?
+    private(set) var failure: CLIError?
 
-    init() throws(BackupError) { file = try BackupFile.temporary() }
+    init() throws(CLIError) { file = try BackupFile.temporary() }
 
     var count: Int { end - start }
 
@@ -26,11 +26,11 @@ final class Spool {
         }
     }
 
-    func check() throws(BackupError) { if let failure { throw failure } }
+    func check() throws(CLIError) { if let failure { throw failure } }
 
-    func last(_ count: Int) throws(BackupError) -> [UInt8] { try read(max(start, end - count)..<end) }
+    func last(_ count: Int) throws(CLIError) -> [UInt8] { try read(max(start, end - count)..<end) }
 
-    func take(atMost count: Int) throws(BackupError) -> [UInt8] {
+    func take(atMost count: Int) throws(CLIError) -> [UInt8] {
         let bytes: [UInt8] = try read(start..<min(end, start + count))
         skip(bytes.count)
         return bytes
@@ -41,7 +41,7 @@ final class Spool {
         if count > 0, start == end, ftruncate(file.descriptor, 0) == 0 { (start, end) = (0, 0) }
     }
 
-    private func read(_ range: Range<Int>) throws(BackupError) -> [UInt8] {
+    private func read(_ range: Range<Int>) throws(CLIError) -> [UInt8] {
         try check()
         guard lseek(file.descriptor, range.lowerBound, SEEK_SET) >= 0 else {
             throw BackupFile.failure("cannot read \(file.name)")

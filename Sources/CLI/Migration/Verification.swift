@@ -19,7 +19,7 @@ struct Verification {
         (self.ring, self.loop, self.databases, self.tolerance, self.report) = (ring, loop, databases, tolerance, report)
     }
 
-    mutating func add(_ record: RDBRecord) throws(BackupError) {
+    mutating func add(_ record: RDBRecord) throws(CLIError) {
         switch record {
         case .moduleData: break
         case .library(let text):
@@ -40,7 +40,7 @@ struct Verification {
 
     /// Looks for keys that only the ring has.
     /// - Parameter others: databases of the source to look at although it has no keys in them.
-    mutating func finish(alsoIn others: [Int]) throws(BackupError) {
+    mutating func finish(alsoIn others: [Int]) throws(CLIError) {
         try compareBatch()
         for database in others where databases.includes(database) { _ = try? databases.use(database) }
         for (target, source) in databases.used.sorted(by: <) {
@@ -52,7 +52,7 @@ struct Verification {
         }
     }
 
-    private mutating func compareBatch() throws(BackupError) {
+    private mutating func compareBatch() throws(CLIError) {
         guard let database = batch.first?.database else { return }
         let copies: [DumpedKey?] = try ring.dump(batch.map(\.name), in: databases.use(database).target)
         let now: UInt64 = loop.walltime

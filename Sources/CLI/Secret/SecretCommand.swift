@@ -9,7 +9,6 @@ import TorcUV
 ///
 /// It speaks to one node, which passes each order on over the ring's own links.
 struct SecretCommand {
-    private typealias Failure = CommandFailure
 
     private struct Survey {
         var states: [String: SecretState] = [:]
@@ -30,69 +29,64 @@ struct SecretCommand {
     let printsJSON: Bool
     let printer: Printer
 
-    func run(_ question: SecretQuestion) -> ExitCode {
-        do throws(Failure) {
-            switch question {
-            case .new(let path): try make(PrivateFile(path))
-            case .status: show(try survey())
-            case .change(let path, let skipsDead): try change(to: try read(PrivateFile(path)), skipsDead: skipsDead)
-            }
-            return .ok
-        } catch {
-            printer.error(error.message)
-            return error.code
+    func run(_ question: SecretQuestion) throws(CLIError) -> ExitCode {
+        switch question {
+        case .new(let path): try make(PrivateFile(path))
+        case .status: show(try survey())
+        case .change(let path, let skipsDead): try change(to: try read(PrivateFile(path)), skipsDead: skipsDead)
         }
+        return .ok
     }
 
     // MARK: Files
 
-    private func make(_ file: PrivateFile) throws(Failure) {
+    private func make(_ file: PrivateFile) throws(CLIError) {
         guard !file.exists else {
-            throw Failure(message: "\(file.path) exists, and is left as it is: name a new file", code: .usage)
+            throw CLIError(message: "\(file.path) exists, and is left as it is: name a new file", code: .usage)
         }
         let secret: RingSecret
-        do { secret = try .random() } catch { throw Failure(message: "\(error)", code: .usage) }
-        do { try file.create(secret.text + "\n") } catch { throw Failure(message: "cannot write \(error)", code: .usage) }
+        do { secret = try .random() } catch { throw CLIError(message: "\(error)", code: .usage) }
+        do { try file.create(secret.text + "\n") } catch { throw CLIError(message: "cannot write \(error)", code: .usage) }
         printer.line(
             printsJSON ? "{\"fingerprint\":\"\(secret)\"}" : "wrote a secret with the fingerprint \(secret) to \(file.path)")
     }
 
-    private func read(_ file: PrivateFile) throws(Failure) -> RingSecret {
+    private func read(_ file: PrivateFile) throws(CLIError) -> RingSecret {
         do throws(PrivateFile.Failure) {
             let secrets = try Keyring(reading: file).secrets.filter { !$0.isPlain }
             guard secrets.count == 1 else { throw file.failure("holds two secrets; name a file with the new one alone") }
             return secrets[0]
         } catch {
-            throw Failure(message: "\(error)", code: .usage)
+            throw CLIError(message: "\(error)", code: .usage)
         }
     }
 
     // MARK: A change
 
-    private func change(to secret: RingSecret, skipsDead: Bool) throws(Failure) {
+    private func change(to secret: RingSecret, skipsDead: Bool) throws(CLIError) {
         for _ in 0..<Self.stepsMax {
             let survey = try survey()
             // To a node that is cut off, all others look dead.
             guard survey.membersHeard > survey.silent.count(where: { $0.node.status != "down" && !$0.node.isReader }) else {
                 let names = survey.silent.map { "\($0.node.id): \($0.reason)" }.joined(separator: "; ")
-                throw Failure(message: "a change needs an answer from most members (\(names))", code: .unavailable)
+                throw CLIError(message: "a change needs an answer from most members (\(names))", code: .unavailable)
             }
             if let (node, reason) = survey.silent.first(where: { !skipsDead || $0.node.liveness != "dead" }) {
                 throw stopped(at: node.id, reason + (node.liveness == "dead" ? "; start it, or lock it out with -skip-dead" : ""))
             }
             let step: SecretStep?
             do { step = try .next(towards: secret, from: survey.states) } catch {
-                throw Failure(message: error.reason, code: .unavailable)
+                throw CLIError(message: error.reason, code: .unavailable)
             }
             guard let step else { return conclude(survey, secret) }
             try take(step, among: survey.states.count)
         }
-        throw Failure(message: "the nodes' secrets keep changing: is another torc secret change running?", code: .unavailable)
+        throw CLIError(message: "the nodes' secrets keep changing: is another torc secret change running?", code: .unavailable)
     }
 
-    private func take(_ step: SecretStep, among count: Int) throws(Failure) {
+    private func take(_ step: SecretStep, among count: Int) throws(CLIError) {
         if step.order.carriesSecret, client.options.tls == nil, localServers.isEmpty {
-            throw Failure(
+            throw CLIError(
                 message: "the secret would cross the network unencrypted: use -tls, or a -server on localhost", code: .usage)
         }
         for (index, node) in step.nodes.enumerated() {
@@ -112,8 +106,8 @@ struct SecretCommand {
         }
     }
 
-    private func stopped(at node: String, _ reason: String) -> Failure {
-        Failure(message: "stopped at \(node): \(reason). Run the command again to go on", code: .unavailable)
+    private func stopped(at node: String, _ reason: String) -> CLIError {
+        CLIError(message: "stopped at \(node): \(reason). Run the command again to go on", code: .unavailable)
     }
 
     private func conclude(_ survey: Survey, _ secret: RingSecret) {
@@ -145,7 +139,7 @@ struct SecretCommand {
 
     // MARK: Asking
 
-    private func survey() throws(Failure) -> Survey {
+    private func survey() throws(CLIError) -> Survey {
         var survey = Survey()
         do throws(TorcError) {
             for node in try client.awaitAnswer(to: JSONRequest(kind: .status)).status().nodes where node.status != "gone" {
@@ -158,7 +152,7 @@ struct SecretCommand {
                 }
             }
         } catch {
-            throw Failure(message: error.advised, code: Executor.code(of: error))
+            throw CLIError(error)
         }
         return survey
     }

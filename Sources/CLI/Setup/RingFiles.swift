@@ -1,3 +1,4 @@
+import TorcBase
 import Glibc
 import TorcCrypto
 
@@ -62,7 +63,7 @@ struct RingFiles {
     }
 
     private static func names(in folder: String) throws(UsageError) -> [String] {
-        guard let names = BackupFolder.names(in: folder) else {
+        guard let names = BlockingFile.names(in: folder) else {
             let reason: String = String(cString: strerror(errno))
             throw UsageError("\(folder): \(reason); name the folder that torc init wrote with -out")
         }

@@ -1,4 +1,4 @@
-import Glibc
+import TorcBase
 import TorcModel
 import TorcUV
 import TorcWire
@@ -9,14 +9,8 @@ enum Machines {
 
     /// 48 bits of the boot id, which JavaScript reads exactly. Nil if the process may not read it.
     static let ownFigure: StatusNotes.Figure? = {
-        let file: Int32 = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { return nil }
-        defer { close(file) }
-        var text: [UInt8] = Array(repeating: 0, count: 36)
-        guard read(file, &text, text.count) == text.count else { return nil }
-        return Int64(String(decoding: text.suffix(12), as: UTF8.self), radix: 16).map {
-            StatusNotes.Figure(name: figureName, value: $0)
-        }
+        guard let text = BlockingFile.text(at: "/proc/sys/kernel/random/boot_id"), text.count >= 36 else { return nil }
+        return Int64(text.prefix(36).suffix(12), radix: 16).map { StatusNotes.Figure(name: figureName, value: $0) }
     }()
 
     /// Nil if no slot has two copies on one machine, and for a ring on loopback, which is plainly a trial.

@@ -26,8 +26,7 @@ enum ExplainCommand {
 
     static func run(_ options: RunOptions) -> Int32 {
         guard let seed = options.seed else {
-            SimulatorCommand.complain("\(SimulatorCommand.program) explain: needs -seed N, the run to explain")
-            return 2
+            return SimulatorCommand.fail("\(SimulatorCommand.program) explain: needs -seed N, the run to explain")
         }
         let shrinker = PlanShrinker(trialsMax: options.trials) { BlockingWrite.text("\r\u{1B}[K\($0)", to: STDERR_FILENO) }
         guard let result = shrinker.shrink(Plan.made(by: options.request(seed: seed))) else {
@@ -38,10 +37,11 @@ enum ExplainCommand {
         if options.showsTrace { World(result.plan, print: { print($0) }).run() }
         show(result)
         let file: PlanFile = PlanFile(result.plan, defect: options.defect.flatMap { Defect(rawValue: $0.name) })
-        if let path = options.savePath, !TextFile.write("# Breaks: \(result.failure.law.rawValue)\n" + file.text, to: path) {
-            SimulatorCommand.complain(
+        if let path = options.savePath,
+            !BlockingFile.write("# Breaks: \(result.failure.law.rawValue)\n\(file.text)".utf8, to: path)
+        {
+            return SimulatorCommand.fail(
                 "\(SimulatorCommand.program) explain: cannot write \(path); name a file in a writable folder")
-            return 2
         }
         return 1
     }

@@ -28,7 +28,7 @@ enum HuntCommand {
 
     static func run(_ options: Options) -> Int32 {
         guard ReplicatorSettings.hasDefects else { return refuse("this build has no defects; build with -Xswiftc -DDEFECTS") }
-        guard let record = TextFile.read(DefectHunt.recordPath) else {
+        guard let record = BlockingFile.text(at: DefectHunt.recordPath) else {
             return refuse("cannot read \(DefectHunt.recordPath); run it in the root of the repository")
         }
         let all: [DefectHunt]
@@ -43,15 +43,12 @@ enum HuntCommand {
         let seeds = found.withLock { $0 }
         var updated = all
         for index in updated.indices { updated[index].seed = seeds[all[index].defect] ?? all[index].seed }
-        if options.records, !TextFile.write(DefectHunt.record(of: updated), to: DefectHunt.recordPath) {
+        if options.records, !BlockingFile.write(DefectHunt.record(of: updated).utf8, to: DefectHunt.recordPath) {
             return refuse("cannot write \(DefectHunt.recordPath)")
         }
         print("\(seeds.count) of \(hunts.count) defects found")
         return seeds.count == hunts.count ? 0 : 1
     }
 
-    private static func refuse(_ reason: String) -> Int32 {
-        SimulatorCommand.complain("\(program): \(reason)")
-        return 2
-    }
+    private static func refuse(_ reason: String) -> Int32 { SimulatorCommand.fail("\(program): \(reason)") }
 }

@@ -1,3 +1,4 @@
+import TorcBase
 import Glibc
 import TorcFlags
 import TorcModel
@@ -37,8 +38,7 @@ enum RunCommand {
             return 0
         }
         if let complaint = options.complaint {
-            SimulatorCommand.complain("\(SimulatorCommand.program): \(complaint)")
-            return 2
+            return SimulatorCommand.fail("\(SimulatorCommand.program): \(complaint)")
         }
         if let seeds = options.seeds { return SweepCommand(options, seeds: seeds).run() }
         if let path = options.planPath { return runPlan(at: path, options) }
@@ -47,17 +47,15 @@ enum RunCommand {
     }
 
     private static func runPlan(at path: String, _ options: RunOptions) -> Int32 {
-        guard let text = TextFile.read(path) else {
-            SimulatorCommand.complain("\(SimulatorCommand.program): cannot read \(path); name a file that explain -save wrote")
-            return 2
+        guard let text = BlockingFile.text(at: path) else {
+            return SimulatorCommand.fail("\(SimulatorCommand.program): cannot read \(path); name a file that explain -save wrote")
         }
         do {
             var plan: Plan = try PlanFile(text: text).plan(with: options.defect.flatMap { Defect(rawValue: $0.name) })
             plan.seed = options.replay ?? options.seed ?? plan.seed
             return single(plan, options)
         } catch {
-            SimulatorCommand.complain("\(SimulatorCommand.program): \(path): \(error.message)")
-            return 2
+            return SimulatorCommand.fail("\(SimulatorCommand.program): \(path): \(error.message)")
         }
     }
 

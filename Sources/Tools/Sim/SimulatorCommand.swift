@@ -34,12 +34,13 @@ enum SimulatorCommand {
             case .run(let options, _): return run(options)
             }
         } catch {
-            complain(flags.complaint(error))
-            return 2
+            return fail(flags.complaint(error))
         }
     }
 
-    static func complain(_ line: String) {
+    /// Writes a line to stderr, and returns the exit code.
+    static func fail(_ line: String, code: Int32 = 2) -> Int32 {
         BlockingWrite.text(line + "\n", to: STDERR_FILENO)
+        return code
     }
 }

@@ -33,8 +33,8 @@ enum TransactionsCommand {
                 let costs = TransactionCosts.measure(
                     nodes: nodes, slots: options.slots, clients: options.clients, seed: options.seed ?? 1)
             else {
-                SimulatorCommand.complain("\(SimulatorCommand.program): the ring of \(nodes) nodes failed; try fewer clients")
-                return 1
+                return SimulatorCommand.fail(
+                    "\(SimulatorCommand.program): the ring of \(nodes) nodes failed; try fewer clients", code: 1)
             }
             let figures: [String] = [costs.messages, costs.delays, costs.waits, costs.retries].map {
                 String(($0 * 100).rounded() / 100)

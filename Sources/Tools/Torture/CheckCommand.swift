@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Checks a history that was kept.
 enum CheckCommand {
     /// - Returns: the exit code.
@@ -14,12 +16,12 @@ enum CheckCommand {
     /// Reads the history, checks it, and says what was found.
     /// - Returns: nil when it cannot be read.
     static func check(_ path: String) -> [Violation]? {
-        guard let bytes = Files.read(path) else {
+        guard let text = BlockingFile.text(at: path) else {
             Terminal.complain("\(path) cannot be read")
             return nil
         }
         do throws(RecordError) {
-            let file = try HistoryFile(String(decoding: bytes, as: UTF8.self))
+            let file = try HistoryFile(text)
             Terminal.say(
                 "history: \(file.operations) operations on \(file.keys.count) keys, \(file.answered) answered, "
                     + "\(file.refused) refused, \(file.open) open for ever"

@@ -14,7 +14,7 @@ struct AOFManifest {
         return parts.count == 3 && Int(parts[0]) != nil && (parts[1] == "base" || parts[1] == "incr")
     }
 
-    init(_ path: SourcePath) throws(BackupError) {
+    init(_ path: SourcePath) throws(CLIError) {
         self.path = path
         var (hasBase, lastSequence): (Bool, Int) = (false, 0)
         for line in try TextLine.all(in: path) {
@@ -36,8 +36,8 @@ struct AOFManifest {
         guard !names.isEmpty else { throw .refused("\(path.text) lists no files: copy the whole folder from Redis") }
     }
 
-    func openFiles() throws(BackupError) -> [MappedFile] {
-        try names.map { name throws(BackupError) in
+    func openFiles() throws(CLIError) -> [MappedFile] {
+        try names.map { name throws(CLIError) in
             guard let file = path.folder.appending(name).orCompressed else {
                 throw .refused("\(path.text) lists \(name), which is missing: copy the whole folder while no rewrite runs")
             }

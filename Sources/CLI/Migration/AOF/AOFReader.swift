@@ -12,7 +12,7 @@ struct AOFReader {
     init(_ file: MappedFile, from start: Int) { (self.file, offset, position) = (file, start, start) }
 
     /// - Returns: one command, or those of one transaction. Nil at the end of the file, or if the rest is incomplete.
-    mutating func next() throws(BackupError) -> [[[UInt8]]]? {
+    mutating func next() throws(CLIError) -> [[[UInt8]]]? {
         skipAnnotations()
         offset = position
         guard let first = try command() else { return nil }
@@ -32,7 +32,7 @@ struct AOFReader {
         }
     }
 
-    private mutating func command() throws(BackupError) -> [[UInt8]]? {
+    private mutating func command() throws(CLIError) -> [[UInt8]]? {
         skipAnnotations()
         guard let count = try header("*") else { return nil }
         guard count > 0 else { throw corruption }
@@ -47,7 +47,7 @@ struct AOFReader {
         return arguments
     }
 
-    private mutating func header(_ kind: Unicode.Scalar) throws(BackupError) -> Int? {
+    private mutating func header(_ kind: Unicode.Scalar) throws(CLIError) -> Int? {
         let line: Slice<UnsafeRawBufferPointer> = file.bytes[position...].prefix(Self.headerBytesMax)
         guard !line.isEmpty else { return nil }
         guard line.first == UInt8(ascii: kind) else { throw corruption }
@@ -62,7 +62,7 @@ struct AOFReader {
         return Int(number)
     }
 
-    private var corruption: BackupError {
+    private var corruption: CLIError {
         .refused("\(file.name) is corrupt at byte \(position) of \(file.bytes.count): redis-check-aof --fix cuts it off there")
     }
 }

@@ -20,9 +20,9 @@ final class AOFSnapshot: Snapshot {
     private var database: Int = 0
 
     /// - Parameter base: the RDB data with which the first file starts.
-    init(_ files: [MappedFile], base: FileSnapshot?, report: (String) -> Void) throws(BackupError) {
+    init(_ files: [MappedFile], base: FileSnapshot?, report: (String) -> Void) throws(CLIError) {
         keyspace = ReplayKeyspace(base: base)
-        try base?.forEachWithOffset { record, offset throws(BackupError) in
+        try base?.forEachWithOffset { record, offset throws(CLIError) in
             switch record {
             case .key(let key): keyspace.index(key.keyName, at: offset)
             case .moduleData(let name): modules.append(name)
@@ -40,11 +40,11 @@ final class AOFSnapshot: Snapshot {
         }
     }
 
-    func forEach(_ take: (RDBRecord, Double) throws(BackupError) -> Void) throws(BackupError) {
+    func forEach(_ take: (RDBRecord, Double) throws(CLIError) -> Void) throws(CLIError) {
         for library in functions.libraries { try take(.library(library.text), 0) }
         for name in modules { try take(.moduleData(name), 0) }
         var (done, all): (Double, Double) = (0, Double(keyspace.keyCount))
-        try keyspace.forEach { key throws(BackupError) in
+        try keyspace.forEach { key throws(CLIError) in
             done += 1
             all = max(all, done)
             try take(.key(key), done / all)
@@ -52,7 +52,7 @@ final class AOFSnapshot: Snapshot {
     }
 
     /// - Returns: where its last complete command or transaction ends.
-    private func replay(_ file: MappedFile, from start: Int) throws(BackupError) -> Int {
+    private func replay(_ file: MappedFile, from start: Int) throws(CLIError) -> Int {
         var (reader, released, progress): (AOFReader, Int, ProgressLine) = (
             AOFReader(file, from: start), 0, ProgressLine("replaying")
         )
@@ -68,7 +68,7 @@ final class AOFSnapshot: Snapshot {
         return reader.offset
     }
 
-    private func replay(_ arguments: [[UInt8]], of file: MappedFile, at offset: Int) throws(BackupError) {
+    private func replay(_ arguments: [[UInt8]], of file: MappedFile, at offset: Int) throws(CLIError) {
         do throws(RedisFault) { try apply(LoggedCommand(arguments)) } catch {
             let name: String = KeyName.shown(arguments[0])
             throw .refused("\(file.name): \(name) at byte \(offset) cannot be replayed: \(error.message.text)")

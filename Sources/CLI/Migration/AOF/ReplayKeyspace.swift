@@ -36,9 +36,9 @@ final class ReplayKeyspace {
         table(key.database).unread[Self.fingerprint(key.bytes)] = offset
     }
 
-    func forEach(_ take: (RDBKey) throws(BackupError) -> Void) throws(BackupError) {
+    func forEach(_ take: (RDBKey) throws(CLIError) -> Void) throws(CLIError) {
         let numbers: [Int: Int] = baseTables.compactMapValues { table in tables.first { $0.value === table }?.key }
-        try base?.forEachWithOffset { record, offset throws(BackupError) in
+        try base?.forEachWithOffset { record, offset throws(CLIError) in
             guard case .key(let key) = record, let number = numbers[key.database],
                 table(number).unread[Self.fingerprint(key.name)] == offset
             else { return }

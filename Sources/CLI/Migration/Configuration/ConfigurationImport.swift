@@ -13,7 +13,7 @@ struct ConfigurationImport {
     private let plan: UserPlan
 
     /// Reads both sides, and writes nothing.
-    init(_ source: SourceConfiguration, _ options: ImportOptions, _ place: RingPlace) throws(BackupError) {
+    init(_ source: SourceConfiguration, _ options: ImportOptions, _ place: RingPlace) throws(CLIError) {
         if options.importsSettings, let problem = source.settingsProblem {
             throw .refused("cannot read the source's settings: \(problem)")
         }
@@ -23,7 +23,7 @@ struct ConfigurationImport {
         (self.source, self.options, ring) = (source, options, ConfigurationClient(place))
         settings = SettingsPlan(source.settings, ring: source.settings.isEmpty ? [] : try ring.settings())
         var existing: [SavedUser] = []
-        do throws(BackupError) { if !source.users.isEmpty { existing = try ring.users() } } catch {
+        do throws(CLIError) { if !source.users.isEmpty { existing = try ring.users() } } catch {
             guard error.isDenied, !options.importsUsers else { throw error }
         }
         self.existing = existing
@@ -44,7 +44,7 @@ struct ConfigurationImport {
         Self.names(users.changes.filter { user in !plan.changes.contains { $0.name == user.name } })
     }
 
-    func apply() throws(BackupError) {
+    func apply() throws(CLIError) {
         try ring.set(newSettings)
         try ring.set(plan.changes, over: existing)
     }

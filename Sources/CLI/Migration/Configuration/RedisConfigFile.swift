@@ -10,7 +10,7 @@ struct RedisConfigFile {
     private let folder: SourcePath
 
     /// - Parameter aclFile: is read instead of the file that `aclfile` names.
-    static func read(_ path: SourcePath, aclFile: SourcePath?) throws(BackupError) -> SourceConfiguration {
+    static func read(_ path: SourcePath, aclFile: SourcePath?) throws(CLIError) -> SourceConfiguration {
         var file: RedisConfigFile = RedisConfigFile(folder: path.folder)
         try file.read(path, depth: 0)
         var result: SourceConfiguration = file.result
@@ -30,7 +30,7 @@ struct RedisConfigFile {
 
     private init(folder: SourcePath) { self.folder = folder }
 
-    private mutating func read(_ path: SourcePath, depth: Int) throws(BackupError) {
+    private mutating func read(_ path: SourcePath, depth: Int) throws(CLIError) {
         for line in try TextLine.all(in: path) {
             let arguments: [[UInt8]] = try line.arguments()
             let name: String = Command.text(arguments[0]).lowercased()
@@ -57,7 +57,7 @@ struct RedisConfigFile {
         }
     }
 
-    private mutating func include(_ name: String, at line: TextLine, depth: Int) throws(BackupError) {
+    private mutating func include(_ name: String, at line: TextLine, depth: Int) throws(CLIError) {
         guard depth <= Self.depthMax else { throw line.failure("the files include each other; remove this line") }
         guard name.contains(where: { "*?[".contains($0) }) else {
             guard let file = candidates(for: name).first(where: \.exists) else {

@@ -14,7 +14,7 @@ struct SourceConfiguration {
     init() {}
 
     /// A file takes the place of what the server would say.
-    init(_ options: ImportOptions, server: (any RedisServer)?) throws(BackupError) {
+    init(_ options: ImportOptions, server: (any RedisServer)?) throws(CLIError) {
         if let path = options.configFile {
             self = try RedisConfigFile.read(SourcePath(path), aclFile: options.aclFile.map(SourcePath.init))
             return
@@ -29,11 +29,11 @@ struct SourceConfiguration {
         if let path = options.aclFile { try readUsers(in: SourcePath(path)) }
     }
 
-    mutating func readUsers(in aclFile: SourcePath) throws(BackupError) {
+    mutating func readUsers(in aclFile: SourcePath) throws(CLIError) {
         for line in try TextLine.all(in: aclFile) { try addUser(line.literalArguments, from: line) }
     }
 
-    mutating func addUser(_ arguments: [[UInt8]], from line: TextLine) throws(BackupError) {
+    mutating func addUser(_ arguments: [[UInt8]], from line: TextLine) throws(CLIError) {
         guard arguments.count >= 2, arguments[0][...].means("user") else { throw line.failure("expected: user NAME RULE…") }
         guard users.updateValue(Array(arguments[2...]), forKey: arguments[1]) == nil else {
             throw line.failure("the user \(KeyName.shown(arguments[1])) is defined twice; keep one line")
@@ -46,7 +46,7 @@ struct SourceConfiguration {
         users[User.defaultName] = [word("on"), word(">") + password, word("~*"), word("&*"), word("+@all")]
     }
 
-    private mutating func readSettings(of server: any RedisServer) throws(BackupError) {
+    private mutating func readSettings(of server: any RedisServer) throws(CLIError) {
         // Before Redis 7, CONFIG GET takes only one pattern.
         let reply: RedisReply = try server.exchange([RedisRequest("CONFIG GET *")], in: 0).first ?? .null
         let texts: [String] = reply.items.map { $0.text ?? "" }
@@ -58,7 +58,7 @@ struct SourceConfiguration {
         settings["maxmemory-policy"] = memory["maxmemory_policy"]
     }
 
-    private mutating func readUsers(of server: any RedisServer) throws(BackupError) {
+    private mutating func readUsers(of server: any RedisServer) throws(CLIError) {
         let version: String = try server.ask(RedisRequest("INFO server")).infoFields["redis_version"] ?? ""
         if Int(version.prefix { $0 != "." }) ?? .max < 6, settingsProblem == nil {
             return requirePassword(word(settings["requirepass"] ?? ""))

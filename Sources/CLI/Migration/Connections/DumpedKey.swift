@@ -19,7 +19,7 @@ struct DumpedKey {
         (self.name, self.payload, self.expiry) = (name, payload, UInt64(exactly: expiry))
     }
 
-    func decoded(in database: Int) throws(BackupError) -> RDBKey {
+    func decoded(in database: Int) throws(CLIError) -> RDBKey {
         let content: RDBKey.Content
         do throws(RDBError) {
             content = .value(try DumpPayload.decode(anyLength: payload, bytesMax: Self.memoryMax))

@@ -1,31 +1,20 @@
+import TorcProtocol
+
 /// A command, encoded in RESP.
 struct RedisRequest: Equatable {
-    private(set) var bytes: [UInt8] = []
+    let bytes: [UInt8]
 
     init(words: [[UInt8]]) {
-        bytes.reserveCapacity(words.reduce(16) { $0 + $1.count + 16 })
-        appendHeader("*", words.count)
-        for word in words {
-            appendHeader("$", word.count)
-            bytes += word
-            appendLineEnd()
-        }
+        var writer: RESPWriter = RESPWriter(.two)
+        writer.output.bytes.reserveCapacity(words.reduce(32) { $0 + $1.count + 16 })
+        writer.array(words.count)
+        for word in words { word.withUnsafeBytes { writer.bulk($0) } }
+        bytes = writer.output.bytes
     }
 
     /// - Parameter name: split at its blanks.
     init(_ name: String, _ arguments: [UInt8]...) {
         self.init(words: name.utf8.split(separator: 0x20).map(Array.init) + arguments)
-    }
-
-    private mutating func appendHeader(_ kind: Unicode.Scalar, _ count: Int) {
-        bytes.append(UInt8(ascii: kind))
-        bytes += String(count).utf8
-        appendLineEnd()
-    }
-
-    private mutating func appendLineEnd() {
-        bytes.append(0x0D)
-        bytes.append(0x0A)
     }
 }
 

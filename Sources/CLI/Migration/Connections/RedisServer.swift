@@ -8,22 +8,22 @@ protocol RedisServer: AnyObject {
     /// How many bytes of values to ask for at once.
     var groupBytesMax: Int64 { get }
     /// Sends a pipeline, and returns one reply for each request.
-    func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply]
+    func exchange(_ requests: [RedisRequest], in database: Int) throws(CLIError) -> [RedisReply]
 }
 
 extension RedisServer {
     /// - Throws: also if the reply is an error.
-    func ask(_ request: RedisRequest, in database: Int = 0) throws(BackupError) -> RedisReply {
+    func ask(_ request: RedisRequest, in database: Int = 0) throws(CLIError) -> RedisReply {
         try checked(exchange([request], in: database).first ?? .null)
     }
 
-    func checked(_ reply: RedisReply) throws(BackupError) -> RedisReply {
+    func checked(_ reply: RedisReply) throws(CLIError) -> RedisReply {
         guard let text = reply.errorText else { return reply }
         throw .refused("\(name) says: \(text)")
     }
 
     /// A key that is there all the time is given at least once.
-    func scan(_ database: Int, _ take: ([[UInt8]]) throws(BackupError) -> Void) throws(BackupError) {
+    func scan(_ database: Int, _ take: ([[UInt8]]) throws(CLIError) -> Void) throws(CLIError) {
         var cursor: [UInt8] = word(0)
         repeat {
             let page: [RedisReply] = try ask(RedisRequest("SCAN", cursor, word("COUNT"), word(1_000)), in: database).items
@@ -34,7 +34,7 @@ extension RedisServer {
     }
 
     /// The texts of its libraries. A server from before Redis 7 has none.
-    func libraries() throws(BackupError) -> [[UInt8]] {
+    func libraries() throws(CLIError) -> [[UInt8]] {
         let reply: RedisReply = try exchange([RedisRequest("FUNCTION DUMP")], in: 0).first ?? .null
         if reply.errorText?.hasPrefix("ERR unknown command") == true { return [] }
         let payload: [UInt8] = try checked(reply).bytes ?? []
@@ -46,7 +46,7 @@ extension RedisServer {
     }
 
     /// Cuts keys into groups whose values can be held in memory together. If the server tells no sizes, a group has 32 keys.
-    func groups(of keys: [[UInt8]], in database: Int) throws(BackupError) -> [[[UInt8]]] {
+    func groups(of keys: [[UInt8]], in database: Int) throws(CLIError) -> [[[UInt8]]] {
         let (bytesMax, countMax): (Int64, Int) = (groupBytesMax, 250)
         var (groups, bytes): ([[[UInt8]]], Int64) = ([], 0)
         for (key, reply) in zip(keys, try exchange(keys.map { RedisRequest("MEMORY USAGE", $0) }, in: database)) {

@@ -16,7 +16,7 @@ final class RingServer: RedisServer {
     init(_ place: RingPlace, on loop: Loop) { (self.loop, line) = (loop, place.connectAsRedis(on: loop)) }
 
     /// Repeats the requests that fail for a passing reason, so each must be safe to repeat and independent of the others.
-    func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply] {
+    func exchange(_ requests: [RedisRequest], in database: Int) throws(CLIError) -> [RedisReply] {
         var replies: [RedisReply] = try attempt(requests, in: database)
         while case let failed = replies.indices.filter({ replies[$0].isPassingError }), !failed.isEmpty {
             for (index, reply) in zip(failed, try attempt(failed.map { requests[$0] }, in: database)) { replies[index] = reply }
@@ -26,23 +26,23 @@ final class RingServer: RedisServer {
 
     /// Sends each request at most once. One whose outcome is unknown gets an error that `isPassingError`.
     /// - Throws: if no attempt has succeeded for a minute.
-    func attempt(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply] {
+    func attempt(_ requests: [RedisRequest], in database: Int) throws(CLIError) -> [RedisReply] {
         guard !requests.isEmpty else { return [] }
         var replies: [RedisReply] = []
-        do throws(BackupError) {
+        do throws(CLIError) {
             try send(requests, in: database, into: &replies)
             line.noteSuccess()
         } catch {
             if replies.contains(where: { $0.errorText == nil }) { line.noteSuccess() }
-            do throws(BackupError) { try line.recover(from: error) } catch {
-                throw BackupError(message: error.message, code: error.code)
+            do throws(CLIError) { try line.recover(from: error) } catch {
+                throw CLIError(message: error.message, code: error.code)
             }
             replies += Array(repeating: .error("UNAVAILABLE"), count: requests.count - replies.count)
         }
         return replies
     }
 
-    private func send(_ requests: [RedisRequest], in database: Int, into replies: inout [RedisReply]) throws(BackupError) {
+    private func send(_ requests: [RedisRequest], in database: Int, into replies: inout [RedisReply]) throws(CLIError) {
         let server: ServerLine = try line.current()
         if selected?.connection != line.number, try server.ask(RedisRequest("INFO cluster")).infoFields["cluster_enabled"] == "1"
         {
@@ -55,7 +55,7 @@ final class RingServer: RedisServer {
             _ = try checked(reply)
             selected = (line.number, database)
         }
-        do throws(BackupError) {
+        do throws(CLIError) {
             server.post(requests)
             for _ in requests { replies.append(try server.readReply()) }
         } catch {
@@ -65,15 +65,15 @@ final class RingServer: RedisServer {
         for reply in replies { try throwIfPassing(reply) }
     }
 
-    private func throwIfPassing(_ reply: RedisReply) throws(BackupError) {
+    private func throwIfPassing(_ reply: RedisReply) throws(CLIError) {
         if reply.isPassingError { throw .unreachable("\(name) says: \(reply.errorText ?? "")") }
     }
 
     /// The keys of a group that are there, each with its value and expiry.
-    func dump(_ keys: [[UInt8]], in database: Int) throws(BackupError) -> [DumpedKey?] {
+    func dump(_ keys: [[UInt8]], in database: Int) throws(CLIError) -> [DumpedKey?] {
         let replies: [RedisReply] = try exchange(
             keys.flatMap { [RedisRequest("DUMP", $0), RedisRequest("PEXPIRETIME", $0)] }, in: database)
-        return try keys.indices.map { index throws(BackupError) in
+        return try keys.indices.map { index throws(CLIError) in
             if let text = replies[2 * index].errorText ?? replies[2 * index + 1].errorText {
                 throw .refused("\(KeyName(database, keys[index])) cannot be read from the ring: \(text)")
             }
@@ -81,7 +81,7 @@ final class RingServer: RedisServer {
         }
     }
 
-    func keyCount(in database: Int) throws(BackupError) -> Int { Int(try ask(RedisRequest("DBSIZE"), in: database).number ?? 0) }
+    func keyCount(in database: Int) throws(CLIError) -> Int { Int(try ask(RedisRequest("DBSIZE"), in: database).number ?? 0) }
 }
 
 extension RedisReply {

@@ -2,7 +2,7 @@ import TorcModel
 import TorcProtocol
 
 extension ServerLine {
-    func readReply() throws(BackupError) -> RedisReply {
+    func readReply() throws(CLIError) -> RedisReply {
         guard let reply = try RedisReply.read(line: readLine, bytes: read) else {
             throw .refused("\(address) does not speak the protocol of Redis; check the port, and whether it needs TLS")
         }
@@ -11,7 +11,7 @@ extension ServerLine {
 
     func post(_ requests: [RedisRequest]) { post(requests.reduce(into: []) { $0 += $1.bytes }) }
 
-    func ask(_ request: RedisRequest) throws(BackupError) -> RedisReply {
+    func ask(_ request: RedisRequest) throws(CLIError) -> RedisReply {
         try send(request.bytes)
         return try readReply()
     }

@@ -16,7 +16,7 @@ final class Decompressor {
     private var isBetweenFrames: Bool = false
 
     /// - Returns: nil if `head`, the start of a file, is neither gzip nor zstd.
-    init?(for head: [UInt8], of name: String) throws(BackupError) {
+    init?(for head: [UInt8], of name: String) throws(CLIError) {
         // pzstd begins with a skippable frame.
         let isSkippable: Bool = head.dropFirst().starts(with: [0x2A, 0x4D, 0x18]) && head[0] & 0xF0 == 0x50
         if head.starts(with: [0x1F, 0x8B]) {
@@ -46,7 +46,7 @@ final class Decompressor {
         }
     }
 
-    func expand(_ piece: [UInt8], into file: BackupFile) throws(BackupError) {
+    func expand(_ piece: [UInt8], into file: BackupFile) throws(CLIError) {
         var (rest, mayHaveOutput): (ArraySlice<UInt8>, Bool) = (piece[...], false)
         while true {
             // Block devices and tapes pad a file with zeros.
@@ -58,9 +58,9 @@ final class Decompressor {
         }
     }
 
-    func finish() throws(BackupError) { if !isBetweenFrames { throw failure("ends too early") } }
+    func finish() throws(CLIError) { if !isBetweenFrames { throw failure("ends too early") } }
 
-    private func failure(_ what: String) -> BackupError {
+    private func failure(_ what: String) -> CLIError {
         .refused("\(name) cannot be unpacked: its compressed data \(what); copy or compress the file again")
     }
 

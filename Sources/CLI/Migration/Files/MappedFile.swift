@@ -9,7 +9,7 @@ final class MappedFile {
     let bytes: UnsafeRawBufferPointer
 
     /// The first `count` bytes of a file.
-    init(_ file: BackupFile, count: Int, named name: String) throws(BackupError) {
+    init(_ file: BackupFile, count: Int, named name: String) throws(CLIError) {
         let start: UnsafeMutableRawPointer? = count > 0 ? mmap(nil, count, PROT_READ, MAP_SHARED, file.descriptor, 0) : nil
         guard start != MAP_FAILED else { throw BackupFile.failure("cannot read \(name)") }
         (self.name, bytes) = (name, UnsafeRawBufferPointer(start: start, count: count))
@@ -17,7 +17,7 @@ final class MappedFile {
 
     /// A pipe or a compressed file is first unpacked into a temporary file.
     /// - Parameter path: `-` is the standard input.
-    convenience init(path: String) throws(BackupError) {
+    convenience init(path: String) throws(CLIError) {
         let file: BackupFile = try BackupFile.read(path, twice: false)
         let head: [UInt8] = try file.read(Decompressor.pieceBytes)
         let decompressor: Decompressor? = try Decompressor(for: head, of: file.name)

@@ -14,7 +14,7 @@ struct SourceFiles {
     let acceptsPart: Bool
     let report: (String) -> Void
 
-    func open(_ path: SourcePath) throws(BackupError) -> any Snapshot {
+    func open(_ path: SourcePath) throws(CLIError) -> any Snapshot {
         if path.isFolder { return try open(content(of: path)) }
         if AOFManifest.isManifest(path) { return try open(AOFManifest(path)) }
         guard path.text != "-", path.exists, !acceptsPart else { return try openSingle(path) }
@@ -33,7 +33,7 @@ struct SourceFiles {
         return try openSingle(path)
     }
 
-    private func incomplete(_ name: String) -> BackupError {
+    private func incomplete(_ name: String) -> CLIError {
         .refused(
             "\(name) is only one part of an AOF: name the folder with its manifest, or add -alone to do without the other parts")
     }
@@ -42,7 +42,7 @@ struct SourceFiles {
         ((try? folder.children()) ?? []).filter(AOFManifest.isManifest)
     }
 
-    private func content(of folder: SourcePath) throws(BackupError) -> SourcePath {
+    private func content(of folder: SourcePath) throws(CLIError) -> SourcePath {
         var found: [SourcePath] = manifests(in: folder)
         if found.isEmpty {
             found = try folder.children().filter { path in
@@ -61,7 +61,7 @@ struct SourceFiles {
         return first
     }
 
-    private func open(_ manifest: AOFManifest) throws(BackupError) -> any Snapshot {
+    private func open(_ manifest: AOFManifest) throws(CLIError) -> any Snapshot {
         let files: [MappedFile] = try manifest.openFiles()
         let base: FileSnapshot? = try FileSnapshot(atStartOf: files[0])
         guard base != nil || !SourcePath(files[0].name).plainName.hasSuffix(".rdb") else {
@@ -71,7 +71,7 @@ struct SourceFiles {
         return try AOFSnapshot(files, base: base, report: report)
     }
 
-    private func openSingle(_ path: SourcePath) throws(BackupError) -> any Snapshot {
+    private func openSingle(_ path: SourcePath) throws(CLIError) -> any Snapshot {
         let file: MappedFile = try MappedFile(path: path.text)
         guard !file.bytes.isEmpty else { throw .refused("\(file.name) is empty") }
         let base: FileSnapshot? = try FileSnapshot(atStartOf: file)
@@ -88,7 +88,7 @@ struct SourceFiles {
         return base
     }
 
-    private func unknown(_ file: MappedFile) -> BackupError {
+    private func unknown(_ file: MappedFile) -> CLIError {
         if let archive = Self.archives.first(where: { file.bytes.dropFirst($0.offset).starts(with: $0.magic) }) {
             return .refused("\(file.name) is packed with \(archive.name): unpack it, and name the file or folder inside")
         }

@@ -1,3 +1,4 @@
+import TorcBase
 import Glibc
 
 /// The path of one of Redis's files or folders.
@@ -27,13 +28,8 @@ struct SourcePath {
     }
 
     /// The entries of a folder in order, without hidden ones.
-    func children() throws(BackupError) -> [SourcePath] {
-        guard let folder = opendir(text) else { throw BackupFile.failure("cannot read \(text)") }
-        defer { closedir(folder) }
-        var names: [String] = []
-        while let entry = readdir(folder), let name = entry.pointer(to: \.d_name) {
-            names.append(String(cString: UnsafeRawPointer(name).assumingMemoryBound(to: CChar.self)))
-        }
+    func children() throws(CLIError) -> [SourcePath] {
+        guard let names = BlockingFile.names(in: text) else { throw BackupFile.failure("cannot read \(text)") }
         return names.filter { !$0.hasPrefix(".") }.sorted().map(appending)
     }
 

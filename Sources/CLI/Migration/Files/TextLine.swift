@@ -6,7 +6,7 @@ struct TextLine {
     private let place: String
 
     /// The lines of a file, without comments and blank lines.
-    static func all(in path: SourcePath) throws(BackupError) -> [TextLine] {
+    static func all(in path: SourcePath) throws(CLIError) -> [TextLine] {
         let file: MappedFile = try MappedFile(path: path.text)
         defer { withExtendedLifetime(file) {} }
         guard !file.bytes.contains(0) else { throw .refused("\(file.name) is binary or in UTF-16: name a text file in UTF-8") }
@@ -23,12 +23,12 @@ struct TextLine {
     var literalArguments: [[UInt8]] { bytes.split(whereSeparator: Self.isSpace).map { Array($0) } }
 
     /// Split with Redis's quotes and escapes. There is at least one.
-    func arguments() throws(BackupError) -> [[UInt8]] {
+    func arguments() throws(CLIError) -> [[UInt8]] {
         guard let arguments = try? RESPInline.split(bytes), !arguments.isEmpty else { throw failure("its quotes are unbalanced") }
         return arguments
     }
 
-    func failure(_ reason: String) -> BackupError { .refused("\(place): \(reason)") }
+    func failure(_ reason: String) -> CLIError { .refused("\(place): \(reason)") }
 
     private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (9...13).contains(byte) }
 }

@@ -28,7 +28,7 @@ enum Change: Equatable {
     private static let ignored: Set<String> = ["ping", "replconf", "multi", "exec", "publish", "spublish", "script"]
 
     /// - Parameter words: not empty.
-    static func all(of words: [[UInt8]], in database: Int) throws(BackupError) -> [Change] {
+    static func all(of words: [[UInt8]], in database: Int) throws(CLIError) -> [Change] {
         let name: String = Command.text(words[0]).lowercased()
         func number(_ index: Int) -> Int? { index < words.count ? Int(Command.text(words[index])) : nil }
         if ignored.contains(name) { return [] }
@@ -44,7 +44,7 @@ enum Change: Equatable {
         case "del", "unlink": return words.dropFirst().map { .replay(Replay([word("DEL"), $0], keys: [$0])) }
         case "renamenx": return onKeys("rename", [word("RENAME")] + words.dropFirst(), in: database)
         case "mset", "msetnx":
-            return try stride(from: 2, to: words.count, by: 2).map { index throws(BackupError) in
+            return try stride(from: 2, to: words.count, by: 2).map { index throws(CLIError) in
                 try all(of: [word("SET"), words[index - 1], words[index]], in: database)
             }.flatMap { $0 }
         case "move" where words.count == 3: return [database, number(2) ?? database].map { .copy(KeyName($0, words[1])) }

@@ -13,7 +13,7 @@ struct CommandBuffer {
     }
 
     /// - Returns: the next command and its size, or nil if it has not arrived whole.
-    mutating func next() throws(BackupError) -> (words: [[UInt8]], size: Int)? {
+    mutating func next() throws(CLIError) -> (words: [[UInt8]], size: Int)? {
         var index: Int = start
         guard let count = try header("*", at: &index) else { return nil }
         var ranges: [Range<Int>] = []
@@ -26,7 +26,7 @@ struct CommandBuffer {
         return (ranges.map { Array(bytes[$0]) }, index - start)
     }
 
-    private func header(_ kind: Unicode.Scalar, at index: inout Int) throws(BackupError) -> Int? {
+    private func header(_ kind: Unicode.Scalar, at index: inout Int) throws(CLIError) -> Int? {
         guard let end = bytes[index...].firstIndex(of: 0x0A) else { return nil }
         guard bytes[index] == UInt8(ascii: kind),
             let number = Int(String(decoding: bytes[index + 1..<end].dropLast(), as: UTF8.self)), number >= 0

@@ -33,13 +33,13 @@ final class FollowSession {
         follower = Follower(source, stream, command.loader, in: 0)
     }
 
-    func run(from snapshot: FileSnapshot) throws(BackupError) -> ExitCode {
+    func run(from snapshot: FileSnapshot) throws(CLIError) -> ExitCode {
         // A replica may have attached during the transfer.
         _ = try? masterCheck.run(isFinal: false)
         try load(snapshot, onLoaded: catchSignals)
         defer { for signal in signals { signal.close() } }
         while true {
-            do throws(BackupError) {
+            do throws(CLIError) {
                 if isEnding, let code = try finish() { return code }
                 try advance()
                 if !isEnding, lag.isDue { report(try masterCheck.run(isFinal: false)) }
@@ -61,7 +61,7 @@ final class FollowSession {
         }
     }
 
-    private func load(_ snapshot: FileSnapshot, onLoaded: () -> Void = {}) throws(BackupError) {
+    private func load(_ snapshot: FileSnapshot, onLoaded: () -> Void = {}) throws(CLIError) {
         command.upkeep = recovery.keepReceiving
         snapshot.onWindow = { [recovery] in try? recovery.keepReceiving() }
         defer { command.upkeep = {} }
@@ -69,7 +69,7 @@ final class FollowSession {
         follower = Follower(source, stream, command.loader, in: snapshot.streamDatabase)
     }
 
-    private func advance() throws(BackupError) {
+    private func advance() throws(CLIError) {
         try stream.wait(atMost: follower.step() ? .zero : .milliseconds(50))
     }
 
@@ -103,7 +103,7 @@ final class FollowSession {
 
     /// Applies all that the master has now, and then checks that it gets no more writes.
     /// - Returns: nil while there is a doubt.
-    private func finish() throws(BackupError) -> ExitCode? {
+    private func finish() throws(CLIError) -> ExitCode? {
         var counts: [(writes: Int, removals: Int, ownRemovals: Int64)] = []
         for pause: Duration in [.zero, Self.quietTime] {
             source.loop.run(atMost: pause)
@@ -130,7 +130,7 @@ final class FollowSession {
     }
 
     /// - Returns: a doubt if the source itself does not reach that offset.
-    private func catchUp(with offset: Int64) throws(BackupError) -> String? {
+    private func catchUp(with offset: Int64) throws(CLIError) -> String? {
         var checked: ContinuousClock.Instant = .now
         repeat {
             try advance()
@@ -152,7 +152,7 @@ final class FollowSession {
     }
 
     /// The ring may now hold the only copy, so it gets all that has arrived.
-    private func giveUp(_ failure: BackupError) -> BackupError {
+    private func giveUp(_ failure: CLIError) -> CLIError {
         stream.disconnect()
         if (try? follower.drain()) != true { command.printer.error("some writes that had arrived could not be applied") }
         let stale: Set<KeyName> = follower.staleKeys
@@ -162,19 +162,19 @@ final class FollowSession {
             $0.add("reason", failure.message)
         }
         let advice: String = failure.isPassing ? "; when that is resolved, compare with -verify or import again with -flush" : ""
-        return BackupError(message: failure.message + advice, code: failure.code)
+        return CLIError(message: failure.message + advice, code: failure.code)
     }
 
     // MARK: Reconnecting
 
     /// - Returns: a snapshot to replace the ring's keys with, or nil if the stream goes on.
-    private func reconnect(after failure: BackupError) throws(BackupError) -> FileSnapshot? {
+    private func reconnect(after failure: CLIError) throws(CLIError) -> FileSnapshot? {
         command.say("reconnecting", "\(failure.message); reconnecting, do not switch now") { $0.add("reason", failure.message) }
         try command.loader.send()
         let since: ContinuousClock.Instant = .now
         var said: String?
         while true {
-            do throws(BackupError) {
+            do throws(CLIError) {
                 guard let reload = try recovery.reconnect(follower) else { return nil }
                 if said != reload.reason { command.say("reloading", "\(reload.reason), so everything is imported again") }
                 said = reload.reason

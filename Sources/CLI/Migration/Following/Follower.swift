@@ -41,7 +41,7 @@ final class Follower {
 
     /// Applies one batch of what has arrived.
     /// - Returns: false if there was nothing.
-    func step() throws(BackupError) -> Bool {
+    func step() throws(CLIError) -> Bool {
         let hasCommands: Bool = try replayBatch()
         try copyStaleKeys()
         if areLibrariesStale {
@@ -58,8 +58,8 @@ final class Follower {
     /// Replays what has arrived, and copies nothing from the source.
     /// - Returns: false if some is left.
     @discardableResult
-    func drain(until end: ContinuousClock.Instant? = nil) throws(BackupError) -> Bool {
-        do throws(BackupError) {
+    func drain(until end: ContinuousClock.Instant? = nil) throws(CLIError) -> Bool {
+        do throws(CLIError) {
             while try replayBatch() { if let end, end < .now { return false } }
             return true
         } catch {
@@ -69,7 +69,7 @@ final class Follower {
         }
     }
 
-    private func replayBatch() throws(BackupError) -> Bool {
+    private func replayBatch() throws(CLIError) -> Bool {
         if backlog.isEmpty { backlog = try stream.takeCommands(atMost: KeyLoader.batchCountMax)[...] }
         let hasCommands: Bool = !backlog.isEmpty
         while let (words, end) = backlog.first {
@@ -85,7 +85,7 @@ final class Follower {
         return hasCommands
     }
 
-    private func take(_ change: Change, endingAt offset: Int64) throws(BackupError) {
+    private func take(_ change: Change, endingAt offset: Int64) throws(CLIError) {
         switch change {
         case .select(let number): database = number
         case .libraries: areLibrariesStale = true
@@ -116,13 +116,13 @@ final class Follower {
         }
     }
 
-    private func flush(where isFlushed: (Int) -> Bool) throws(BackupError) {
+    private func flush(where isFlushed: (Int) -> Bool) throws(CLIError) {
         try sendReplays()
         try loader.flush(where: isFlushed)
         states.distrustCopies()
     }
 
-    private func sendReplays() throws(BackupError) {
+    private func sendReplays() throws(CLIError) {
         for (database, commands) in exchange(&replays, with: [:]) {
             let batch: [Replay] = commands + (loader.volatileKeys[database]?.takeProbes() ?? [])
             let replies: [RedisReply] = try loader.replay(batch.map { RedisRequest(words: $0.words) }, of: database)
@@ -132,11 +132,11 @@ final class Follower {
         }
     }
 
-    private func copyStaleKeys() throws(BackupError) {
+    private func copyStaleKeys() throws(CLIError) {
         for (database, keys) in Dictionary(grouping: states.stale, by: \.database) { try copy(keys.map(\.bytes), in: database) }
     }
 
-    private func copy(_ names: [[UInt8]], in database: Int) throws(BackupError) {
+    private func copy(_ names: [[UInt8]], in database: Int) throws(CLIError) {
         for group in try source.groups(of: names, in: database) {
             let (keys, before, after): ([RDBKey?], SourceStatus, SourceStatus) = try source.readWithStatus(group, in: database)
             for status in [before, after] { try stream.checkHistory(of: status) }

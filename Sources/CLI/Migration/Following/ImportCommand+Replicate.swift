@@ -1,6 +1,6 @@
 extension ImportCommand {
     /// Imports a running server through its replication.
-    func replicate(_ source: SourceServer) throws(BackupError) -> ExitCode {
+    func replicate(_ source: SourceServer) throws(CLIError) -> ExitCode {
         // A snapshot costs the source a fork, so the commonest refusal comes first.
         if !options.isDryRun { try loader.checkTargets(of: source.keyCounts().map(\.database).filter(loader.databases.includes)) }
         let stream: ReplicationStream = try ReplicationStream(from: source, follows: options.follows) { [printer] in
@@ -10,7 +10,7 @@ extension ImportCommand {
         // Learns the master's replicas, one of which may be promoted during the transfer or the load.
         if options.follows { _ = try? masterCheck.run(isFinal: false) }
         let snapshot: FileSnapshot
-        do throws(BackupError) {
+        do throws(CLIError) {
             snapshot = try fetchSnapshot(from: stream)
         } catch {
             guard error.isDenied else { throw error }
@@ -23,7 +23,7 @@ extension ImportCommand {
         return try options.follows ? FollowSession(self, source, stream, masterCheck).run(from: snapshot) : load(snapshot)
     }
 
-    func fetchSnapshot(from stream: ReplicationStream, of replicationID: String? = nil) throws(BackupError) -> FileSnapshot {
+    func fetchSnapshot(from stream: ReplicationStream, of replicationID: String? = nil) throws(CLIError) -> FileSnapshot {
         progress.show("waiting for the source")
         defer { progress.end() }
         return try stream.fetchSnapshot(of: replicationID) {

@@ -24,7 +24,7 @@ final class MasterCheck {
     private let source: SourceServer
     private let warn: (String) -> Void
     private var hasWarned: Bool = false
-    private var failures: [NodeAddress: (error: BackupError, time: ContinuousClock.Instant)] = [:]
+    private var failures: [NodeAddress: (error: CLIError, time: ContinuousClock.Instant)] = [:]
     private var sentinelsDue: ContinuousClock.Instant = .now
     /// The replicas that were in touch with the master at the last check, and since when others have not been.
     private var attached: Set<NodeAddress> = []
@@ -34,12 +34,12 @@ final class MasterCheck {
 
     /// - Parameter isFinal: also doubts what merely cannot be checked.
     /// - Throws: a passing error if Sentinel names another master.
-    func run(isFinal: Bool) throws(BackupError) -> Finding {
+    func run(isFinal: Bool) throws(CLIError) -> Finding {
         if isFinal { (failures, sentinelsDue) = ([:], .now) }
         let own: SourceStatus = try source.status()
         if try isSentinelFailingOver(askingAll: isFinal) { return Finding(offset: own.offset, doubt: "Sentinel is failing over") }
         if own.hasLostMaster { return Finding(offset: own.offset, doubt: "\(source.name) has lost its master") }
-        do throws(BackupError) {
+        do throws(CLIError) {
             let master: SourceStatus = try master(of: own)
             guard master.replicationID == own.replicationID, !master.isFailingOver else {
                 return Finding(offset: own.offset, doubt: "the source's master is changing")
@@ -55,7 +55,7 @@ final class MasterCheck {
     }
 
     /// The status of the server at the top of the chain of replicas.
-    func master(of start: SourceStatus) throws(BackupError) -> SourceStatus {
+    func master(of start: SourceStatus) throws(CLIError) -> SourceStatus {
         var current: SourceStatus = start
         for _ in 0..<Self.chainLengthMax {
             guard let address = current.master else { return current }
@@ -65,7 +65,7 @@ final class MasterCheck {
     }
 
     /// If no Sentinel answers, the replicas still show a failover.
-    private func isSentinelFailingOver(askingAll: Bool) throws(BackupError) -> Bool {
+    private func isSentinelFailingOver(askingAll: Bool) throws(CLIError) -> Bool {
         guard let sentinels = source.sentinels, sentinelsDue <= .now else { return false }
         guard let answer = try? sentinels.findMaster(expecting: askingAll ? nil : source.address) else {
             sentinelsDue = .now + Self.retryInterval
@@ -93,9 +93,9 @@ final class MasterCheck {
         return nil
     }
 
-    private func status(of address: NodeAddress) throws(BackupError) -> SourceStatus {
+    private func status(of address: NodeAddress) throws(CLIError) -> SourceStatus {
         if let failure = failures[address], .now - failure.time < Self.retryInterval { throw failure.error }
-        do throws(BackupError) {
+        do throws(CLIError) {
             return try source.status(ofPeer: address)
         } catch {
             failures[address] = (error, .now)

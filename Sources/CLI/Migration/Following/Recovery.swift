@@ -25,11 +25,11 @@ final class Recovery {
 
     /// For the load of a snapshot, which may outlast the source's backlog: reads what has arrived, and resumes a broken stream if
     /// that takes no decision.
-    func keepReceiving() throws(BackupError) {
+    func keepReceiving() throws(CLIError) {
         let now: ContinuousClock.Instant = .now
         guard readDue <= now else { return }
         readDue = now + .milliseconds(20)
-        do throws(BackupError) {
+        do throws(CLIError) {
             try stream.wait(atMost: .milliseconds(1))
         } catch {
             guard error.isPassing else { throw error }
@@ -41,7 +41,7 @@ final class Recovery {
     }
 
     /// - Returns: nil if the stream goes on.
-    func reconnect(_ follower: Follower) throws(BackupError) -> Reload? {
+    func reconnect(_ follower: Follower) throws(CLIError) -> Reload? {
         let status: SourceStatus = try connect()
         let id: String = stream.replicationID
         if status.master != nil, status.replicationID == id, status.offset < stream.received {
@@ -72,7 +72,7 @@ final class Recovery {
         return nil
     }
 
-    private func connect() throws(BackupError) -> SourceStatus {
+    private func connect() throws(CLIError) -> SourceStatus {
         stream.disconnect()
         try source.reconnect()
         let status: SourceStatus = try source.status()
@@ -80,7 +80,7 @@ final class Recovery {
         return status
     }
 
-    private func reload(_ status: SourceStatus, because reason: String) throws(BackupError) -> Reload {
+    private func reload(_ status: SourceStatus, because reason: String) throws(CLIError) -> Reload {
         guard stream.snapshotCount - swaps.count < Self.snapshotsMax else {
             throw .refused(
                 "\(source.name) has already forked for \(stream.snapshotCount) snapshots: raise its repl-backlog-size and client-output-buffer-limit, and import again with -flush"
@@ -89,7 +89,7 @@ final class Recovery {
         return Reload(reason: reason, replicationID: status.replicationID)
     }
 
-    private var dataLoss: BackupError {
+    private var dataLoss: CLIError {
         .refused(
             "\(source.name) has restarted or been replaced, and the ring may hold the only copy of some data: compare with -verify, then switch to the ring or import again with -flush"
         )

@@ -33,7 +33,7 @@ final class ReplicationStream {
     private var heartbeat: Timer?
 
     /// - Parameter follows: false if only a snapshot is wanted.
-    init(from source: SourceServer, follows: Bool, warn: @escaping (String) -> Void) throws(BackupError) {
+    init(from source: SourceServer, follows: Bool, warn: @escaping (String) -> Void) throws(CLIError) {
         (self.source, self.follows, self.warn, spool) = (source, follows, warn, try Spool())
     }
 
@@ -46,7 +46,7 @@ final class ReplicationStream {
     /// - Parameters:
     ///   - expected: the history that the snapshot must belong to, or nil for any.
     ///   - progress: hears how many bytes have arrived.
-    func fetchSnapshot(of expected: String?, progress: (Int) -> Void) throws(BackupError) -> FileSnapshot {
+    func fetchSnapshot(of expected: String?, progress: (Int) -> Void) throws(CLIError) -> FileSnapshot {
         defer { if heartbeat == nil { disconnect() } }
         let (line, answer): (ServerLine, [String]) = try connect(RedisRequest("PSYNC ? -1"))
         guard answer.count == 3, let base = Int64(answer[2]), (0..<1 << 62).contains(base) else {
@@ -62,7 +62,7 @@ final class ReplicationStream {
     }
 
     /// Asks for what follows all that has arrived.
-    func resume() throws(BackupError) {
+    func resume() throws(CLIError) {
         defer { if heartbeat == nil { disconnect() } }
         let (line, answer): (ServerLine, [String]) = try connect(RedisRequest("PSYNC", word(replicationID), word(received + 1)))
         guard answer.first == "+CONTINUE" else {
@@ -80,21 +80,21 @@ final class ReplicationStream {
     func rewind(to earlier: Int64) { (offset, commands) = (min(offset, earlier), CommandBuffer()) }
 
     /// Throws unless what was read from a server with that status belongs to this stream. A replica may be loading other data.
-    func checkHistory(of status: SourceStatus) throws(BackupError) {
+    func checkHistory(of status: SourceStatus) throws(CLIError) {
         guard !status.hasLostMaster else { throw .unreachable("\(source.name) has lost its master") }
         guard status.replicationID == replicationID else { throw historyChange }
     }
 
-    private var historyChange: BackupError { .unreachable("\(source.name) has a new replication ID") }
+    private var historyChange: CLIError { .unreachable("\(source.name) has a new replication ID") }
 
-    func disconnect(because reason: BackupError? = nil) {
+    func disconnect(because reason: CLIError? = nil) {
         heartbeat.take()?.close()
         sourceGuard?.stop()
         line?.close(because: reason)
     }
 
     /// - Returns: the words of an answer that accepts the PSYNC.
-    private func connect(_ request: RedisRequest) throws(BackupError) -> (ServerLine, [String]) {
+    private func connect(_ request: RedisRequest) throws(CLIError) -> (ServerLine, [String]) {
         disconnect()
         sourceGuard = try SourceGuard(source, follows: follows, warn: warn)
         let line: ServerLine = try source.openLine()
@@ -114,18 +114,18 @@ final class ReplicationStream {
         return (line, answer.split(separator: " ").map(String.init))
     }
 
-    private func refusal(_ text: String) -> BackupError {
+    private func refusal(_ text: String) -> CLIError {
         text.hasPrefix("NOMASTERLINK") || RedisReply.error(text).isPassingError
             ? .unreachable("\(source.name) says: \(text)") : .denied("\(source.name) denies replication (\(text))")
     }
 
     /// The source sends empty lines while it makes the snapshot.
-    private static func nextLine(of line: ServerLine) throws(BackupError) -> String {
+    private static func nextLine(of line: ServerLine) throws(CLIError) -> String {
         while true { if case let text = try line.readLine(), !text.isEmpty { return Command.text(text) } }
     }
 
     /// A snapshot begins with its length, or with a mark that also ends it. In that case nothing follows before the first acknowledgement.
-    private func receiveSnapshot(from line: ServerLine, _ progress: (Int) -> Void) throws(BackupError) -> FileSnapshot {
+    private func receiveSnapshot(from line: ServerLine, _ progress: (Int) -> Void) throws(CLIError) -> FileSnapshot {
         let header: String = try Self.nextLine(of: line)
         let (length, mark): (Int?, [UInt8]) = (
             Int(header.dropFirst()), header.hasPrefix("$EOF:") ? Array(header.utf8.dropFirst(5)) : []
@@ -135,7 +135,7 @@ final class ReplicationStream {
         }
         let fresh: Spool = try Spool()
         listen(to: line, into: fresh)
-        func isWhole() throws(BackupError) -> Bool {
+        func isWhole() throws(CLIError) -> Bool {
             if let length { return fresh.end >= length }
             return try fresh.last(mark.count) == mark
         }
@@ -171,13 +171,13 @@ final class ReplicationStream {
 
     /// Returns when more has arrived, or after that time.
     /// - Throws: if the connection has ended or is silent.
-    func wait(atMost time: Duration) throws(BackupError) {
+    func wait(atMost time: Duration) throws(CLIError) {
         guard let line else { throw .unreachable("the connection to \(source.name) has ended") }
         guard try line.wait(atMost: time) || .now - heardAt < SourceServer.patience else { throw .silence(of: line.address) }
     }
 
     /// The commands that have arrived, each with the offset behind it. The snapshot must not be read after this.
-    func takeCommands(atMost count: Int) throws(BackupError) -> [(words: [[UInt8]], end: Int64)] {
+    func takeCommands(atMost count: Int) throws(CLIError) -> [(words: [[UInt8]], end: Int64)] {
         spool.skip(exchange(&snapshotBytes, with: 0))
         var (taken, bytes): ([(words: [[UInt8]], end: Int64)], Int) = ([], 0)
         while taken.count < count, bytes < KeyLoader.batchBytesMax {

@@ -20,7 +20,7 @@ final class SourceGuard {
     private var isAbortRequested: Bool = false
 
     /// - Throws: a passing error if the import would harm the source by connecting now.
-    init(_ source: SourceServer, follows: Bool, warn: @escaping (String) -> Void) throws(BackupError) {
+    init(_ source: SourceServer, follows: Bool, warn: @escaping (String) -> Void) throws(CLIError) {
         (line, self.follows, self.warn) = (try source.openLine(), follows, warn)
         guard let status = SourceStatus(try line.ask(RedisRequest("INFO")).infoFields) else { return }
         if status.goodReplicaCount != nil { noteQuorum(try line.ask(Self.quorumRequest)) }
@@ -30,7 +30,7 @@ final class SourceGuard {
     deinit { timer?.close() }
 
     /// - Parameter leave: hears why the import must disconnect, and the offset that it may receive first.
-    func watch(on loop: Loop, leave: @escaping (BackupError, _ after: Int64) -> Void) {
+    func watch(on loop: Loop, leave: @escaping (CLIError, _ after: Int64) -> Void) {
         line.divert { [weak self] in self?.receive($0) }
         timer = Timer(loop) { [weak self] in self?.poll(leave) }
         timer?.start(after: .zero, every: Self.interval)
@@ -46,7 +46,7 @@ final class SourceGuard {
         while !handlers.isEmpty, let reply = RedisReply(takenFrom: &input) { handlers.removeFirst()(reply) }
     }
 
-    private func poll(_ leave: @escaping (BackupError, Int64) -> Void) {
+    private func poll(_ leave: @escaping (CLIError, Int64) -> Void) {
         if let failure = line.failure { return leave(failure, 0) }
         guard handlers.isEmpty else { return }
         ask(RedisRequest("INFO")) { [unowned self] reply in
@@ -67,7 +67,7 @@ final class SourceGuard {
         if !reply.isPassingError { quorum = reply.items.last?.number.map { Int($0) } }
     }
 
-    private func harm(to status: SourceStatus) -> BackupError? {
+    private func harm(to status: SourceStatus) -> CLIError? {
         if status.isShuttingDown { return .unreachable("\(line.address) is shutting down") }
         guard follows, status.master == nil, let good = status.goodReplicaCount else { return nil }
         let imports: Int = status.replicas.count { $0.isImport && $0.isOnline }

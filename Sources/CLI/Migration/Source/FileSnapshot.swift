@@ -21,13 +21,13 @@ final class FileSnapshot: Snapshot {
     }
 
     /// Exactly the first `count` bytes of a file.
-    init(_ file: BackupFile, count: Int, named name: String) throws(BackupError) {
+    init(_ file: BackupFile, count: Int, named name: String) throws(CLIError) {
         (self.file, length) = (try MappedFile(file, count: count, named: name), count)
     }
 
     /// Other bytes may follow the RDB data.
     /// - Returns: nil if the file does not start with any.
-    init?(atStartOf file: MappedFile) throws(BackupError) {
+    init?(atStartOf file: MappedFile) throws(CLIError) {
         guard file.bytes.starts(with: "REDIS".utf8) || file.bytes.starts(with: "VALKEY".utf8) else { return nil }
         (self.file, length) = (file, file.bytes.count)
         // A matching checksum at the end of the file saves the search for the end.
@@ -35,11 +35,11 @@ final class FileSnapshot: Snapshot {
         if !isVerified { length = try scan { _, _ in } }
     }
 
-    func forEach(_ take: (RDBRecord, Double) throws(BackupError) -> Void) throws(BackupError) {
-        try forEachWithOffset { record, offset throws(BackupError) in try take(record, Double(offset) / Double(length)) }
+    func forEach(_ take: (RDBRecord, Double) throws(CLIError) -> Void) throws(CLIError) {
+        try forEachWithOffset { record, offset throws(CLIError) in try take(record, Double(offset) / Double(length)) }
     }
 
-    func forEachWithOffset(_ take: (RDBRecord, Int) throws(BackupError) -> Void) throws(BackupError) {
+    func forEachWithOffset(_ take: (RDBRecord, Int) throws(CLIError) -> Void) throws(CLIError) {
         if !isVerified { _ = try verifyChecksum() }
         isVerified = true
         guard try scan(take) == length else {
@@ -56,7 +56,7 @@ final class FileSnapshot: Snapshot {
     }
 
     /// - Returns: where the RDB data ends.
-    private func scan(_ take: (RDBRecord, Int) throws(BackupError) -> Void) throws(BackupError) -> Int {
+    private func scan(_ take: (RDBRecord, Int) throws(CLIError) -> Void) throws(CLIError) -> Int {
         var (reader, released): (RDBFileReader, Int) = (try makeReader(), 0)
         while case let offset = reader.offset, let record = try next(from: &reader) {
             try take(record, offset)
@@ -69,12 +69,12 @@ final class FileSnapshot: Snapshot {
         return reader.offset
     }
 
-    private func makeReader() throws(BackupError) -> RDBFileReader {
+    private func makeReader() throws(CLIError) -> RDBFileReader {
         let bytes: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: file.bytes[..<length])
         do throws(RDBError) { return try RDBFileReader(bytes, valueBytesMax: DumpedKey.memoryMax) } catch { throw failure(error) }
     }
 
-    private func verifyChecksum() throws(BackupError) -> Bool {
+    private func verifyChecksum() throws(CLIError) -> Bool {
         let reader: RDBFileReader = try makeReader()
         do throws(RDBError) {
             return try reader.verifyChecksum(inPiecesOf: MappedFile.windowBytes) { offset in
@@ -86,11 +86,11 @@ final class FileSnapshot: Snapshot {
         }
     }
 
-    private func failure(_ error: RDBError) -> BackupError {
+    private func failure(_ error: RDBError) -> CLIError {
         .refused("\(file.name) cannot be imported: \(error.words); make a new one with SAVE or redis-cli --rdb")
     }
 
-    private func next(from reader: inout RDBFileReader) throws(BackupError) -> RDBRecord? {
+    private func next(from reader: inout RDBFileReader) throws(CLIError) -> RDBRecord? {
         do throws(RDBError) {
             return try reader.next()
         } catch {

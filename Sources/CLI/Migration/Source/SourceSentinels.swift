@@ -24,10 +24,10 @@ final class SourceSentinels {
 
     /// Sentinels learn of a failover at different times, so the answer with the highest epoch counts.
     /// - Parameter expected: the first Sentinel that names this master ends the search. With nil all are asked.
-    func findMaster(expecting expected: NodeAddress? = nil) throws(BackupError) -> Answer {
+    func findMaster(expecting expected: NodeAddress? = nil) throws(CLIError) -> Answer {
         var (answers, failures): ([Answer], [String]) = ([], [])
         for sentinel in addresses {
-            do throws(BackupError) { answers.append(try ask(sentinel)) } catch { failures.append(error.message) }
+            do throws(CLIError) { answers.append(try ask(sentinel)) } catch { failures.append(error.message) }
             if let expected, answers.last?.master == expected { break }
         }
         guard var newest = answers.max(by: { $0.epoch < $1.epoch }) else {
@@ -38,7 +38,7 @@ final class SourceSentinels {
         return newest
     }
 
-    private func ask(_ sentinel: NodeAddress) throws(BackupError) -> Answer {
+    private func ask(_ sentinel: NodeAddress) throws(CLIError) -> Answer {
         let line: ServerLine = try ServerLine(to: sentinel, access, patience: .seconds(3), speaking: .resp, on: loop)
         let state: [RedisReply] = try line.ask(RedisRequest("SENTINEL MASTER", word(masterName))).items
         func field(_ name: String) -> RedisReply? {

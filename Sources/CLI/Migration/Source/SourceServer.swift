@@ -25,7 +25,7 @@ final class SourceServer: RedisServer {
     /// Why its data may be out of date.
     private(set) var warning: String?
 
-    init(_ url: SourceURL, _ options: ImportOptions, on loop: Loop) throws(BackupError) {
+    init(_ url: SourceURL, _ options: ImportOptions, on loop: Loop) throws(CLIError) {
         (self.url, self.loop) = (url, loop)
         let given: (server: [ClientOptions], sentinels: Access)
         do throws(TorcError) { given = try options.access(to: url) } catch { throw .refused(error.message) }
@@ -36,7 +36,7 @@ final class SourceServer: RedisServer {
     }
 
     /// Finds the master anew.
-    func reconnect() throws(BackupError) {
+    func reconnect() throws(CLIError) {
         let master: NodeAddress? = try sentinels?.findMaster().master
         line = try Self.open(master ?? address, access, on: loop)
         selected = 0
@@ -44,17 +44,17 @@ final class SourceServer: RedisServer {
     }
 
     /// Another connection to the same server.
-    func openLine() throws(BackupError) -> ServerLine { try Self.open(address, access, on: loop) }
+    func openLine() throws(CLIError) -> ServerLine { try Self.open(address, access, on: loop) }
 
-    private static func open(_ address: NodeAddress, _ access: Access, on loop: Loop) throws(BackupError) -> ServerLine {
+    private static func open(_ address: NodeAddress, _ access: Access, on loop: Loop) throws(CLIError) -> ServerLine {
         try ServerLine(to: address, access, patience: patience, speaking: .resp, on: loop)
     }
 
     /// The error never names the user, since what a URL has in its place may be a password.
-    private static func logIn(at address: NodeAddress, trying logins: [ClientOptions], on loop: Loop) throws(BackupError)
+    private static func logIn(at address: NodeAddress, trying logins: [ClientOptions], on loop: Loop) throws(CLIError)
         -> (ServerLine, Access)
     {
-        func access(_ login: ClientOptions) throws(BackupError) -> Access {
+        func access(_ login: ClientOptions) throws(CLIError) -> Access {
             do throws(TorcError) { return try Access(login) } catch { throw .refused(error.message) }
         }
         let line: ServerLine = try open(address, access(ClientOptions(tls: logins.first?.tls)), on: loop)
@@ -71,7 +71,7 @@ final class SourceServer: RedisServer {
         throw .unreachable("\(address): wrong user or password; write redis://user:password@host, or use -source-password-file")
     }
 
-    private func examine() throws(BackupError) {
+    private func examine() throws(CLIError) {
         let fields: [String: String] = try ask(RedisRequest("INFO")).infoFields
         guard fields["redis_mode"] ?? fields["server_mode"] != "sentinel" else {
             throw .refused("\(name) is a Sentinel: write redis+sentinel://\(name)/MASTER")
@@ -87,35 +87,35 @@ final class SourceServer: RedisServer {
         _ = try exchange([RedisRequest("CLIENT NO-TOUCH ON")], in: 0)
     }
 
-    func exchange(_ requests: [RedisRequest], in database: Int) throws(BackupError) -> [RedisReply] {
+    func exchange(_ requests: [RedisRequest], in database: Int) throws(CLIError) -> [RedisReply] {
         if selected != database {
             _ = try checked(line.ask(RedisRequest("SELECT", word(database))))
             selected = database
         }
         line.post(requests)
-        let replies: [RedisReply] = try requests.map { _ throws(BackupError) in try line.readReply() }
+        let replies: [RedisReply] = try requests.map { _ throws(CLIError) in try line.readReply() }
         if let busy = replies.first(where: \.isPassingError)?.errorText { throw .unreachable("\(name) says: \(busy)") }
         return replies
     }
 
     /// The databases that have keys, with how many.
-    func keyCounts() throws(BackupError) -> [(database: Int, keys: Int)] {
+    func keyCounts() throws(CLIError) -> [(database: Int, keys: Int)] {
         try ask(RedisRequest("INFO keyspace")).infoFields.compactMap { name, value in
             Int(name.dropFirst(2)).map { ($0, Int(value.dropFirst("keys=".count).prefix(while: \.isNumber)) ?? 0) }
         }.sorted { $0.database < $1.database }
     }
 
-    func status() throws(BackupError) -> SourceStatus {
+    func status() throws(CLIError) -> SourceStatus {
         try Self.status(in: ask(RedisRequest("INFO"), in: selected), of: address)
     }
 
     /// Asks its master or one of the replicas, with the same login.
-    func status(ofPeer peer: NodeAddress) throws(BackupError) -> SourceStatus {
+    func status(ofPeer peer: NodeAddress) throws(CLIError) -> SourceStatus {
         let line: ServerLine = try ServerLine(to: peer, access, patience: .seconds(3), speaking: .resp, on: loop)
         return try Self.status(in: line.ask(RedisRequest("INFO")), of: peer)
     }
 
-    private static func status(in info: RedisReply, of server: NodeAddress) throws(BackupError) -> SourceStatus {
+    private static func status(in info: RedisReply, of server: NodeAddress) throws(CLIError) -> SourceStatus {
         guard let status = SourceStatus(info.infoFields) else {
             throw .refused("\(server) \(info.errorText.map { "says: \($0)" } ?? "shows no replication ID and offset in INFO")")
         }
@@ -124,12 +124,12 @@ final class SourceServer: RedisServer {
 
     /// It uses no MULTI, in which a Redis above its `maxmemory` refuses even reads.
     /// - Returns: nil for each key that is not there.
-    func read(_ keys: [[UInt8]], in database: Int) throws(BackupError) -> [RDBKey?] {
+    func read(_ keys: [[UInt8]], in database: Int) throws(CLIError) -> [RDBKey?] {
         try decode(exchange(reads(of: keys), in: database), as: keys, in: database)
     }
 
     /// As `read`. Redis runs a short pipeline without other commands in between, so both offsets are mostly the same.
-    func readWithStatus(_ keys: [[UInt8]], in database: Int) throws(BackupError)
+    func readWithStatus(_ keys: [[UInt8]], in database: Int) throws(CLIError)
         -> (keys: [RDBKey?], before: SourceStatus, after: SourceStatus)
     {
         let info: RedisRequest = RedisRequest("INFO replication")
@@ -145,9 +145,9 @@ final class SourceServer: RedisServer {
         }
     }
 
-    private func decode(_ replies: [RedisReply], as keys: [[UInt8]], in database: Int) throws(BackupError) -> [RDBKey?] {
+    private func decode(_ replies: [RedisReply], as keys: [[UInt8]], in database: Int) throws(CLIError) -> [RDBKey?] {
         for reply in replies { _ = try checked(reply) }
-        return try keys.indices.map { index throws(BackupError) in
+        return try keys.indices.map { index throws(CLIError) in
             let expiry: Int64? = expiry(replies[3 * index + 1], at: replies[3 * index + 2])
             return try DumpedKey(keys[index], dump: replies[3 * index], expiry: expiry)?.decoded(in: database)
         }

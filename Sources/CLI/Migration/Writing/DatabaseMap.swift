@@ -18,7 +18,7 @@ struct DatabaseMap {
     }
 
     /// - Returns: the ring's database, and whether this is its first use.
-    mutating func use(_ database: Int) throws(BackupError) -> (target: Int, isNew: Bool) {
+    mutating func use(_ database: Int) throws(CLIError) -> (target: Int, isNew: Bool) {
         let target: Int = moves[database] ?? database
         guard target < Database.count else {
             throw .refused(

@@ -9,8 +9,8 @@ struct KeyCommands {
     var pieceBytes: Int = 4 << 20
 
     /// Calls `take` with each command. If one fails, all must be sent again.
-    func forEach(_ name: [UInt8], _ value: RDBValue, expiry: UInt64?, _ take: (RedisRequest) throws(BackupError) -> Void)
-        throws(BackupError)
+    func forEach(_ name: [UInt8], _ value: RDBValue, expiry: UInt64?, _ take: (RedisRequest) throws(CLIError) -> Void)
+        throws(CLIError)
     {
         if case .string(let string) = value {
             return try take(RedisRequest(words: [word("SET"), name, string] + (expiry.map { [word("PXAT"), word($0)] } ?? [])))
@@ -27,7 +27,7 @@ struct KeyCommands {
         case .stream(let stream): try add(stream, name, take)
         }
         if case .expiringHash(let pairs, let expiries) = value {
-            try pairs.withView { pairs throws(BackupError) in
+            try pairs.withView { pairs throws(CLIError) in
                 for (index, time) in expiries.enumerated() where time != 0 {
                     try take(RedisRequest("HPEXPIREAT", name, word(time), word("FIELDS"), word(1), Array(pairs[2 * index])))
                 }
@@ -60,10 +60,10 @@ struct KeyCommands {
 
     private func add(
         _ strings: RDBStrings, step: Int = 1, _ command: String, _ name: [UInt8],
-        _ take: (RedisRequest) throws(BackupError) -> Void,
+        _ take: (RedisRequest) throws(CLIError) -> Void,
         words: (RDBStrings.View, Int) -> [[UInt8]]
-    ) throws(BackupError) {
-        try strings.withView { view throws(BackupError) in
+    ) throws(CLIError) {
+        try strings.withView { view throws(CLIError) in
             var (piece, bytes): ([[UInt8]], Int) = ([], 0)
             for index in stride(from: 0, to: view.count, by: step) {
                 let more: [[UInt8]] = words(view, index)
@@ -77,13 +77,12 @@ struct KeyCommands {
     }
 
     /// RESTORE brings the groups, since only it can make an entry pending that the stream no longer has.
-    private func add(_ stream: RDBStream, _ name: [UInt8], _ take: (RedisRequest) throws(BackupError) -> Void) throws(BackupError)
-    {
+    private func add(_ stream: RDBStream, _ name: [UInt8], _ take: (RedisRequest) throws(CLIError) -> Void) throws(CLIError) {
         func id(_ id: RDBStream.ID) -> [UInt8] { word("\(id.milliseconds)-\(id.sequence)") }
         var groups: RDBStream = RDBStream()
         groups.groups = stream.groups
         try take(Self.restore(.stream(groups), as: name, expiry: nil))
-        try stream.strings.withView { strings throws(BackupError) in
+        try stream.strings.withView { strings throws(CLIError) in
             for entry in stream.entries {
                 try take(RedisRequest(words: [word("XADD"), name, id(entry.id)] + entry.strings.map { Array(strings[$0]) }))
             }

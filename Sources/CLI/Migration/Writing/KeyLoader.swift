@@ -33,9 +33,9 @@ final class KeyLoader {
     }
 
     /// Throws if `claim` would. It changes nothing.
-    func checkTargets(of sources: [Int]) throws(BackupError) {
+    func checkTargets(of sources: [Int]) throws(CLIError) {
         var planned: DatabaseMap = databases
-        let uses: [(target: Int, isNew: Bool)] = try sources.map { source throws(BackupError) in try planned.use(source) }
+        let uses: [(target: Int, isNew: Bool)] = try sources.map { source throws(CLIError) in try planned.use(source) }
         for (target, isNew) in uses where isNew && !options.merges && !options.flushes {
             guard case let count = try ring.keyCount(in: target), count > 0 else { continue }
             throw .refused(
@@ -45,7 +45,7 @@ final class KeyLoader {
     }
 
     /// Prepares the ring's databases for these. It checks all before it flushes any.
-    func claim(_ sources: [Int]) throws(BackupError) {
+    func claim(_ sources: [Int]) throws(CLIError) {
         try checkTargets(of: sources)
         if exchange(&isStartingOver, with: false) { try flush { _ in true } }
         for source in sources {
@@ -57,12 +57,12 @@ final class KeyLoader {
     /// Has the next `claim` remove all that was imported. So the old keys stay until the new snapshot has passed its checks.
     func startOver() { isStartingOver = true }
 
-    private func target(of database: Int) throws(BackupError) -> Int {
+    private func target(of database: Int) throws(CLIError) -> Int {
         try claim([database])
         return try databases.use(database).target
     }
 
-    func flush(where isFlushed: (Int) -> Bool) throws(BackupError) {
+    func flush(where isFlushed: (Int) -> Bool) throws(CLIError) {
         try send()
         volatileKeys = volatileKeys.filter { !isFlushed($0.key) }
         for (target, source) in databases.used where isFlushed(source) { _ = try ring.ask(RedisRequest("FLUSHDB"), in: target) }
@@ -71,7 +71,7 @@ final class KeyLoader {
     // MARK: Keys
 
     /// - Parameter key: nil removes it.
-    func replace(_ name: KeyName, with key: RDBKey?) throws(BackupError) {
+    func replace(_ name: KeyName, with key: RDBKey?) throws(CLIError) {
         if options.follows { volatileKeys[name.database, default: VolatileKeys()].noteCopy(of: name.bytes, key) }
         let wasSkipped: Bool = !skippedKeys.isEmpty && skippedKeys.remove(name) != nil
         if let obstacle = key?.obstacle {
@@ -84,7 +84,7 @@ final class KeyLoader {
             // To the ring 0 means no expiry.
             let expiry: UInt64? = key.expiry.map { max($0, 1) }
             guard !commands.isInPieces(value) else { return try writeInPieces(name, value, expiry: expiry) }
-            return try commands.forEach(name.bytes, value, expiry: expiry) { request throws(BackupError) in
+            return try commands.forEach(name.bytes, value, expiry: expiry) { request throws(CLIError) in
                 try add(request, for: name)
             }
         }
@@ -96,7 +96,7 @@ final class KeyLoader {
 
     func hasSkipped(anyOf keys: [KeyName]) -> Bool { !skippedKeys.isEmpty && keys.contains(where: skippedKeys.contains) }
 
-    func skip(command name: String) throws(BackupError) {
+    func skip(command name: String) throws(CLIError) {
         let name: String = VisibleText.line(name)
         guard options.skipsUnsupported else {
             throw .refused("the source ran \(name), which Torc does not have; -skip-unsupported leaves it out")
@@ -104,7 +104,7 @@ final class KeyLoader {
         if skippedCommands.insert(name).inserted { report("left out the command \(name), which Torc does not have") }
     }
 
-    private func add(_ request: RedisRequest, for key: KeyName) throws(BackupError) {
+    private func add(_ request: RedisRequest, for key: KeyName) throws(CLIError) {
         if batch.last?.key.database != key.database { try send() }
         batch.append((key, request))
         batchBytes += request.bytes.count
@@ -122,7 +122,7 @@ final class KeyLoader {
     }
 
     /// Returns when the ring has all that was given to `replace`.
-    func send() throws(BackupError) {
+    func send() throws(CLIError) {
         let items: [(key: KeyName, request: RedisRequest)] = exchange(&batch, with: [])
         guard let database = items.first?.key.database else { return }
         throttle(exchange(&batchBytes, with: 0))
@@ -131,16 +131,16 @@ final class KeyLoader {
         }
     }
 
-    private func check(_ reply: RedisReply, for key: KeyName) throws(BackupError) {
+    private func check(_ reply: RedisReply, for key: KeyName) throws(CLIError) {
         if let text = reply.errorText { throw .refused("the ring refuses \(key): \(text)") }
     }
 
     /// A piece cannot be repeated, so after a failure the key begins again.
-    private func writeInPieces(_ name: KeyName, _ value: RDBValue, expiry: UInt64?) throws(BackupError) {
+    private func writeInPieces(_ name: KeyName, _ value: RDBValue, expiry: UInt64?) throws(CLIError) {
         try send()
         let target: Int = try target(of: name.database)
         var (pieces, bytes, hasFailed): ([RedisRequest], Int, Bool) = ([], 0, false)
-        func sendPieces() throws(BackupError) {
+        func sendPieces() throws(CLIError) {
             throttle(exchange(&bytes, with: 0))
             let replies: [RedisReply] = try ring.attempt(exchange(&pieces, with: []), in: target)
             hasFailed = hasFailed || replies.contains(where: \.isPassingError)
@@ -148,7 +148,7 @@ final class KeyLoader {
         }
         repeat {
             hasFailed = false
-            try commands.forEach(name.bytes, value, expiry: expiry) { request throws(BackupError) in
+            try commands.forEach(name.bytes, value, expiry: expiry) { request throws(CLIError) in
                 guard !hasFailed else { return }
                 pieces.append(request)
                 bytes += request.bytes.count
@@ -159,14 +159,14 @@ final class KeyLoader {
     }
 
     /// Sends each command of the source at most once.
-    func replay(_ requests: [RedisRequest], of database: Int) throws(BackupError) -> [RedisReply] {
+    func replay(_ requests: [RedisRequest], of database: Int) throws(CLIError) -> [RedisReply] {
         try ring.attempt(requests, in: target(of: database))
     }
 
     // MARK: Libraries
 
     /// Loads these in place of those of the previous call.
-    func setLibraries(_ texts: [[UInt8]]) throws(BackupError) {
+    func setLibraries(_ texts: [[UInt8]]) throws(CLIError) {
         for name in exchange(&libraryNames, with: []) { _ = try ring.exchange([RedisRequest("FUNCTION DELETE", name)], in: 0) }
         for text in texts { libraryNames.insert(try ring.ask(RedisRequest("FUNCTION LOAD REPLACE", text)).bytes ?? []) }
     }

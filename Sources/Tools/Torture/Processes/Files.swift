@@ -12,26 +12,12 @@ enum Files {
         return access(path, W_OK) == 0
     }
 
-    /// Nil when it cannot be read.
-    static func read(_ path: String) -> [UInt8]? {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
-        var bytes: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 1 << 16)
-        while true {
-            let count = Glibc.read(descriptor, &buffer, buffer.count)
-            guard count > 0 else { return count == 0 ? bytes : nil }
-            bytes += buffer[..<count]
-        }
-    }
-
     /// Removes a folder and what is in it.
     static func remove(_ path: String) { _ = ChildProcess.run(["rm", "-rf", "--", path]) }
 
     static func absolute(_ path: String) -> String {
         if path.hasPrefix("/") { return path }
-        return folderOfWork() + "/" + path
+        return link("/proc/self/cwd") + "/" + path
     }
 
     /// The folder of the running program.
@@ -48,6 +34,4 @@ enum Files {
         }
         return String(decoding: buffer.prefix(max(0, count)), as: UTF8.self)
     }
-
-    private static func folderOfWork() -> String { link("/proc/self/cwd") }
 }

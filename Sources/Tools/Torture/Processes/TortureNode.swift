@@ -1,3 +1,4 @@
+import TorcBase
 import Glibc
 
 /// A node of the ring and what is being done to it.
@@ -64,15 +65,11 @@ final class TortureNode {
     }
 
     /// It has said that it holds all that it should.
-    func saysReady() -> Bool {
-        guard let text = Files.read(output + ".out") else { return false }
-        return String(decoding: text, as: UTF8.self).contains(" ready on ")
-    }
+    func saysReady() -> Bool { BlockingFile.text(at: output + ".out")?.contains(" ready on ") == true }
 
     /// The last line that it logged.
     func lastWord() -> String {
-        let text = String(decoding: Files.read(output + ".err") ?? [], as: UTF8.self)
-        return text.split(separator: "\n").last.map(String.init) ?? ""
+        BlockingFile.text(at: output + ".err")?.split(separator: "\n").last.map(String.init) ?? ""
     }
 
     func signal(_ number: Int32) { child?.signal(number) }
