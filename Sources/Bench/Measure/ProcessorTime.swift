@@ -1,5 +1,5 @@
-import TorcBase
 import Glibc
+import TorcBase
 
 /// Processor time that processes have used, by the scheduler's own count: nanoseconds, where the times of getrusage are
 /// sampled.

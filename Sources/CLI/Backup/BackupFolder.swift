@@ -1,5 +1,5 @@
-import TorcBase
 import Glibc
+import TorcBase
 
 /// BACKUP FOLDER -keep N: whole backups named by their time, of which the latest N are kept.
 ///

@@ -1,5 +1,5 @@
-import TorcBase
 import Glibc
+import TorcBase
 import TorcProtocol
 
 /// Finds a ring's latest backup in a folder of this machine. It reads only the head of each file.

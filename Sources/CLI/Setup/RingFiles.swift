@@ -1,5 +1,5 @@
-import TorcBase
 import Glibc
+import TorcBase
 import TorcCrypto
 
 /// The contents of INIT's folder: made for a new ring, or read back to add machines.

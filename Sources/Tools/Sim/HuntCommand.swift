@@ -1,6 +1,6 @@
 import Glibc
-import TorcBase
 import Synchronization
+import TorcBase
 import TorcFlags
 import TorcModel
 import TorcReplication

@@ -1,5 +1,5 @@
-import TorcBase
 import Glibc
+import TorcBase
 import TorcFlags
 import TorcModel
 import TorcSimulator

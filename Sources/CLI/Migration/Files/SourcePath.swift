@@ -1,5 +1,5 @@
-import TorcBase
 import Glibc
+import TorcBase
 
 /// The path of one of Redis's files or folders.
 struct SourcePath {

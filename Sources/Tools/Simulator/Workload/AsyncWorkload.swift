@@ -6,7 +6,7 @@ import TorcModel
 ///
 /// These write and read one key. In the end, when it is known which writes have lasted, what was lost and what was shown must be
 /// within the bounds of docs/async-databases.md.
-final class AsyncWorkload {
+final class AsyncWorkload: SideWorkload {
     private struct Call {
         let begin: Instant
         let end: Instant
@@ -16,8 +16,6 @@ final class AsyncWorkload {
 
     static let oneSlotDatabase: Database = Database(number: 16)
 
-    private unowned let world: World
-    let clients: SideClients
     private let database: Database
     private let slot: Slot
     private let key: String
@@ -25,11 +23,10 @@ final class AsyncWorkload {
     private var reads: [Call] = []
 
     init(_ world: World, in database: Database) {
-        self.world = world
         self.database = database
-        clients = SideClients(world, number: 21)
         slot = Slot(ofSimulated: world.keys[0])
         key = database == .zero ? "{db1}early" : "early"
+        super.init(world, number: 21)
     }
 
     func start() {

@@ -4,20 +4,17 @@ import TorcModel
 /// Takes one backup after the other of the slots that transactions and relocations use, as `torc backup` does, but slowly.
 ///
 /// Each slot must be what its writes made up to one version. The other workloads check that the slots agree with each other.
-final class BackupWorkload {
+final class BackupWorkload: SideWorkload {
     typealias Content = [Slot: [[UInt8]: Entry]]
 
-    private unowned let world: World
-    let clients: SideClients
     private let slots: [Slot]
     private var cut: Cut = Cut(number: 0)
     private var beganAt: Instant = .zero
     private var content: Content = [:]
 
     init(_ world: World) {
-        self.world = world
-        clients = SideClients(world, number: 45)
         slots = Set((world.crossSlot == nil ? [] : CrossSlotWorkload.slots) + (world.relocations?.slots ?? [])).sorted()
+        super.init(world, number: 45)
     }
 
     func start() {

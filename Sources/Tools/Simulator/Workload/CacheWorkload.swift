@@ -3,23 +3,20 @@ import TorcModel
 
 /// Clients that write far more into one database than its `maxmemory`, beside the other clients of the world, whose databases have no
 /// bound. `SlotModel` judges every removal; this checks that an `allkeys` cache never refuses, and that it ends within its bound.
-final class CacheWorkload {
+final class CacheWorkload: SideWorkload {
     static let database: Database = Database(number: 9)
     private static let maxmemory: UInt64 = 4_000
     private static let writers: Int = 3
     /// A key of database 0 in the cache's slot.
     private static let neighbor: String = "{db9}neighbor"
 
-    private unowned let world: World
     private let policy: EvictionPolicy
     private let slot: Slot
-    let clients: SideClients
 
     init(_ world: World, policy: EvictionPolicy) {
-        self.world = world
         self.policy = policy
         slot = Self.database.slot(of: [])
-        clients = SideClients(world, number: 9)
+        super.init(world, number: 9)
     }
 
     /// What every node's configuration says.
@@ -63,10 +60,10 @@ final class CacheWorkload {
 
     /// What is not yet as it should be; nil: all is.
     var unsettled: String? {
-        guard clients.isStopped, world.checks.model(of: slot)?.hasLost == false else { return nil }
+        guard clients.isStopped, isIntact(slot) else { return nil }
         for node in world.nodes where node.isUp {
             let table: [[UInt8]: Entry] = node.disk.live.tables[slot] ?? [:]
-            if table.keys.contains(where: { Space(of: $0, in: slot) == .garbage }) { return "\(node) has garbage" }
+            if node.hasRecords(of: [.garbage], in: slot) { return "\(node) has garbage" }
             let bytes: Int = table.reduce(0) { sum, item in
                 let space: Space? = Space(of: item.key, in: slot)
                 return space == .database || space == .pages ? sum + item.key.count + item.value.value.count : sum

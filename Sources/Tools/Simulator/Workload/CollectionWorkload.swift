@@ -5,19 +5,16 @@ import TorcModel
 ///
 /// Queues: a job is pushed only when the one before it is gone, so a waiter that is not woken stays beside its job to the end. Hashes: all
 /// fields are set to one value in one command, so a reply of two moments shows two values.
-final class CollectionWorkload {
+final class CollectionWorkload: SideWorkload {
     /// What replaces a hash now and then. PEXPIRE and RENAME may meet it.
     static let stringValue: [UInt8] = [1]
     private static let fields = 40
     private static let queues = ["q0", "q1"]
     private static let hashes = ["h0", "h1", "h2"]
 
-    private unowned let world: World
     private let database: Database
     private let prefix: String
     private let slot: Slot
-    /// When they are stopped, who pops goes on.
-    let clients: SideClients
 
     private var pushed = Set<String>()
     private var popped = Set<String>()
@@ -25,11 +22,10 @@ final class CollectionWorkload {
     private var unansweredPops = 0
 
     init(_ world: World) {
-        self.world = world
-        clients = SideClients(world, number: 1)
         database = Database(ofSimulated: world.keys[0])
         prefix = String(decoding: database.key(of: world.keys[0]), as: UTF8.self)
         slot = Slot(ofSimulated: world.keys[0])
+        super.init(world, number: 1)
     }
 
     func start() {
@@ -57,6 +53,7 @@ final class CollectionWorkload {
         }
     }
 
+    /// Goes on after the other clients have stopped.
     private func pop(from queue: String) {
         ask(["blpop", prefix + queue, !isStopped && clients.random.chance(permille: 200) ? "0.05" : "0"]) {
             [unowned self] reply in
@@ -64,7 +61,7 @@ final class CollectionWorkload {
             if let reply, reply.count == 5, !popped.insert(String(reply[4])).inserted, isJudged {
                 world.fail(.jobs, "\(reply[4].prefix(16)) was popped twice")
             }
-            if isIntact { pop(from: queue) }
+            if isIntact(slot) { pop(from: queue) }
         }
     }
 
@@ -125,17 +122,16 @@ final class CollectionWorkload {
 
     // MARK: At rest
 
-    private var isIntact: Bool { world.checks.model(of: slot)?.hasLost == false }
     private var isJudged: Bool { world.checks.judge(of: slot) != nil }
 
     /// What is not yet as it should be; nil: all is.
     var unsettled: String? {
-        guard isStopped, isIntact else { return nil }
+        guard isStopped, isIntact(slot) else { return nil }
         let waiters = Self.queues.count + 1
 
         for node in world.nodes where node.isUp {
             let table = node.disk.live.tables[slot] ?? [:]
-            if table.keys.contains(where: { Space(of: $0, in: slot) == .garbage }) { return "\(node) has garbage" }
+            if node.hasRecords(of: [.garbage], in: slot) { return "\(node) has garbage" }
             if Self.queues.contains(where: { table[database.name(of: Array((prefix + $0).utf8))] != nil }) {
                 return "\(node) has a job for which somebody waits"
             }

@@ -6,7 +6,7 @@ import TorcModel
 ///
 /// Most read strings and append their number to them, by MULTI, by a script whose keys depend on what it has read, or in one slot.
 /// `AppendHistory` checks what they saw. The others move elements between paged lists, and rename one, so pages cross slots too.
-final class CrossSlotWorkload {
+final class CrossSlotWorkload: SideWorkload {
     static let slots: [Slot] = (0..<4).map { Slot(key: Array(key($0).utf8)) }
     private static let keyCount: Int = 8
     private static let digits: Int = 6
@@ -32,14 +32,9 @@ final class CrossSlotWorkload {
             return reply
             """.utf8), isReadOnly: false)
 
-    private unowned let world: World
-    let clients: SideClients
     private var history: AppendHistory = AppendHistory()
 
-    init(_ world: World) {
-        self.world = world
-        clients = SideClients(world, number: 44)
-    }
+    init(_ world: World) { super.init(world, number: 44) }
 
     private static func key(_ index: Int) -> String { "{x\(index % 4)}\(index)" }
 
@@ -181,23 +176,12 @@ final class CrossSlotWorkload {
     /// What is not yet as it should be; nil: all is.
     var unsettled: String? {
         guard clients.isStopped else { return nil }
-        for node in world.nodes where node.isUp {
-            for slot in Self.slots {
-                let isLost: Bool = world.checks.model(of: slot)?.hasLost ?? true
-                let passing: [Space?] = [.lock, .decisions] + (isLost ? [] : [.staged, .garbage])
-                if node.disk.live.tables[slot]?.keys.contains(where: { passing.contains(Space(of: $0, in: slot)) }) == true {
-                    return "\(node) has remains of a transaction in slot \(slot)"
-                }
-            }
-        }
-        return clients.pendingCount == 0 ? nil : "a client of cross-slot transactions still waits"
+        return remains(of: "a transaction", in: Self.slots, [.lock, .decisions], unlessLost: [.staged, .garbage])
+            ?? (clients.pendingCount == 0 ? nil : "a client of cross-slot transactions still waits")
     }
 
     func checkHistory() {
-        let lists: [[Int]] = appendedNumbers { name, slot in
-            world.checks.model(of: slot).flatMap { $0.entry(of: name, at: $0.committedEnd) }
-        }
-        if let problem = history.problem(with: lists) { fail(problem) }
+        if let problem = history.problem(with: appendedNumbers(committedEntry)) { fail(problem) }
     }
 
     func problem(ofBackup content: BackupWorkload.Content, since start: Instant) -> String? {

@@ -5,22 +5,17 @@ import TorcModel
 ///
 /// Every write has a value of its own. No read may show a value that was acknowledged before a flush of both databases, and DBSIZE must
 /// agree with KEYS. A key that is set after the flush must be there.
-final class FlushWorkload {
+final class FlushWorkload: SideWorkload {
     static let databases: [Database] = [Database(number: 14), Database(number: 15)]
     private static let keys: [String] = (0..<8).map { "k\($0)" }
 
-    private unowned let world: World
-    let clients: SideClients
     private var written: Set<String> = []
     private var flushed: Set<String> = []
     private var valueCount: Int = 0
     /// False once a flush or swap has had no answer: it may take effect at any time.
     private var isCertain: Bool = true
 
-    init(_ world: World) {
-        self.world = world
-        clients = SideClients(world, number: 20)
-    }
+    init(_ world: World) { super.init(world, number: 20) }
 
     func start() { fill(Self.databases.shuffled(using: &clients.random)) }
 
@@ -89,10 +84,7 @@ final class FlushWorkload {
     }
 
     private func judge(_ outcome: Outcome?, since begin: Instant) {
-        var (reply, lines): (ProcedureReply?, [String]) = (outcome?.procedureReply, [])
-        while let bytes = reply?.next(publish: { _ in }) {
-            lines += bytes.split { $0 == 0x0D || $0 == 0x0A }.map { String(decoding: $0, as: UTF8.self) }
-        }
+        var lines: [String] = outcome?.replyLines.map(String.init) ?? []
         // The one key with a ttl counts until it is removed, if it has expired on disk.
         let mayCountExpired: Bool = world.settings.hasColdEntries && !lines.contains("brief")
         if lines.count > 1, let size = Int(lines[0].dropFirst()), let listed = Int(lines[1].dropFirst()),
@@ -149,14 +141,7 @@ final class FlushWorkload {
     /// What is not yet as it should be; nil: all is.
     var unsettled: String? {
         guard clients.isStopped else { return nil }
-        for node in world.nodes where node.isUp {
-            for slot in Self.databases.compactMap(\.slot) {
-                let spaces: [Space?] = (node.disk.live.tables[slot] ?? [:]).keys.map { Space(of: $0, in: slot) }
-                if spaces.contains(.flush) || spaces.contains(.garbage) {
-                    return "\(node) has remains of a flush in slot \(slot)"
-                }
-            }
-        }
-        return clients.pendingCount == 0 ? nil : "a client of flushes still waits"
+        return remains(of: "a flush", in: Self.databases.compactMap(\.slot), [.flush, .garbage])
+            ?? (clients.pendingCount == 0 ? nil : "a client of flushes still waits")
     }
 }

@@ -6,7 +6,7 @@ import TorcModel
 /// The script raises a number that stands in several keys and in all fields of a hash, which it changes in place or builds anew and
 /// renames, at times after a flush. It also adds to a sum that other clients increment. So whoever looks finds one number, no two scripts
 /// answer with the same, and in the end the sum has every increment.
-final class LongWorkload {
+final class LongWorkload: SideWorkload {
     static let database: Database = Database(number: 21)
     private static let keys: [String] = (1...6).map { "k\($0)" }
     private static let fields: Int = 24
@@ -34,17 +34,12 @@ final class LongWorkload {
         }
     }
 
-    private unowned let world: World
-    let clients: SideClients
     private var slot: Slot { Self.database.slot(of: []) }
     private var numbers: Set<Int> = []
     private var scripts: Count = Count()
     private var increments: Count = Count()
 
-    init(_ world: World) {
-        self.world = world
-        clients = SideClients(world, number: 32)
-    }
+    init(_ world: World) { super.init(world, number: 32) }
 
     func start() {
         for _ in 0..<2 { runScript() }
@@ -120,20 +115,14 @@ final class LongWorkload {
     /// What is not yet as it should be; nil: all is.
     var unsettled: String? {
         guard clients.isStopped else { return nil }
-        let passing: [Space?] = [.lock] + (world.checks.model(of: slot)?.hasLost == false ? [.staged, .garbage] : [])
-        for node in world.nodes where node.isUp {
-            guard node.disk.live.tables[slot]?.keys.contains(where: { passing.contains(Space(of: $0, in: slot)) }) == true
-            else { continue }
-            return "\(node) has remains of a long command"
-        }
-        return clients.pendingCount == 0 ? nil : "a client of long commands still waits"
+        return remains(of: "a long command", in: [slot], [.lock], unlessLost: [.staged, .garbage])
+            ?? (clients.pendingCount == 0 ? nil : "a client of long commands still waits")
     }
 
     func checkWhatIsLeft() {
         func number(_ key: String) -> Int {
             let name: [UInt8] = Self.database.name(of: Array(key.utf8))
-            let entry: Entry? = world.checks.model(of: slot).flatMap { $0.entry(of: name, at: $0.committedEnd) }
-            return entry.flatMap { Int(String(decoding: $0.value, as: UTF8.self)) } ?? 0
+            return committedEntry(name, in: slot).flatMap { Int(String(decoding: $0.value, as: UTF8.self)) } ?? 0
         }
         let (runs, added): (Int, Int) = (number("k1"), number("sum") - number("k1"))
         if Set(Self.keys.map(number)).count != 1 { fail("the keys hold \(Self.keys.map(number))") }

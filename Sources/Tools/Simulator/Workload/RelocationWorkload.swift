@@ -5,12 +5,10 @@ import TorcModel
 ///
 /// Each of the two begins with a colour, its number: in a string, in the name of a key, in all fields of a hash. Whoever looks finds one
 /// colour in a database, who swaps finds the one that its answers lead to, and in the end there is one ball, and every increment.
-final class RelocationWorkload {
+final class RelocationWorkload: SideWorkload {
     static let databases = [Database(number: 2), Database(number: 3)]
     private static let fields = 40
 
-    private unowned let world: World
-    let clients: SideClients
     /// Where the ball may be.
     private let places: [Relocation.Place]
     private var filled = 0
@@ -19,10 +17,9 @@ final class RelocationWorkload {
     private var increments = (acknowledged: 0, sent: 0)
 
     init(_ world: World) {
-        self.world = world
-        clients = SideClients(world, number: 2)
         let third = Database(ofSimulated: world.keys[0])
         places = (Self.databases + [third]).map { Relocation.Place(third.key(of: world.keys[0]) + Array("ball".utf8), in: $0) }
+        super.init(world, number: 2)
     }
 
     var slots: [Slot] { places.map(\.slot) }
@@ -132,16 +129,8 @@ final class RelocationWorkload {
     /// What is not yet as it should be; nil: all is.
     var unsettled: String? {
         guard clients.isStopped else { return nil }
-        for node in world.nodes where node.isUp {
-            for slot in places.map(\.slot) {
-                let isLost = world.checks.model(of: slot)?.hasLost ?? true
-                let passing: [Space?] = [.lock, .decisions] + (isLost ? [] : [.staged, .garbage])
-                guard node.disk.live.tables[slot]?.keys.contains(where: { passing.contains(Space(of: $0, in: slot)) }) == true
-                else { continue }
-                return "\(node) has remains of a relocation in slot \(slot)"
-            }
-        }
-        return clients.pendingCount == 0 ? nil : "a client of relocations still waits"
+        return remains(of: "a relocation", in: slots, [.lock, .decisions], unlessLost: [.staged, .garbage])
+            ?? (clients.pendingCount == 0 ? nil : "a client of relocations still waits")
     }
 
     private func numbers(_ key: String, _ entry: (Relocation.Place) -> Entry?) -> [Int] {
@@ -161,9 +150,7 @@ final class RelocationWorkload {
     }
 
     func checkWhatIsLeft() {
-        func entry(_ place: Relocation.Place) -> Entry? {
-            world.checks.model(of: place.slot).flatMap { $0.entry(of: place.name, at: $0.committedEnd) }
-        }
+        func entry(_ place: Relocation.Place) -> Entry? { committedEntry(place.name, in: place.slot) }
         if let problem = problem(entry) { fail("the ring \(problem)") }
         if case let sum = numbers("count", entry).reduce(0, +), !(increments.acknowledged...increments.sent).contains(sum) {
             fail("\(sum) increments are counted, of \(increments.acknowledged) to \(increments.sent)")

@@ -37,10 +37,7 @@ final class SideClients {
             }
             node.process?.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: level, token: token)
         } hear: {
-            var (reply, lines) = ($0?.procedureReply, [Substring]())
-            while let bytes = reply?.next(publish: { _ in }) {
-                lines += bytes.split { $0 == 0x0D || $0 == 0x0A }.map { Substring(decoding: $0, as: UTF8.self) }
-            }
+            let lines: [Substring] = $0?.replyLines ?? []
             hear(lines.isEmpty ? nil : lines)
         }
     }
@@ -108,6 +105,15 @@ final class SideClients {
 }
 
 extension Outcome {
+    /// The non-empty lines of a procedure's replies.
+    var replyLines: [Substring] {
+        var (reply, lines): (ProcedureReply?, [Substring]) = (procedureReply, [])
+        while let bytes = reply?.next(publish: { _ in }) {
+            lines += bytes.split { $0 == 0x0D || $0 == 0x0A }.map { Substring(decoding: $0, as: UTF8.self) }
+        }
+        return lines
+    }
+
     /// True if a procedure was logged, but its first command was refused for lack of room and has changed nothing.
     var lacksRoom: Bool {
         var reply: ProcedureReply? = procedureReply

@@ -6,7 +6,7 @@ import TorcModel
 /// Each key is cached while it is missing and then written once, so no later write can make up for a lost invalidation. At rest no
 /// cache may still lack a key whose write was acknowledged. A later fault may empty a stale cache by chance, so the cache at the writer's own
 /// node is checked at once: the invalidation must arrive there before the acknowledgement.
-final class TrackingWorkload {
+final class TrackingWorkload: SideWorkload {
     static let database: Database = Database(number: 22)
     private static let slot: Slot = database.slot(of: [])
     private static let writers: Int = 3
@@ -29,16 +29,11 @@ final class TrackingWorkload {
         }
     }
 
-    private unowned let world: World
-    let clients: SideClients
     private var caches: [Int: Cache] = [:]
     private var written: Set<[UInt8]> = []
     private var keyCount: Int = 0
 
-    init(_ world: World) {
-        self.world = world
-        clients = SideClients(world, number: 33)
-    }
+    init(_ world: World) { super.init(world, number: 33) }
 
     func start() { for _ in 0..<Self.writers { readNewKey() } }
 

@@ -1,5 +1,5 @@
-import TorcBase
 import Glibc
+import TorcBase
 
 /// A node of the ring and what is being done to it.
 ///
