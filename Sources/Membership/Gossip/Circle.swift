@@ -1,3 +1,5 @@
+import TorcBase
+
 /// The nodes on a circle, in the order of a hash of their ids, which is the same for all: each node watches
 /// the next ones on it. (Rapid, Suresh et al., USENIX ATC 2018: a graph of monitors that is known to all.)
 ///
@@ -24,6 +26,6 @@ struct Circle {
 
     /// The node's index, or where it would be inserted.
     private func index(of position: UInt64, _ number: Int) -> Int {
-        positions.indices.partitionPoint { (positions[$0].position, positions[$0].number) < (position, number) }
+        positions.indices.partition { (positions[$0].position, positions[$0].number) < (position, number) }
     }
 }

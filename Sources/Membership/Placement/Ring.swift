@@ -57,7 +57,7 @@ package struct Ring: Hashable, Sendable {
 
     /// Where the record of `node` is, or would be.
     private func index(of node: NodeID) -> Int {
-        records.indices.partitionPoint { records[$0].node < node }
+        records.indices.partition { records[$0].node < node }
     }
 
     private static func placementDigest(of records: [RingRecord]) -> UInt64 {

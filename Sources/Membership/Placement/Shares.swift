@@ -1,3 +1,5 @@
+import TorcBase
+
 /// Divides replicas among nodes or zones in proportion to weight, within bounds.
 ///
 /// For example, a node holds a slot at most once, and a zone may need a replica of every slot. What a bound withholds goes to
@@ -19,7 +21,7 @@ enum Shares {
     /// little more. Less where the upper bounds allow no more.
     static func divide(_ total: Int, among parties: [Party]) -> [Int] {
         // The rate is in 2^-20 shares per weight: at 2^50 the lightest party has a million places.
-        let rate: Int = (0..<(1 << 50)).partitionPoint { shares(at: $0, of: parties).reduce(0, +) < total }
+        let rate: Int = (0..<(1 << 50)).partition { shares(at: $0, of: parties).reduce(0, +) < total }
         return shares(at: rate, of: parties)
     }
 

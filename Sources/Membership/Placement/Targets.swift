@@ -115,7 +115,7 @@ package struct Targets: Equatable, Sendable {
     }
 
     private func index(of node: NodeID) -> Int? {
-        let index: Int = members.indices.partitionPoint { members[$0].node < node }
+        let index: Int = members.indices.partition { members[$0].node < node }
         return index < members.count && members[index].node == node ? index : nil
     }
 }
