@@ -1,9 +1,9 @@
 import CTorcBoard
 import TorcProtocol
 
-/// The page at `/`: the ring, for who looks at it with a browser (`Sources/Board`).
+/// The dashboard at `/` (`Sources/Board`).
 enum HTTPBoard {
-    /// Between these stands what the page's own style and scripts are known by, anew in each answer.
+    /// The page, split at the placeholders for the nonce, which is new in each response.
     private static let parts: [[UInt8]] = {
         let mark = Array("%NONCE%".utf8)
         var count = 0
@@ -22,8 +22,8 @@ enum HTTPBoard {
         return HTTPResponse(page: Array(parts.joined(separator: nonce.utf8)), policy: policy(nonce))
     }
 
-    /// Its own script and style run, and nothing that stands in a key or a value. It may ask other nodes whether they live, to
-    /// go on there: which ones will be in the ring then is not known yet.
+    /// The content security policy. Only the page's own script and style run, never the contents of a key or value. The page may
+    /// connect to any host, since it fails over to nodes that may not have joined yet.
     private static func policy(_ nonce: String) -> String {
         """
         default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; img-src data:; connect-src 'self' http: \

@@ -1,7 +1,7 @@
 import TorcProtocol
 import TorcRedis
 
-/// Finding out whose a request is; nothing else is taken up meanwhile.
+/// Authenticates a request. The connection is blocked meanwhile.
 extension HTTPConversation {
     func obey(_ rights: Rights?) -> Bool {
         usual = nil
@@ -17,8 +17,8 @@ extension HTTPConversation {
         }
     }
 
-    /// A large body is read only from who has logged in by the head before it.
-    /// - Returns: whether that had to be found out.
+    /// Authenticates a request by its headers, before a large body is read.
+    /// - Returns: true if a login was needed.
     @discardableResult
     func identifyBeforeBody(_ goOn: @escaping () -> Void = {}) -> Bool {
         guard let head = reader.head, !gate.knows(head) else {

@@ -6,8 +6,7 @@ import TorcRedis
 
 /// A client that speaks HTTP: a program, a person with `curl`, or a browser.
 ///
-/// One request is under way at a time; those that come behind it wait until it is answered. So what a client sends ahead is
-/// done in its order, whatever it is about.
+/// One request runs at a time, so pipelined requests always take effect in order.
 final class HTTPConversation: Conversation {
     /// Continues a job with the outcome of a query. An error becomes the response.
     typealias Handler = (Outcome) throws(HTTPFault) -> Void
@@ -16,21 +15,21 @@ final class HTTPConversation: Conversation {
         case key(HTTPKeyRequest, HTTPExchange)
         case command(HTTPExchange)
         case desk(HTTPExchange, DeskAnswer)
-        /// A question of the job.
+        /// A request of the job, with its continuation.
         case question(Handler)
     }
 
-    /// What is made of an answer of the node's own.
+    /// How an answer from the node itself is presented.
     enum DeskAnswer {
-        /// JSON already.
+        /// The answer is JSON already.
         case status
-        /// In words.
+        /// The answer is text, to be wrapped in JSON.
         case result
-        /// For all who watch the ring: nothing is answered here.
+        /// The answer goes to all event streams, and is not a response on this connection.
         case events
     }
 
-    /// Kept by the connection, which keeps this.
+    /// The owning connection keeps this alive.
     unowned(unsafe) let clients: Clients
     let http: HTTPNode
     let place: Int
@@ -43,11 +42,11 @@ final class HTTPConversation: Conversation {
     private var isStreaming: Bool = false
     /// The GET whose form the reader remembers.
     var usual: (request: HTTPKeyRequest, exchange: HTTPExchange)?
-    /// The request under way, and since when in the loop's time in nanoseconds.
+    /// The running request's method and start time, in nanoseconds of the loop's clock.
     private var current: (method: String, since: UInt64)?
-    /// The client wants no more, or cannot be understood any more.
+    /// True after the client's last request, or after a protocol error.
     private var hasEnded = false
-    /// When the head of the next request began to come, in the loop's time; nil: it has not, or has come.
+    /// The loop time of the first byte of incomplete headers; nil if there are none.
     private(set) var headSince: UInt64?
 
     init(_ http: HTTPNode, place: Int, firstSequence: UInt64) {
@@ -80,7 +79,7 @@ final class HTTPConversation: Conversation {
         endWaiting()
     }
 
-    /// Of the command that is under way.
+    /// The token of the running Redis command, if any.
     private var commandToken: UInt64? {
         guard !answers.isEmpty, case .command = answers.waiting(answers.tail - 1) else { return nil }
         return ClientToken(place: place, sequence: answers.tail - 1).rawValue
@@ -135,14 +134,14 @@ final class HTTPConversation: Conversation {
         refuse(HTTPFault(.requestTimeout, reason, closes: true))
     }
 
-    /// It is the last answer.
+    /// Sends an error as the connection's last response.
     private func refuse(_ fault: HTTPFault) {
         hasEnded = true
         reader.end()
         say(HTTPResponse(fault), .last)
     }
 
-    /// - Parameter failure: why its client is nobody.
+    /// - Parameter failure: why authentication failed, if it did.
     private func take(_ message: HTTPMessage, failure: Denial? = nil) {
         let exchange = HTTPExchange(message, reader: http.rules.reader(of: message))
         do throws(HTTPFault) {
@@ -155,7 +154,7 @@ final class HTTPConversation: Conversation {
         }
     }
 
-    /// A request like the last one, but for its key: what `take` would come to, with fewer steps.
+    /// The fast path for a GET that differs from the previous one only in its key. It has the same effect as `take`.
     private func takeUsual() -> Bool {
         guard let usual, !http.redirects else { return false }
         return reader.nextOfForm { key in
@@ -223,7 +222,7 @@ final class HTTPConversation: Conversation {
     private func submit(_ request: HTTPCommandRequest, _ exchange: HTTPExchange) {
         do throws(RedisFault) {
             let command = try LoneCommand(request.words, in: request.database)
-            // How long it waits says nothing of the node.
+            // A blocking command's duration says nothing about the node's latency.
             if command.mayWait { current = nil }
             let token = ClientToken(place: place, sequence: answers.append(.command(exchange))).rawValue
             clients.submit(command, consistency: request.consistency, rights: gate.rights, token: token)
@@ -237,7 +236,7 @@ final class HTTPConversation: Conversation {
             operation, key: key, slot: slot, consistency: level, token: ClientToken(place: place, sequence: sequence).rawValue)
     }
 
-    /// - Parameter ask: is to see to it that the token is answered.
+    /// - Parameter ask: must ensure that the token is answered.
     func askDesk(_ exchange: HTTPExchange, _ answer: DeskAnswer, _ ask: (any NodeDesk, _ token: UInt64) -> Void) {
         let token = ClientToken(place: place, sequence: answers.append(.desk(exchange, answer))).rawValue
         clients.ask(token) { ask($0, token) }
@@ -275,14 +274,14 @@ final class HTTPConversation: Conversation {
         if exchange.isHead { endStream() } else { http.events.add(self) }
     }
 
-    /// Begins one that ends with the connection: nothing else is taken from the client.
+    /// Starts a response that lasts until the connection closes. No further request is read.
     func sayFirst(_ response: HTTPResponse, _ exchange: HTTPExchange) {
         hasEnded = true
         reader.end()
         say(response, exchange.last)
     }
 
-    /// More of it; all who hear it have the same bytes.
+    /// Continues that response. All receivers share the bytes.
     func sayMore(_ bytes: [UInt8]) {
         guard job != nil else { return }
         answers.appendAnswer { $0.append(shared: bytes) }

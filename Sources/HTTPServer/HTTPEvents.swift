@@ -3,22 +3,22 @@ import TorcConnections
 import TorcProtocol
 import TorcUV
 
-/// Tells those who watch the ring how it is, each second (`GET /cluster/events`, docs/http-admin.md).
+/// Streams the ring's status to its watchers every second (`GET /cluster/events`, docs/http-admin.md).
 ///
-/// However many they are, the ring is asked once, in the name of one of them. While there is nobody it is not asked.
+/// The status is requested once for all watchers, through one of their connections, and only while there are any.
 ///
-/// Invariant: an event says all of its kind. So who reads slowly may miss some, and never has more than the last ones waiting.
+/// Invariant: each event is a full snapshot. So a slow watcher can skip events, and at most the latest ones are buffered for it.
 final class HTTPEvents {
-    /// From one question to the next.
+    /// The time between status requests.
     var interval = Duration.seconds(1)
     private unowned let http: HTTPNode
     private var clients: Clients { http.clients }
     /// By connection index, each with the number of the last `leaders` event that it was sent.
     private var watchers: [Int: (conversation: HTTPConversation, leaders: Int)] = [:]
     private var timer: Timer?
-    /// In whose name the ring is being asked.
+    /// The connection whose status request is in flight.
     private var asker: Int?
-    /// The latest event of each kind; empty: there was none since somebody watches.
+    /// The latest event of each kind; empty until the first watcher's status has arrived.
     private var cluster: [UInt8] = []
     private var leaders: (number: Int, event: [UInt8]) = (0, [])
 
@@ -27,7 +27,7 @@ final class HTTPEvents {
         timer = Timer(clients.loop) { [unowned self] in onTick() }
     }
 
-    /// Who speaks.
+    /// The first event, which names this node.
     var greeting: [UInt8] {
         var node = JSONObject()
         node.add("id", clients.node.text)
@@ -49,7 +49,6 @@ final class HTTPEvents {
         cluster = []
     }
 
-    /// The end.
     func close() {
         timer?.close()
         timer = nil
@@ -63,7 +62,7 @@ final class HTTPEvents {
         watcher.conversation.askDesk(.last, .events) { $0.requestStatus(token: $1) }
     }
 
-    /// A client that takes nothing keeps a place from others.
+    /// Closes watchers that have stopped reading, since they count against the connection limit.
     private func endStuck() {
         let now = clients.loop.turnTime
         for place in watchers.keys where !isListening(place) {
@@ -72,13 +71,13 @@ final class HTTPEvents {
         }
     }
 
-    /// Whether it has taken all that it was told.
+    /// True if the watcher has read everything that it was sent.
     private func isListening(_ place: Int) -> Bool { clients.connection(at: place)?.unreadBytes == 0 }
 
-    // MARK: Telling
+    // MARK: Sending
 
     /// The ring has answered.
-    /// - Parameter text: what `GET /cluster` says too.
+    /// - Parameter text: the same JSON as for `GET /cluster`.
     func publish(_ text: [UInt8]) {
         asker = nil
         cluster = Self.event("cluster", text)
@@ -97,7 +96,7 @@ final class HTTPEvents {
         watcher.conversation.sayMore(leaders.event)
     }
 
-    /// - Parameter text: one line, with or without its end.
+    /// - Parameter text: one line, with or without a newline.
     private static func event(_ name: String, _ text: [UInt8]) -> [UInt8] {
         Array("event: \(name)\ndata: ".utf8) + text + (text.last == UInt8(ascii: "\n") ? "\n" : "\n\n").utf8
     }

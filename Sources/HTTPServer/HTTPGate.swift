@@ -3,19 +3,19 @@ import TorcCrypto
 import TorcProtocol
 import TorcRedis
 
-/// Whose the requests of one HTTP connection are.
+/// Authenticates and authorizes the requests of one HTTP connection.
 ///
-/// Invariant: a request goes by its own `Authorization` alone, since a proxy sends those of many people on one connection. That it is
-/// the same as the last one only saves checking it again.
+/// Invariant: only a request's own `Authorization` header counts, since a proxy sends many users' requests on one connection. A
+/// header that equals the previous one merely skips the check.
 final class HTTPGate {
     private unowned let clients: Clients
     private let place: Int
     private(set) var rights: Rights?
-    /// Those of the latest request.
+    /// The permissions that the latest request needs.
     private var demands: [Demand] = []
-    /// The field that the connection's login is of.
+    /// The header that the connection's current login came from.
     private var accepted: [UInt8]?
-    /// When its token ends, in seconds since 1970; nil: it has none.
+    /// The token's expiry in Unix seconds, or nil without a token.
     private(set) var tokenEnd: UInt64?
 
     init(_ clients: Clients, place: Int) { (self.clients, self.place) = (clients, place) }
@@ -31,15 +31,15 @@ final class HTTPGate {
         return rights?.denial(of: demands) == nil
     }
 
-    /// Whether the connection's login is that of this request. A ring without users passes over the field, as it always has: a proxy
-    /// before it may have its own.
+    /// True if the connection's login is valid for this request. A ring without users ignores the header, which may be meant for
+    /// a proxy.
     func knows(_ message: HTTPMessage) -> Bool {
         guard clients.access.hasUsers || rights?.isOfGuest == true else { return true }
         guard let accepted, !isExpired else { return false }
         return Crypto.areEqual(accepted, Array((message[.authorization] ?? "").utf8))
     }
 
-    /// Calls `take`, at once or later, when the connection's login is that of this request.
+    /// Logs the connection in with this request's credentials. Calls `take` at once or later.
     func identify(_ message: HTTPMessage, _ take: @escaping (Denial?) -> Void) {
         guard let connection = clients.connection(at: place) else { return }
         let (access, field): (Access, String) = (clients.access, message[.authorization] ?? "")
@@ -62,9 +62,9 @@ final class HTTPGate {
         }
     }
 
-    /// - Parameter failure: why its client is nobody.
+    /// - Parameter failure: why authentication failed, if it did.
     func check(_ request: HTTPRequest, failure: Denial?) throws(HTTPFault) {
-        // Only what lasts is looked at again when rules change.
+        // Only long-lived requests are checked again when the ACL changes.
         demands = rights != nil || request.mayLast ? Demand.all(of: request) : []
         guard rights != nil else { return }
         // A probe may keep its connection.

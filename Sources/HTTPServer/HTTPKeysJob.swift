@@ -4,17 +4,17 @@ import TorcProtocol
 
 /// `GET /kv`: a page of the ring's keys.
 final class HTTPKeysJob: SlotAsker {
-    /// Where few keys have the prefix a page ends all the same.
+    /// A page ends after scanning this many keys, even if few of them match.
     private static let seenMax = 100_000
-    /// So many are looked at in one question, where few may have the prefix.
+    /// The least number of keys that one query scans if there is a prefix.
     private static let searchMin = 1_000
 
     private let page: HTTPKeysPage
     private var keys: [[UInt8]] = []
     private var seen = 0
-    /// All before it has been looked at.
+    /// The position up to which keys have been scanned.
     private var place: HTTPKeysPage.Cursor
-    /// The latest answer that brought no keys.
+    /// The latest failed query.
     private var failure: Outcome?
     private unowned let conversation: HTTPConversation
 

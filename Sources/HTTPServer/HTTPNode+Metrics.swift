@@ -2,7 +2,7 @@ import TorcBase
 import TorcProtocol
 import TorcUV
 
-/// `GET /metrics`: what this node does, for Prometheus. Each node tells of itself, so sums over all nodes are right.
+/// `GET /metrics`, for Prometheus. Each node reports only on itself, so sums over all nodes are correct.
 extension HTTPNode {
     var metrics: HTTPResponse { HTTPResponse(.ok, .metrics, metricsText) }
 

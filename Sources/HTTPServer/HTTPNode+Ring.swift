@@ -1,9 +1,9 @@
 import TorcModel
 import TorcProtocol
 
-/// What a node says at once of itself and its ring.
+/// Responses from this node's own knowledge.
 extension HTTPNode {
-    /// Whether it serves its keys: for who sends requests to one of several nodes.
+    /// The readiness check for load balancers.
     var health: HTTPResponse {
         guard let ring = clients.ring else { return HTTPResponse(HTTPFault(.serviceUnavailable, "this node stops")) }
         guard let reason = ring.unreadiness else { return HTTPResponse(.ok, .text, Array("ok\n".utf8)) }
@@ -16,7 +16,7 @@ extension HTTPNode {
         return clients.ring.map { $0.unreadiness == nil } == true ? .options : health
     }
 
-    /// Neighbours with the same members are one range.
+    /// The members of all slots. Adjacent slots with the same members form one range.
     var layout: HTTPResponse {
         guard let ring = clients.ring else { return HTTPResponse(HTTPFault(.serviceUnavailable, "this node stops")) }
         var ranges: [(first: Int, last: Int, members: [Member])] = []

@@ -5,12 +5,11 @@ import TorcModel
 import TorcProtocol
 import TorcUV
 
-/// What the HTTP clients of a node have in common.
+/// The state that a node's HTTP connections share.
 ///
-/// It ends connections that keep a place without use, whose number is bounded: one that leaves a request unfinished, and one
-/// that has asked for nothing for a while, as browsers do.
+/// Since connections are limited, it closes those that leave a request unfinished, and those that stay idle, as browsers' do.
 package final class HTTPNode: ProtocolServer {
-    /// In milliseconds of the loop's time.
+    /// Timeouts, in milliseconds of the loop's clock.
     struct Patience {
         /// For the head of a request, from its first byte on.
         var head: UInt64 = 10_000
@@ -23,7 +22,7 @@ package final class HTTPNode: ProtocolServer {
     private static let lookInterval = Duration.seconds(1)
 
     package var rules = BrowserRules()
-    /// Whether who does not lead a key names the node that does, unasked.
+    /// True if requests are redirected to the key's leader by default.
     package var redirects = false
     var patience = Patience()
     unowned let clients: Clients
@@ -33,10 +32,10 @@ package final class HTTPNode: ProtocolServer {
     private var timer: Timer?
     private var writer = HTTPResponseWriter()
     private(set) var events: HTTPEvents!
-    /// Answers by their status, and how long requests took by their method.
+    /// The count of responses by status, and the durations of requests by method.
     private(set) var responses: [Int: UInt64] = [:]
     private(set) var durations: [String: DurationHistogram] = [:]
-    /// Requests for keys: who looks at the ring now and then is no load.
+    /// Counts only requests for keys, so that monitoring does not show as load.
     package var requestCount: UInt64 = 0
 
     package init(_ clients: Clients) {
@@ -65,7 +64,6 @@ package final class HTTPNode: ProtocolServer {
         if conversations.isEmpty { timer?.stop() }
     }
 
-    /// The end.
     package func close() {
         timer?.close()
         timer = nil
@@ -98,7 +96,7 @@ package final class HTTPNode: ProtocolServer {
         writer.write(response, to: exchange, at: now, into: &output)
     }
 
-    /// A value that is not large.
+    /// Writes a response with a small value.
     func write(_ value: EntryView, to exchange: HTTPExchange, at now: Timestamp, into output: inout Output) {
         responses[HTTPStatus.ok.rawValue, default: 0] += 1
         writer.write(value, to: exchange, at: now, into: &output)
@@ -108,7 +106,7 @@ package final class HTTPNode: ProtocolServer {
         durations[method, default: DurationHistogram()].note(nanoseconds: nanoseconds)
     }
 
-    /// To who is not served at all.
+    /// The response to a client that exceeds the connection limit.
     package func refusal(_ reason: String) -> [UInt8] {
         var output = Output()
         let response = HTTPResponse(HTTPFault(.serviceUnavailable, reason, closes: true, isPassing: true))
@@ -121,7 +119,7 @@ package final class HTTPNode: ProtocolServer {
         clients.ring?.nodes.contains { $0.address.host.lowercased() == name } ?? false
     }
 
-    /// The address of who leads the slot, where the client is to ask there.
+    /// The leader's address, if the client should be redirected there.
     func leaderElsewhere(of slot: Slot, for request: HTTPKeyRequest) -> NodeAddress? {
         guard redirects || request.redirects, let ring = clients.ring, let leader = ring.configuration(of: slot)?.primary,
             leader != ring.member, ring.isAlive(leader.node)
@@ -129,7 +127,7 @@ package final class HTTPNode: ProtocolServer {
         return ring.record(of: leader.node)?.address
     }
 
-    /// For who opens the address to see what is there.
+    /// An overview of the routes, in plain text.
     func help(namesNode: Bool) -> HTTPResponse {
         HTTPResponse(.ok, .text, Array(Self.helpText(namesNode ? " \(clients.node)" : "").utf8))
     }

@@ -2,10 +2,10 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 
-/// Who leads which slots, in as few words as those need who draw it anew whenever it changes.
+/// The leaders of all slots, run-length encoded for the dashboard, which gets them after every change.
 struct SlotRuns {
     private var nodes: [NodeID] = []
-    /// By turns the place of a node in the list, -1 where none is known, and how many slots it leads from there on.
+    /// Pairs of an index into `nodes`, or -1 for an unknown leader, and a count of consecutive slots.
     private var runs: [Int] = []
 
     init(_ ring: any RingView) {

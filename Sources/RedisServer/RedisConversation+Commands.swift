@@ -4,7 +4,7 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// Commands that are not plain: what a session makes of them, and what that asks of slots, of the node or of a job.
+/// The general path: the session classifies a command, which then goes to a slot, the node or a job.
 extension RedisConversation {
     func take(_ command: RESPCommand) -> ConversationStep {
         if session.queuedCommands > 0, asksRing(before: command) { return .taken }
@@ -90,7 +90,7 @@ extension RedisConversation {
         return ends ? .ends : .taken
     }
 
-    /// A command of the node in a transaction; those that take questions to slots are not queued.
+    /// Runs a node command inside a transaction. Commands that query slots cannot be queued.
     func serve(_ command: RESPCommand, _ writer: inout RESPWriter) {
         guard case .node(let kind)? = CommandTable.find(command)?.kind else { return }
         do throws(RedisFault) {
@@ -109,7 +109,7 @@ extension RedisConversation {
         }
     }
 
-    /// The latest command, for what its words say.
+    /// Answers the latest command with an error.
     func refuse(_ fault: RedisFault) {
         guard !fault.isRetryable else { return retries.refuse(retryable: fault, command: session.lastCommand) }
         redis.counters.fail(Array("-".utf8) + fault.bytes, place: session.lastCommand)

@@ -2,15 +2,15 @@ import TorcConnections
 import TorcModel
 import TorcRedis
 
-/// READONLY and CLIENT CONSISTENCY one: reads from copies, which never go back behind what was seen on the connection.
+/// READONLY and CLIENT CONSISTENCY one: reads from any copy, which are monotonic within the connection.
 ///
-/// A copy of this node never goes back by itself, so what it shows need not be noted. What other nodes show is, and from then on
-/// a copy here has to have come as far.
+/// A local copy never goes back, so reads from it need no tracking. Versions read from other nodes are recorded, and a local copy
+/// must reach them before it may answer.
 extension RedisConversation {
-    /// As many slots are noted; beyond them who leads the slot is asked.
+    /// The most slots whose versions are tracked. Beyond that, reads go to the leader.
     private static let slotsMax = 4_096
 
-    /// It begins to read from copies, or ends it.
+    /// Called when the session starts or stops reading from copies.
     func followSession() {
         guard session.readsCopies else { return seen = nil }
         var seen = SeenVersions(countMax: Self.slotsMax)
@@ -19,7 +19,7 @@ extension RedisConversation {
         hasReadHere = false
     }
 
-    /// Whether this node has copies that show all of it, whatever the client has seen.
+    /// True if local copies may answer all of these reads.
     func hasAtHand(_ items: ArraySlice<LookAhead.Item>) -> Bool {
         guard items.allSatisfy({ $0.isWrite || isAtHand($0.slot) }) else { return false }
         hasReadHere = true

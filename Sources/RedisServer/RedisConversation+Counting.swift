@@ -1,9 +1,9 @@
 import TorcModel
 import TorcRedis
 
-/// What INFO counts of the outcomes of commands.
+/// Counts the outcomes of commands for INFO.
 extension RedisConversation {
-    /// Of a GET or SET.
+    /// Counts the outcome of a GET or SET.
     func notePlain(_ outcome: Outcome) {
         switch outcome {
         case .found, .written: break
@@ -15,7 +15,7 @@ extension RedisConversation {
 
     private func noteError(_ fault: RedisFault) { redis.counters.fail(Array("-".utf8) + fault.bytes) }
 
-    /// Of a GET that came through the session, or stood for a key of an MGET.
+    /// Counts a GET that came through the session, or one key of an MGET.
     func noteLookUp(_ outcome: Outcome) {
         hasRead = true
         if outcome.unavailability == nil { redis.counters.lookUp(1, missing: 0) }

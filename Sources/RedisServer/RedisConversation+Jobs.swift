@@ -3,7 +3,7 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// Jobs: commands that take several questions. One is under way at a time, and nothing else with it.
+/// Jobs: commands that take several steps. A job runs alone on its connection.
 extension RedisConversation: SlotAsker {
     func schedule(_ job: any RedisJob) {
         if answers.isEmpty { begin(job) } else { nextJob = job }
@@ -53,14 +53,14 @@ extension RedisConversation: SlotAsker {
         }
     }
 
-    /// The job is done, with the reply in the outcome or the reason why it has none.
+    /// Ends the job with the reply in `outcome`, or with an error if it has none.
     func finish(with outcome: Outcome) {
         var reply: ProcedureReply? = outcome.procedureReply
         guard let bytes = reply?.next(publish: { _ in }) else { return fail(RedisFault(outcome)) }
         finish { $0.output.append(slice: bytes) }
     }
 
-    /// The job is done, and something else comes of it than a reply.
+    /// Ends the job without a reply, and calls `goOn`.
     func end(_ goOn: () -> Void) {
         guard job != nil else { return }
         job = nil
@@ -68,7 +68,7 @@ extension RedisConversation: SlotAsker {
         clients.connection(at: place)?.onAnswer()
     }
 
-    /// Takes up what waited for the end of a pause, where that has come.
+    /// Resumes a command that CLIENT PAUSE has held, if the pause is over.
     func takeHeld() -> ConversationStep {
         guard let held = job as? HeldCommand, held.isOver else { return .blocked }
         job = nil
@@ -87,6 +87,6 @@ extension RedisConversation: SlotAsker {
         clients.connection(at: place)?.onAnswer()
     }
 
-    /// Whether a command of it waits for something other than slots: more writes, or the end of a pause.
+    /// True while the client is blocked by WAIT, CLIENT PAUSE or a blocking command.
     var isWaiting: Bool { (job is WaitJob || job is HeldCommand || job?.series?.isWaiting == true) && isBlocked }
 }

@@ -8,17 +8,16 @@ import TorcRedis
 
 /// A client that speaks the Redis protocol.
 ///
-/// Commands on keys are taken up one behind the other without waiting for answers; the coordinator keeps the order of
-/// those of one slot, and `RedisConversation+CrossSlot` that of the others where it matters.
-/// What looks at many slots, or at what was answered before, is a job: it begins when all before it
-/// is answered, and nothing behind it is taken up until it is done.
+/// Commands on keys are pipelined. The coordinator keeps their order within a slot, and `RedisConversation+CrossSlot` keeps it
+/// across slots where that matters. A command that reads many slots, or depends on earlier replies, is a job: it starts once all
+/// earlier commands are answered, and blocks all later ones until it ends.
 final class RedisConversation: Conversation {
     enum Open {
-        // What most are is small, so that a queue of them is.
+        // Large cases are indirect, to keep the queue compact.
         /// A bare GET or SET that was taken from the read buffer.
         case plainGet(RESPVersion)
         case plainSet(Slot, RESPVersion)
-        /// Another command from there, with its place in the command table.
+        /// Any other command from the read buffer, with its index in the command table.
         case command(Slot, place: UInt16, publishes: Bool)
         /// A bare GET that came through the session, and may be answered by any copy.
         case get(Slot, RESPVersion)
@@ -27,11 +26,11 @@ final class RedisConversation: Conversation {
         case part(OpenSplit, Int32)
         indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
         case series(CommandSeries)
-        /// A question of the job.
+        /// A request of the job, with its continuation.
         indirect case question((Outcome) -> Void)
     }
 
-    /// Kept by the connection, which keeps this: what is asked of it with every command is not to be counted.
+    /// The owning connection keeps this alive. It is unmanaged to avoid reference counting for every command.
     unowned(unsafe) let clients: Clients
     let redis: RedisNode
     let place: Int
@@ -39,7 +38,7 @@ final class RedisConversation: Conversation {
     let reader = RESPReader()
     var ahead = LookAhead()
     var answers: AnswerQueue<Open>
-    /// What has come of long replies, by their sequences, and its size.
+    /// The pieces of long replies received so far, by sequence, and their total size.
     private var pieces: [UInt64: Output] = [:]
     private var pieceBytes = 0
     /// Bytes of script texts sent since the connection last had nothing under way.
@@ -50,7 +49,7 @@ final class RedisConversation: Conversation {
     var readFunctions: (set: FunctionSet, inputCount: UInt64)?
     var transactionRows: TransactionRows = TransactionRows()
     var job: (any RedisJob)?
-    /// It waits until all before it is answered.
+    /// A job that starts once all earlier commands are answered.
     var nextJob: (any RedisJob)?
     /// The latest write that took effect.
     var lastWrite: (slot: Slot, version: Version)? {
@@ -65,20 +64,20 @@ final class RedisConversation: Conversation {
     var writesEnd: UInt64 = 0
     /// No open write before this sequence is for another slot than this.
     var checkedWrites: (end: UInt64, slot: Slot)?
-    /// What a client that reads from copies has seen; nil: it asks who leads the key.
+    /// The versions that the client has seen, or nil if it reads from leaders.
     var seen: SeenVersions?
-    /// Whether it was shown a copy of this node, of which no version was noted: such a copy never goes back.
+    /// True if the client has read from a local copy. No version is recorded for that, since a local copy never goes back.
     var hasReadHere = false
-    /// Whether it was shown anything under a key.
+    /// True if the client has read any key.
     var hasRead = false
     let begin: Timestamp
-    /// Nil: it has not listened to anything.
+    /// Nil until the client subscribes or runs MONITOR.
     var subscriber: Subscriber?
     /// Nil unless CLIENT TRACKING is on.
     var tracker: Tracker?
     private(set) lazy var timer: CommandTimer = CommandTimer(of: self)
     private(set) lazy var retries: RetryGuard = RetryGuard(of: self)
-    /// Of the client, for the slow log and MONITOR. Looking it up takes a system call.
+    /// The client's address, for the slow log and MONITOR. Looking it up takes a system call.
     lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
     var heldOutcomes: [UInt64: HeldOutcome] = [:]
     /// Changes of its subscriptions that other nodes have not confirmed yet.
@@ -114,7 +113,7 @@ final class RedisConversation: Conversation {
     var isChangingUsers: Bool { job is UsersJob }
     var nextSequence: UInt64 { answers.tail }
     var pendingBytes: Int { reader.pendingBytes }
-    /// The ring's time of day, by which keys expire, in the turn in which the node was asked for something last.
+    /// The ring's time of day, by which keys expire, as of the latest turn that had a request.
     var now: Timestamp { clients.time ?? Timestamp(milliseconds: clients.loop.walltime) }
     /// Whether the client may have sent commands that are not taken up yet.
     var hasUntakenInput: Bool { reader.pendingBytes > 0 || clients.connection(at: place)?.isPaused == true }
@@ -128,7 +127,7 @@ final class RedisConversation: Conversation {
 
     func clearOutput() { answers.clearOutput() }
 
-    /// What it holds of a command is of no use.
+    /// An incomplete command is ignored.
     func endInput() {}
 
     func dropInput(_ reason: String) {
@@ -186,16 +185,16 @@ final class RedisConversation: Conversation {
         ahead.showOnly(inRESP: reader, gets: session.levelOfPlain(isWrite: false), see)
     }
 
-    /// What `take` would come to, with fewer steps: hands the plain commands that have come to the coordinator.
+    /// Hands the buffered GETs and SETs to the coordinator. It has the same effect as `take`.
     /// - Returns: whether any was taken up.
     private func takePlain(openMax: Int) -> Bool {
         guard session.takesPlain, redis.takesPlain, ahead.look(intoRESP: reader), seen == nil || hasAtHand(ahead.waiting)
         else { return false }
         if session.database != .zero, startsBurstOfWrites { return false }
         var counts = PlainCounts()
-        // Of those whose answers are to be confirmed, the latest.
+        // The sequence of the latest read whose answer awaits confirmation.
         var found: UInt64?
-        // Answered before any that waits.
+        // Replies go straight to the output until the first request has to wait.
         var (direct, isFree) = (0, answers.isEmpty)
         let outputMax = clients.limits.outputBytesToPause
         var writer = RESPWriter(session.version, output: answers.lendOutput())
@@ -253,7 +252,7 @@ final class RedisConversation: Conversation {
         }
     }
 
-    /// Plain commands, which were taken ahead, are taken up.
+    /// Consumes and counts the commands that were handed over.
     private func pass(_ counts: PlainCounts) {
         guard counts.all > 0, let last = ahead.lastTaken else { return }
         hasRead = true
@@ -263,10 +262,10 @@ final class RedisConversation: Conversation {
         redis.counters.add(counts)
     }
 
-    /// A reply that is known at once, behind all before it.
+    /// Queues an immediate reply behind all earlier ones.
     func say(_ write: (inout RESPWriter) -> Void) {
         guard session.muting == .none else {
-            // What it does besides is done.
+            // The closure may have side effects, so it runs anyway.
             var unheard = RESPWriter(session.version)
             return write(&unheard)
         }
@@ -274,7 +273,7 @@ final class RedisConversation: Conversation {
         answers.appendAnswer { Self.append(to: &$0, version, write) }
     }
 
-    /// Writes behind what `output` has, without a copy of it.
+    /// Appends to `output` without copying it.
     private static func append(to output: inout Output, _ version: RESPVersion, _ write: (inout RESPWriter) -> Void) {
         var writer = RESPWriter(version, output: output)
         output = Output()
@@ -373,7 +372,7 @@ final class RedisConversation: Conversation {
         return answers.confirm(sequence)
     }
 
-    /// Nothing of the Redis protocol asks for it.
+    /// No Redis command asks for a status.
     func completeStatus(_ sequence: UInt64, _ text: [UInt8]) {}
 
     func refuse(_ sequence: UInt64, _ reason: String) {

@@ -5,11 +5,11 @@ import TorcUV
 
 /// Logging in, in any protocol.
 extension Access {
-    /// Makes the connection that user's; where that is denied it stays whose it was.
-    /// - Parameter take: is called at once or later, and not where the connection has closed.
+    /// Logs the connection in as that user. After a denial it keeps its previous login.
+    /// - Parameter take: is called at once or later, unless the connection has closed.
     package func logIn(at place: Int, as name: [UInt8], _ password: [UInt8], _ take: @escaping (Denial?) -> Void) {
         guard let connection = clients.connection(at: place), connection.isOpen else { return }
-        // What is cut is still too long for any user's.
+        // A truncated name is still too long to match any user.
         let name = Array(name.prefix(User.nameBytesMax + 1))
         let user = book[name].flatMap { $0.isOn ? $0 : nil }
         guard hasPasswords, user?.needsPassword != false else { return take(admit(Login(user: name, proof: nil), connection)) }
@@ -22,7 +22,8 @@ extension Access {
             take: { [unowned self] verdict in
                 tries[place] = nil
                 guard connection.isOpen else { return }
-                // As when the ring's hash takes the place of that of `-password-file`: the same password, with another salt.
+                // The hashes have changed meanwhile, for example when the ring's replaced that of `-password-file`, which has
+                // another salt.
                 if let user, book[name]?.passwords != user.passwords { return logIn(at: place, as: name, password, take) }
                 switch verdict {
                 case .right(let proof): take(admit(Login(user: name, proof: proof), connection))
@@ -35,7 +36,7 @@ extension Access {
         wake()
     }
 
-    /// A token needs no queue: nobody guesses a signature.
+    /// A token bypasses the queue, since a signature cannot be guessed.
     package func logIn(_ connection: ClientConnection, with token: LoginToken, at seconds: UInt64) -> Denial? {
         guard let login = token.login(in: book, at: seconds) else { return refuse(token.user, at: connection.place) }
         return admit(login, connection)
@@ -59,7 +60,7 @@ extension Access {
         return denial
     }
 
-    /// With the user's hashes in it, nothing that is remembered outlasts a change of them.
+    /// Includes the user's password hashes, so that changing them invalidates the cached verdicts.
     private func fingerprint(of digest: [UInt8], _ name: [UInt8], _ user: User?) throws(CryptoError) -> [UInt8] {
         var writer = ByteWriter()
         for part in [digest, name] + (user?.passwords ?? []).map({ $0.salt + $0.hash }) { writer.write(part) }

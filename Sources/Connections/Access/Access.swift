@@ -2,34 +2,35 @@ import TorcCrypto
 import TorcRedis
 import TorcUV
 
-/// Whose the connections of a node are, and what they may do.
+/// Tracks the user and the permissions of each connection.
 ///
 /// Invariant: each conversation has the rights that `book` gives its connection's login, from before its first byte is read. They
 /// are handed to it (`Conversation.obey`) whenever either changes, so no request looks a user up.
 package final class Access {
     private static let tickInterval = Duration.milliseconds(50)
-    /// So long after its start a node has clients wait until it knows the ring's users, in milliseconds. Mostly that takes a moment.
+    /// How long a starting node holds clients while it learns the ring's users, in milliseconds. That usually takes only a
+    /// moment.
     private static let startPatience: UInt64 = 2_000
 
     package unowned let clients: Clients
     package private(set) var book = UserBook(tokenKey: Crypto.randomBytes(UserBook.tokenKeyBytes))
     /// Whether `book` is the ring's.
     package private(set) var isKnown = true
-    /// Whether anybody has ever said who the users are.
+    /// True if users have ever been configured.
     package private(set) var hasUsers = false
     private(set) var hasPasswords = false
     /// Whether a default user without a password is for clients on this machine only, as in Redis's protected mode.
     package var isForLoopbackWhileOpen = false
-    /// Nil until the node is there.
+    /// Nil before the node has started.
     package var keeper: UserKeeper?
     package var log = DenialLog()
     package var guests = Guests()
-    /// Hears that `book` or `isKnown` may have changed.
+    /// Called when `book` or `isKnown` may have changed.
     package var onChange: () -> Void = {}
     let queue: LoginQueue
-    /// What `queue` remembers is of no use outside of this process.
+    /// A random key, which makes the fingerprints in `queue` useless outside this process.
     let fingerprintKey = Crypto.randomBytes(32)
-    /// The latest of each place.
+    /// The latest login attempt of each connection.
     package var tries: [Int: LoginQueue.Try] = [:]
     private var held: [ClientConnection] = []
     private var holdsUntil: UInt64?
@@ -49,7 +50,7 @@ package final class Access {
 
     // MARK: Connections
 
-    /// Makes it as a new one: the default user's where he needs no password, else nobody's.
+    /// Resets the connection to the default user if that needs no password, and otherwise to unauthenticated.
     package func logOut(_ connection: ClientConnection) { set(admits(.anonymous, connection) ? .anonymous : nil, of: connection) }
 
     func admits(_ login: Login, _ connection: ClientConnection) -> Bool {
@@ -57,7 +58,7 @@ package final class Access {
         return !isForLoopbackWhileOpen || login != .anonymous || connection.remoteAddress?.isLoopback == true
     }
 
-    /// - Returns: whether what it has under way is still allowed.
+    /// - Returns: true if the connection's running requests are still allowed.
     @discardableResult
     package func set(_ login: Login?, of connection: ClientConnection) -> Bool {
         connection.login = login
@@ -70,7 +71,8 @@ package final class Access {
         return connection.conversation.obey(isKnown ? user.rights : .ofEarlyUser)
     }
 
-    /// Whether a new connection is to wait until it is told to go on. Not one of HTTP, which may be a probe.
+    /// Holds a new connection until the users are known, and returns true if so. HTTP is never held, since it may be a health
+    /// check.
     package func holds(_ connection: ClientConnection) -> Bool {
         guard !isKnown, connection.conversation.speaks != .http else { return false }
         let until = holdsUntil ?? clients.loop.turnTime + Self.startPatience
@@ -106,8 +108,8 @@ package final class Access {
     // MARK: Changes
 
     /// - Parameters:
-    ///   - new: nil: the ring has no users.
-    ///   - isLate: this node may have let somebody in whom the ring would not have any more.
+    ///   - new: nil if the ring has no users.
+    ///   - isLate: true if this node may have accepted logins that the ring had already revoked.
     package func follow(_ new: UserBook?, isKnown: Bool, isLate: Bool) {
         book = new ?? UserBook(tokenKey: book.tokenKey)
         (self.isKnown, hasUsers, hasPasswords) = (isKnown, new != nil, book.hasPasswords)
@@ -116,14 +118,14 @@ package final class Access {
         onChange()
     }
 
-    /// As in Redis a login outlasts its password, and `off`. Not in HTTP, where each request logs in.
+    /// As in Redis, a login survives a password change and `off`. HTTP is the exception, since each request logs in.
     private func review(_ connection: ClientConnection, isLate: Bool) {
         guard let login = connection.login else { return logOut(connection) }
         let isHTTP = connection.conversation.speaks == .http
         let stays = isLate || isHTTP ? admits(login, connection) : book[login.user] != nil
         let mayGoOn = set(stays ? login : nil, of: connection)
         guard !mayGoOn || !stays && !isHTTP && connection.hasLoggedIn else { return }
-        // Who removes himself hears that it is done.
+        // A client that removes its own user still gets the reply.
         if connection.conversation.isChangingUsers { connection.end() } else { connection.close() }
     }
 

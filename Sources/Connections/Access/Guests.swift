@@ -1,4 +1,4 @@
-/// The connections that have not logged in, by their places, and what bounds them.
+/// The unauthenticated connections, by index, and their limits.
 package struct Guests {
     private struct Guest {
         /// In the loop's time.
@@ -6,11 +6,11 @@ package struct Guests {
         var unreadBytes = 0
     }
 
-    /// Of a request that has not come whole.
+    /// The limit on an incomplete request.
     package static let requestBytesMax = 16 * 1024
     /// In milliseconds.
     package static let stayMax: UInt64 = 10_000
-    /// Of answers that they do not read, all together.
+    /// The limit on the unread replies of all these connections together.
     private static let unreadBytesMax = 8 * 1024 * 1024
 
     private var guests: [Int: Guest] = [:]
@@ -18,7 +18,7 @@ package struct Guests {
 
     package var isEmpty: Bool { guests.isEmpty }
 
-    /// One who is here already gets no more time.
+    /// A connection that is already listed keeps its deadline.
     package mutating func add(_ place: Int, at now: UInt64) {
         if guests[place] == nil { guests[place] = Guest(since: now) }
     }
@@ -27,7 +27,7 @@ package struct Guests {
 
     package mutating func remove(_ place: Int) { unreadBytes -= guests.removeValue(forKey: place)?.unreadBytes ?? 0 }
 
-    /// - Returns: whether there is room for that.
+    /// - Returns: false if this exceeds the limit.
     package mutating func note(unread bytes: Int, at place: Int) -> Bool {
         guard let before = guests[place]?.unreadBytes else { return true }
         guests[place]?.unreadBytes = bytes

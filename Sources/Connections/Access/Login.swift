@@ -1,11 +1,11 @@
 import TorcRedis
 
-/// Whose a connection is.
+/// The identity of a connection.
 package struct Login: Equatable {
-    /// Of who has said nothing, where the default user needs no password.
+    /// The login of a client without credentials, if the default user needs no password.
     static let anonymous = Login(user: User.defaultName, proof: nil)
 
     package let user: [UInt8]
-    /// The password that was shown; nil: none was needed.
+    /// The hash of the password that was presented, or nil if none was needed.
     package let proof: PasswordHash?
 }

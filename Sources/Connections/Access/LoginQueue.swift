@@ -1,28 +1,28 @@
 import TorcModel
 import TorcRedis
 
-/// Says when a password is looked at, and remembers what came of it. Times are milliseconds; it has no clock and no thread.
+/// Rate-limits password checks and caches their verdicts. Times are in milliseconds; it has no clock or thread of its own.
 ///
-/// Tries of one address for one user stand in one *lane*. There is a fixed number of lanes, shared by hash, so memory is bounded and
-/// nothing is ever full: who shares a lane with a guesser waits longer, and nobody else does.
+/// The attempts of one address for one user queue in one *lane*. A fixed number of lanes is shared by hash, so memory is bounded
+/// and no table fills up. An attacker delays only the clients that share its lane.
 ///
 /// Invariants:
-/// - A lane's tries are looked at in their order, and one that is not remembered holds the lane until it is hashed and, if wrong, its
-///   pause is over, even if its client has gone. Else the quick answer to a remembered password would tell a wrong guess from a right
-///   one as fast as connections can be made.
-/// - A password that is known to be wrong is no guess: its answer is late, but it holds nobody. So an application with yesterday's
-///   password does not slow down those beside it.
+/// - A lane's attempts are checked in order. An uncached attempt blocks the lane until it is hashed and, if wrong, its delay has
+///   passed, even if its client has left. Otherwise the fast reply to a cached password would let an attacker test guesses as
+///   fast as it can connect.
+/// - A password that is known to be wrong is not a new guess: its reply is delayed, but it does not block the lane. So an
+///   application with an outdated password does not slow down its neighbours.
 /// - One hash is computed at a time, for each address in turn.
 package final class LoginQueue {
     package enum Verdict: Equatable, Sendable {
         case right(PasswordHash)
         case wrong
-        /// It was not looked at.
+        /// The password was not checked.
         case busy
     }
 
     package final class Try {
-        /// The same for tries that come to the same verdict.
+        /// Attempts with equal fingerprints get the same verdict.
         fileprivate let fingerprint: [UInt8]
         fileprivate let hash: (@escaping (Verdict) -> Void) -> Void
         fileprivate var take: ((Verdict) -> Void)?
@@ -54,7 +54,7 @@ package final class LoginQueue {
     }
 
     package static let patience: UInt64 = 5_000
-    /// After the first wrong tries of a lane, and after all later ones.
+    /// The delay after each of a lane's failures. The last one repeats.
     package static let pauses: [UInt64] = [0, 0, 0, 100, 200, 400, 800, 1_000]
     static let forgiveAfter: UInt64 = 60_000
     private static let sources: UInt = 1_024
@@ -63,12 +63,12 @@ package final class LoginQueue {
 
     private let now: () -> UInt64
     private var lanes: [UInt: Lane] = [:]
-    /// By source, those whose holders are to be hashed; and whose turn it is.
+    /// The lanes that wait for a hash, by source, and the round-robin order of the sources.
     private var unhashed: [UInt: [Lane]] = [:]
     private var turns: ArraySlice<UInt> = []
     private var isHashing = false
     private var late: [(due: UInt64, wrong: Try, held: Lane?)] = []
-    // Apart, so that wrong ones push out no right ones.
+    // Separate caches, so that wrong passwords cannot evict right ones.
     private var rightOnes: [[UInt8]: PasswordHash] = [:]
     private var wrongOnes: Set<[UInt8]> = []
     private var nextSweep: UInt64 = 0
@@ -79,7 +79,7 @@ package final class LoginQueue {
     var isIdle: Bool { lanes.isEmpty && late.isEmpty }
 
     /// It may be answered before this returns.
-    /// - Parameter source: a hash of where it comes from.
+    /// - Parameter source: a hash of the client's address.
     package func add(_ new: Try, source: Int, user: [UInt8]) {
         let source = UInt(bitPattern: source) % Self.sources
         let key = source * Self.lanesPerSource + UInt(Slot(key: user).rawValue) % Self.lanesPerSource

@@ -2,10 +2,10 @@ import TorcBase
 import TorcCrypto
 import TorcRedis
 
-/// What HTTP clients show in the place of a password: `torc1.USER.END.SIGNATURE`. No node keeps anything of it.
+/// A bearer token for HTTP clients: `torc1.USER.END.SIGNATURE`. Nodes keep no state for it.
 ///
-/// The signature is by the ring's key, and covers the hash of the password that was shown for it: it is good at every node, until
-/// its end or that password's.
+/// It is signed with the ring's key, and the signature covers the hash of the password that it was issued for. So it is valid at
+/// every node until it expires or that password is removed.
 package struct LoginToken {
     package static let lifeSeconds: UInt64 = 12 * 3_600
     private static let scheme = Array("torc1".utf8)
@@ -30,7 +30,7 @@ package struct LoginToken {
 
     package var text: [UInt8] { head + Hex.encode(signature) }
 
-    /// Nil: it is not good, or not any more.
+    /// Returns nil if the token is invalid or has expired.
     package func login(in book: UserBook, at seconds: UInt64) -> Login? {
         guard seconds < end, let owner = book[user], owner.isOn else { return nil }
         guard owner.needsPassword else { return Login(user: user, proof: nil) }

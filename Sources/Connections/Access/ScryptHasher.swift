@@ -18,7 +18,7 @@ package struct ScryptHasher: PasswordHasher {
         }
     }
 
-    /// It takes as long where there is no such user, or he has no password.
+    /// Takes just as long for an unknown user or a user without a password.
     package func verdict(on digest: [UInt8], of user: User?) -> LoginQueue.Verdict {
         let passwords = user?.passwords ?? []
         var verdict = LoginQueue.Verdict.wrong

@@ -3,14 +3,14 @@ import TorcCluster
 import TorcModel
 import TorcRedis
 
-/// Between the ring's users and `Access`: reads what the node hears, carries changes out, and sees to `-password-file`.
+/// Connects the ring's users to `Access`: follows their changes, submits edits, and applies `-password-file`.
 ///
 /// Invariants:
-/// - A node with a password file is never open. While the ring's default user needs no password he has that one here, and the node
-///   tries to make it the ring's.
+/// - A node with a password file is never open. If the ring's default user needs no password, this node requires the file's, and
+///   tries to store it in the ring.
 /// - One change is under way at a time, so they take one thread at the most, and do not undo each other's compare-and-set.
 package final class UserKeeper {
-    /// Runs beside the loop, perhaps several times. It returns a number for its reply.
+    /// Runs off the loop, possibly several times. Returns a number for the reply.
     package typealias Edit = @Sendable (inout UserBook) throws(RedisFault) -> Int
     package typealias Taker = (Result<Int, RedisFault>) -> Void
 
@@ -20,9 +20,9 @@ package final class UserKeeper {
     private unowned let host: any NodeHost
     private unowned let access: Access
     private var file: (digest: [UInt8], hash: PasswordHash)?
-    /// `-reset-users`, until the ring has that.
+    /// True while `-reset-users` has not been applied to the ring.
     private var resets = false
-    /// Whether the ring lacks what the file says.
+    /// True if the file's password has yet to be stored in the ring.
     private var owes = false
     private var nextOffer = Instant.zero
     private var lastComplaint: RedisFault?
@@ -37,7 +37,7 @@ package final class UserKeeper {
     }
 
     /// At the start, before clients are served.
-    /// - Returns: false: there is no memory to hash it.
+    /// - Returns: false if there is not enough memory to hash the password.
     package func use(filePassword password: [UInt8], resets: Bool) -> Bool {
         let hasher = ScryptHasher()
         let digest = hasher.digest(of: password)
@@ -92,7 +92,7 @@ package final class UserKeeper {
 
     // MARK: Changes
 
-    /// Calls `take` when the nodes in reach go by it.
+    /// Calls `take` once the reachable nodes have applied the change.
     package func change(_ edit: @escaping Edit, _ take: @escaping Taker) {
         guard edits.count < Self.waitingMax else {
             return take(.failure(RedisFault("TRYAGAIN \(edits.count) changes of users wait at this node; nothing was changed")))

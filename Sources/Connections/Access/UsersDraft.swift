@@ -2,13 +2,13 @@ import TorcRedis
 
 /// The part of a change of users that runs beside the loop, since it may hash passwords.
 struct UsersDraft: Sendable {
-    /// What this node goes by.
+    /// The users as this node knows them.
     let present: UserBook
     let filePassword: PasswordHash?
     let resets: Bool
 
-    /// - Parameter stored: the ring's book; nil: it has none.
-    /// - Returns: the next book, or nil where it stays as it is.
+    /// - Parameter stored: the ring's encoded users, or nil if it has none.
+    /// - Returns: the new encoding, or nil if nothing has changed.
     func applying(_ edit: UserKeeper.Edit, to stored: [UInt8]?) -> Result<(book: [UInt8]?, reply: Int), RedisFault> {
         Result { () throws(RedisFault) in
             let before = stored ?? UserBook(tokenKey: present.tokenKey).bytes

@@ -10,7 +10,7 @@ import TorcBase
 /// Invariant: the request at `head` waits, or there is none. So the answer of the oldest request, which in a
 /// quiet ring is the next that comes, is encoded straight into `output`.
 package struct AnswerQueue<Request> {
-    /// Where an answer lies in `early`.
+    /// The range of an answer in `early`.
     private struct Piece {
         let start: Int
         let count: Int

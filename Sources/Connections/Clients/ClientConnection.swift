@@ -3,8 +3,7 @@ import TorcModel
 import TorcRedis
 import TorcUV
 
-/// The connection of a client: when it is read, when it is written, when it ends. What is said on it is its
-/// conversation's.
+/// A client's connection. It decides when to read, write and close; its `Conversation` handles the protocol.
 ///
 ///     serving ── too many requests open, or too many answers wait ──▶ paused
 ///        │    ◀──────── half of them answered, and room for more ─────────┘
@@ -14,12 +13,11 @@ import TorcUV
 ///        │    ◀──────── its place in a later turn ──────┘
 ///        └── its input ends, or cannot be read on ──▶ ending ── all answered ──▶ closed
 ///
-/// While paused nothing is read and nothing of what has been read is taken up. While waiting or late a little is read: to
-/// notice a client that is gone, and to have the next requests there when its place comes. `Clients` owns it, and it keeps
-/// `Clients` alive, until its stream has closed.
+/// A paused connection neither reads nor starts buffered requests. A waiting or late one reads a little, to notice a disconnect
+/// and to have requests ready. `Clients` and the connection keep each other alive until the stream has closed.
 ///
-/// A client that has not read its answers is served on while there is room for them (`AnswerRoom`): it may be one that
-/// writes all it wants to ask before it reads.
+/// A client with unread replies is still served while `AnswerRoom` allows it, since it may write its whole pipeline before it
+/// reads.
 ///
 /// Invariant: a request that has arrived whole is taken up, even if its client has closed or reset the connection since. A broken
 /// connection goes through the same phases, and only its answers are discarded. Blocked requests are the exception (`hurry`).
@@ -250,7 +248,7 @@ package final class ClientConnection {
         onAnswer()
     }
 
-    /// Nothing was done, for a reason that is nobody's fault.
+    /// Answers that the request was refused and had no effect.
     package func refuse(_ sequence: UInt64, _ reason: String) {
         conversation.refuse(sequence, reason)
         onAnswer()

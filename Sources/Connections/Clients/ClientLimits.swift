@@ -2,7 +2,7 @@ import TorcBase
 
 /// The bounds that a node puts on its clients.
 package struct ClientLimits {
-    /// JSON connections at a time. At most `ClientToken.placesMax`.
+    /// The most connections at a time, up to `ClientToken.placesMax`.
     package var clientsMax = Limits.clientsMax
     /// A connection with this many open requests is paused until half are answered.
     var pipelinedRequestsMax = Limits.pipelinedRequestsMax
@@ -16,7 +16,7 @@ package struct ClientLimits {
     var answerPatience: UInt64 = 5_000
     /// A connection is paused while this many bytes of its answers wait for earlier ones.
     package var outputBytesToPause = 1024 * 1024
-    /// Bytes of requests of one connection that are open. Many large writes would wait for the disk longer than a request may.
+    /// The most bytes in one connection's open requests. More large writes would time out waiting for the disk.
     var requestBytesAhead = 64 * 1024 * 1024
     /// The expected size of the answers to a connection's open requests.
     var outputBytesAhead = 16 * 1024 * 1024

@@ -4,7 +4,7 @@ package struct ClientPlaces {
         var connection: ClientConnection?
         /// The first sequence of the next connection at this index.
         var nextSequence: UInt64 = 0
-        /// Requests over JSON are counted up to there.
+        /// The sequence up to which JSON requests have been counted.
         var countedSequence: UInt64 = 0
     }
 
@@ -12,7 +12,7 @@ package struct ClientPlaces {
     private var free: [Int] = []
     package private(set) var count = 0
 
-    /// Behind the last place, empty or not.
+    /// The size of the table, including empty places.
     package var end: Int { places.count }
 
     /// The connections, in no order.

@@ -2,7 +2,7 @@ import TorcControl
 import TorcCoordination
 import TorcModel
 
-/// The way back: answers find their connections by their tokens.
+/// Routes answers to their connections by token.
 extension Clients: Replies {
     package func complete(_ token: UInt64, with outcome: Outcome, servedBy server: NodeID) {
         if !orphans.isEmpty { orphans.removeValue(forKey: token)?(outcome) }

@@ -37,7 +37,7 @@ package final class Clients {
     package private(set) var access: Access!
     /// Request counts and latencies.
     package private(set) var load: ClientLoad!
-    /// Whether its sampler is to hear of the end of this turn.
+    /// True if the sampler must be called at the end of this turn.
     var isSampling = false
     /// Whether messages or invalidations wait for the end of this turn, or commands are being timed.
     package var hasRedisWork = false

@@ -3,9 +3,9 @@ package struct Complaints {
     package enum Kind: Hashable {
         /// Too many answers that are not read.
         case answers
-        /// HTTP behind another protocol, or one that is not served.
+        /// HTTP after another protocol, or an unsupported protocol.
         case foreign
-        /// More clients than there may be.
+        /// The connection limit was reached.
         case clients
     }
 

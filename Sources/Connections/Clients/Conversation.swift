@@ -32,7 +32,7 @@ package protocol Conversation: AnyObject {
     /// Called when `Clients.layout` has changed.
     func followLayout()
     func append(_ bytes: UnsafeRawBufferPointer)
-    /// Shows the next request of what was appended, if there is one only and it is a plain one.
+    /// Shows the buffered request for prefetching, if there is exactly one and it is a plain GET or SET.
     func lookAhead(_ see: (RequestView) -> Void)
     /// Submits the next buffered request, or several.
     /// - Parameter openMax: the limit on open requests.

@@ -10,7 +10,7 @@ package struct LookAhead {
         package var isWrite: Bool { command.isWrite }
     }
 
-    /// As many as a processor fetches at a time, and somewhat more.
+    /// Slightly more than the number of fetches that a processor can overlap.
     package static let countMax = 16
 
     private var items: [Item] = []
@@ -24,7 +24,7 @@ package struct LookAhead {
 
     package init() {}
 
-    /// Those that wait, the reader's next command first.
+    /// The parsed commands, beginning with the reader's next one.
     package var waiting: ArraySlice<Item> { items[next...] }
 
     /// Parses ahead, if the reader's next command is plain.
@@ -38,7 +38,7 @@ package struct LookAhead {
         return true
     }
 
-    /// The last that was taken of those that were read together.
+    /// The last consumed command of the current batch.
     package var lastTaken: Item? { next > 0 ? items[next - 1] : nil }
 
     /// Consumes commands. The caller advances the reader.

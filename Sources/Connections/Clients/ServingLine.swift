@@ -25,7 +25,7 @@ struct ServingLine {
         connections.append(connection)
     }
 
-    /// Whether they have had their part of this turn.
+    /// True if this turn's budget is used up.
     var isTurnFull: Bool {
         mutating get {
             let now = loop.now

@@ -3,19 +3,19 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// A client that speaks the public protocol.
+/// A client that speaks the JSON protocol.
 final class JSONConversation: Conversation {
-    /// Kept by the connection, which keeps this.
+    /// The owning connection keeps this alive.
     private unowned(unsafe) let clients: Clients
     private let place: Int
     private let parser: JSONRequestParser
     private var reader: JSONRequestReader
     private var writer: JSONPlainWriter
-    /// Plain requests that are found ahead, and all others; one of them has none.
+    /// The look-ahead for plain requests, and that for all others. At least one of them is empty.
     private var plain = LookAhead()
     private var ahead = JSONLookAhead()
     private var answers: AnswerQueue<JSONRequest>
-    /// The sequence of a command that may wait, or use several slots. What comes behind it is taken up when it has its answer.
+    /// The sequence of a command that may block or use several slots. Later requests wait for its answer.
     private var waiter: UInt64?
     /// Sends that command, if it has to wait until all before it are answered.
     private var sendWaiter: (() -> Void)?
@@ -104,9 +104,9 @@ final class JSONConversation: Conversation {
     /// Hands the plain requests that have come to the coordinator.
     /// - Returns: whether any was taken up.
     private func takePlain(openMax: Int) -> Bool {
-        // Of those whose answers are to be confirmed, the latest.
+        // The sequence of the latest read whose answer awaits confirmation.
         var found: UInt64?
-        // Answered before any that waits.
+        // Replies go straight to the output until the first request has to wait.
         var (direct, isFree) = (0, answers.isEmpty)
         let outputMax = clients.limits.outputBytesToPause
         var output = answers.lendOutput()
@@ -172,7 +172,7 @@ final class JSONConversation: Conversation {
                 throw RedisFault("ERR a command that waits takes no client and seq: it cannot be sent again")
             }
             var request = request
-            // What the client has seen goes by its slot.
+            // The key gives the slot under which the client tracks the versions it has seen.
             request.key = command.key ?? []
             let sequence = answers.append(request)
             let send: () -> Void = { [unowned self, request] in
@@ -218,7 +218,8 @@ final class JSONConversation: Conversation {
         return true
     }
 
-    /// Else who guesses what another user calls his writes gets their answers, or has them passed over. 0xFF is in no UTF-8.
+    /// Scopes a request id to its user. Otherwise a client that guessed another user's ids could read their replies or suppress
+    /// their writes. 0xFF never occurs in UTF-8.
     private func ownName(_ name: RequestName) -> RequestName {
         guard clients.access.hasUsers, let user = clients.connection(at: place)?.user, user != User.defaultName else {
             return name

@@ -1,27 +1,25 @@
 import TorcModel
 import TorcProtocol
 
-/// Requests that are read before their turn has come, so that the memory that they will need is on its way by then
-/// (`LookAhead` says why).
+/// Parses requests ahead of their execution, so that their memory can be prefetched, as in `LookAhead`.
 struct JSONLookAhead {
     struct Item {
         let request: JSONRequest
-        /// Of its key.
         let slot: Slot
 
         var name: [UInt8] { request.database.name(of: request.key) }
     }
 
     private static let countMax = 16
-    /// No more is read ahead where those that wait have so much.
+    /// The most input that is parsed ahead.
     private static let bytesMax = 16 * 1_024
 
     /// Those from `next` on wait.
     private var items: [Item] = []
     private var next = 0
-    /// What came behind them.
+    /// A parse error that follows the items.
     private var error: JSONRequestError?
-    /// What those that wait took of the input.
+    /// The input size of the waiting items.
     private(set) var bytes = 0
 
     /// Whether none wait.

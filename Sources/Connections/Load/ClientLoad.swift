@@ -1,8 +1,8 @@
 import TorcWire
 
-/// How much clients ask of this node, and how long that takes.
+/// The request rate and latency of this node's clients.
 package final class ClientLoad {
-    /// Of the node's ticks, each of which looks at a part of the connections: all have been looked at after a second.
+    /// Each tick counts a share of the connections, so all are counted once a second.
     private static let ticksPerCount = 20
 
     private unowned let clients: Clients
@@ -30,13 +30,13 @@ package final class ClientLoad {
         ticks += 1
     }
 
-    /// All that clients have asked of this node since it started.
+    /// The number of requests since the node started.
     package var requests: UInt64 { clients.redisServer.requestCount + jsonRequests + clients.httpServer.requestCount }
 
     /// Error replies to Redis clients, and HTTP responses of 500 and above.
     package var errors: UInt64 { clients.redisServer.errorCount + clients.httpServer.errorCount }
 
-    /// Of the last ten seconds, for STATUS.
+    /// The figures of the last ten seconds, for STATUS.
     package var figures: [StatusNotes.Figure] {
         let times = recent.microseconds(ofParts: [0.5, 0.99], at: clients.loop.turnTime)
         return [StatusNotes.Figure(name: "requests_per_second", value: Int64(clamping: recent.requestsPerSecond))]

@@ -1,21 +1,21 @@
-/// What clients asked of this node in the last ten seconds, and how long that took. Times are the loop's, in milliseconds.
+/// The request rate and latency over the last ten seconds. Times are in milliseconds of the loop's clock.
 struct RecentLoad {
     private static let span: UInt64 = 10_000
-    /// More than are timed in that while (`RequestSampler`).
+    /// More than `RequestSampler` produces in that window.
     private static let timesMax = 8_192
 
-    /// How many requests there had been at moments of this while, the earliest first.
+    /// Samples of the total request count, oldest first.
     private var totals: [(at: UInt64, count: UInt64)] = []
-    /// The latest, in no order: where it is full the next takes the place of the earliest.
+    /// A ring buffer of the latest latencies.
     private var times: [(at: UInt64, microseconds: UInt32)] = []
     private var earliest = 0
 
     /// - Parameter count: of all requests since the node started.
     mutating func note(count: UInt64, at now: UInt64) {
-        // CONFIG RESETSTAT has them begin anew.
+        // CONFIG RESETSTAT resets the count.
         if let last = totals.last, count < last.count { totals = [] }
         totals.append((now, count))
-        // The last one from before is where the while begins.
+        // The last sample before the window is kept as its start.
         while totals.count > 2, totals[1].at + Self.span <= now { totals.removeFirst() }
     }
 
@@ -32,8 +32,7 @@ struct RecentLoad {
         return ((last.count - first.count) * 1_000 + (last.at - first.at) - 1) / (last.at - first.at)
     }
 
-    /// In how many microseconds these parts of the requests were answered, each of them above 0 and at most 1; empty where
-    /// nothing was asked.
+    /// The latency at each quantile in (0, 1], or an empty list if there were no requests.
     func microseconds(ofParts parts: [Double], at now: UInt64) -> [UInt32] {
         let recent = times.filter { $0.at + Self.span > now }.map(\.microseconds).sorted()
         guard !recent.isEmpty else { return [] }

@@ -1,11 +1,11 @@
 import TorcModel
 
-/// What a request does, for who compares how long they take.
+/// The kind of a request, as a label for latency metrics.
 enum RequestClass: String, CaseIterable {
-    /// Of what is under one key or several.
+    /// A read of one or several keys.
     case read
     case write
-    /// Of which keys there are, and who has them.
+    /// A query about which keys exist, or which nodes hold them.
     case other
 
     init(_ operation: Operation) {

@@ -4,14 +4,13 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// Times some of the requests of clients, so that it costs the others nothing.
+/// Times a sample of the requests, at no cost to the others.
 ///
 ///     idle ── a tick of the node ──▶ due ── the turn ends ──▶ armed ── a turn reads a request ──▶ sampling
 ///       ◀──────────────────────────────── the turn ends ───────────────────────────────────────────┘
 ///
-/// Armed and sampling, it stands before who carries requests out (`Clients.requests`). Of each hand-over the last request is
-/// timed: mostly one of each client that the turn serves. Their answers are looked for at the end of that turn and of the next
-/// ones.
+/// While armed or sampling, it intercepts `Clients.requests`. It times the last request of each batch, which is usually one per
+/// client in that turn, and checks for the answers at the end of each turn.
 ///
 /// A time runs from when the turn read its first request to when the answer was written for the client, also where that had to
 /// wait for the disk. What the kernel does before and after is not in it.
@@ -31,18 +30,18 @@ final class RequestSampler: RequestTaker {
         let command: Int?
     }
 
-    /// What is counted together.
+    /// The labels of one histogram.
     struct Series: Hashable {
         let speaks: ProtocolKind
         let requestClass: RequestClass
     }
 
-    /// Where answers take long, no more are looked for at the end of each turn.
+    /// The most unanswered samples, which bounds the work at the end of a turn.
     private static let openMax = 32
 
     private unowned let clients: Clients
     private var phase = Phase.idle
-    /// Who carries requests out, while this stands before it.
+    /// The real receiver of requests, while the sampler intercepts them.
     private var taker: (any RequestTaker)?
     private var samples: [Sample] = []
     private var hasSampled = false
@@ -59,12 +58,12 @@ final class RequestSampler: RequestTaker {
         }
     }
 
-    /// Told of each time in nanoseconds.
+    /// Receives each latency, in nanoseconds.
     var onTime: (UInt64) -> Void = { _ in }
 
     init(_ clients: Clients) { self.clients = clients }
 
-    /// Has the next turn with requests sampled.
+    /// Samples the next turn that has requests.
     func arm() {
         guard case .idle = phase, samples.count < Self.openMax else { return }
         phase = .due
@@ -83,7 +82,7 @@ final class RequestSampler: RequestTaker {
         switch phase {
         case .idle, .armed: break
         case .due: standBefore()
-        // What came may have been no request, or a part of one.
+        // The input may not have held a complete request.
         case .sampling: if hasSampled { stepAside() } else { awaitRequest() }
         }
         let now = clients.loop.now
@@ -139,7 +138,7 @@ final class RequestSampler: RequestTaker {
                 command: connection.conversation.speaks == .resp ? command : nil))
     }
 
-    // MARK: Before who carries requests out
+    // MARK: Intercepted calls
 
     func take(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
@@ -171,7 +170,7 @@ final class RequestSampler: RequestTaker {
         taker?.submit(operation, key: key, slot: slot, consistency: consistency, token: token, request: request)
     }
 
-    /// That is meant to take long.
+    /// Blocking commands are expected to be slow, and are not sampled.
     private static func mayWait(_ operation: Operation) -> Bool {
         guard case .procedure(let procedure) = operation else { return false }
         return procedure.commands.first.flatMap { CommandTable.find($0.slice(0)) }?.mayWait == true

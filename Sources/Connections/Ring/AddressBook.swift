@@ -1,9 +1,9 @@
 import TorcModel
 import TorcUV
 
-/// The socket addresses of nodes. A name is looked up again when a connection to it could not be made (`forget`), and now
-/// and then where packets go to it, since that alone would not show that it has moved. IPv4 comes before IPv6, as an older
-/// node whose name has both listens on the first of them.
+/// Resolves and caches the addresses of nodes. A name is resolved again after a failed connection (`forget`), and periodically
+/// while packets are sent to it, since UDP does not reveal that it has moved. IPv4 comes before IPv6, since an older node with
+/// both listens on IPv4.
 package final class AddressBook {
     /// In nanoseconds of the loop's clock.
     private static let refreshAfter: UInt64 = 30_000_000_000
@@ -18,7 +18,7 @@ package final class AddressBook {
         resolver = Resolver(loop)
     }
 
-    /// In the order in which they are to be tried. `answer` may be called before this returns.
+    /// Gives the addresses in the order in which to try them. `answer` may be called before this returns.
     package func resolve(
         _ address: NodeAddress, answer: @escaping (Result<[SocketAddress], IOError>) -> Void
     ) {
@@ -36,7 +36,7 @@ package final class AddressBook {
         }
     }
 
-    /// What is known without waiting; a look-up begins where nothing is.
+    /// The first cached address. If there is none, this starts a lookup and returns nil.
     package func first(of address: NodeAddress) -> SocketAddress? {
         if let first = lookUp(address)?.first {
             if let since = known[address]?.since, loop.now &- since > AddressBook.refreshAfter { ask(address) { _ in } }

@@ -1,8 +1,8 @@
 import TorcCoordination
 import TorcModel
 
-/// Who carries out what clients ask of keys: the node's coordinator. Answers that are not there at once come through
-/// `Clients`, as its `Replies`.
+/// Runs clients' requests on keys; in a node this is the coordinator. Answers that are not immediate arrive through `Clients`,
+/// which is its `Replies`.
 package protocol RequestTaker: AnyObject {
     func take(_ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool) -> Int
     func submit(

@@ -39,7 +39,7 @@ extension RingPast {
 }
 
 extension RingHistory.Item {
-    /// Of the fields behind its cause one has a value.
+    /// At most one of the fields after `cause` is not null.
     fileprivate func write(to object: inout JSONObject) {
         object.add("number", Int(clamping: number))
         object.add("time_ms", Int(clamping: time.milliseconds))
@@ -95,7 +95,7 @@ extension RingRecord {
 }
 
 extension [Slot] {
-    /// The first and the last of a range, then those of the next.
+    /// The first and last slot of each range, as a flat list.
     package var ranges: [Int] {
         reduce(into: []) { ranges, slot in
             if let last = ranges.last, last == slot.index - 1 {

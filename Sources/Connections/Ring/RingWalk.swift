@@ -1,15 +1,15 @@
 import TorcModel
 import TorcRedis
 
-/// Walks over the keys of the ring, slot by slot in order, several slots asked at a time.
+/// Iterates over the ring's keys in slot order, querying several slots at a time.
 ///
-/// A key that is there throughout is seen at least once: a slot is asked from its beginning to its end, each page of it
-/// from its primary, whoever that is then.
+/// A key that exists throughout is seen at least once: each slot is read from start to end, and each page comes from the slot's
+/// current leader.
 package final class RingWalk {
-    /// From where to go on.
+    /// Where the walk continues.
     package struct Position: Equatable {
         package var slot: Int
-        /// Within the slot; nil: from its first key on.
+        /// The last key seen in the slot, or nil at its start.
         package var after: [UInt8]?
         package var isAtEnd: Bool { slot >= Slot.count }
 
@@ -22,9 +22,9 @@ package final class RingWalk {
         case pause
     }
 
-    /// A page: its keys, and where the next one begins. The last call of it, where it says stop.
+    /// Receives a page's keys and the position after them. It is not called again after returning `stop`.
     package var onKeys: (_ slot: Slot, _ keys: [[UInt8]], _ next: Position) -> Verdict = { _, _, _ in .stop }
-    /// All has been walked over, or a slot does not answer.
+    /// Called at the end of the walk, with an error if a slot did not answer.
     package var onEnd: (RedisFault?) -> Void = { _ in }
 
     package static let windowMax = 128
@@ -32,13 +32,13 @@ package final class RingWalk {
     private let scope: WalkScope
     private let pageMax: UInt32
     private var position: Position
-    /// Pages of slots that are asked ahead; nil: under way.
+    /// The pages requested ahead, by slot; nil while in flight.
     private var pages: [Int: Outcome?] = [:]
     private var asked: Int
     private var window: Int
     private var isOver = false
     private var isPaused: Bool = false
-    /// Whether answers are being taken: one may come while its question is asked.
+    /// Prevents recursion, since a query may be answered while it is being sent.
     private var isTaking = false
 
     /// - Parameters:
@@ -90,7 +90,7 @@ package final class RingWalk {
         } else if position.isAtEnd {
             end(nil)
         } else {
-            // Where slots hold little, several fit into a page; what is asked in vain is asked again.
+            // The window grows while slots are sparse, and shrinks otherwise, since unused pages have to be fetched again.
             window = keys.count * 8 <= pageMax ? min(window * 2, Self.windowMax) : max(window / 2, 1)
             if position.after != nil { ask(position.slot, after: position.after) }
             askAhead()

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Which names a `RingWalk` is about.
+/// The records that a `RingWalk` covers.
 package enum WalkScope {
     case databaseZero
     case otherDatabases

@@ -1,13 +1,13 @@
 import TorcModel
 import TorcProtocol
 
-/// The clients of this node that listen to one topic, or its monitors, and what has been gathered for all of them: encoded once
-/// for each version of RESP that one of them speaks.
+/// The local subscribers of one topic, or the monitors, and the messages buffered for them. A message is encoded once for each
+/// RESP version in use.
 final class Audience {
-    /// Memory that stays for the next messages, for each member.
+    /// Buffer capacity that is kept between turns, per member.
     private static let keptBytes = 256
 
-    /// Nil: it is no pattern's.
+    /// Nil unless the topic is a pattern.
     private let pattern: [UInt8]?
     private(set) var members: [Subscriber] = []
     private var two = RESPWriter(.two)

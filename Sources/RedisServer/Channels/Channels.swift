@@ -1,12 +1,12 @@
 import TorcCoordination
 import TorcModel
 
-/// Who listens to what at this node.
+/// The subscriptions of this node's clients.
 ///
 /// Invariants: a subscriber is a member of exactly the audiences of its `topics`; no audience here is empty; the router knows how
 /// many members each has.
 final class Channels {
-    /// Of all subscriptions at this node (`Topic.size`), so never more than the router may tell.
+    /// The limit on the total `Topic.size` of this node's subscriptions. It is the most that the router can announce.
     static let bytesMax = ChannelRouter.interestBytesMax
 
     let deliveries = Deliveries()
@@ -14,7 +14,7 @@ final class Channels {
     private(set) var bytes = 0
     /// Receives what other nodes send for the monitors here.
     var onMonitorLine: (UnsafeRawBufferPointer) -> Void = { _ in }
-    /// Nil until the node is there, and once it stops.
+    /// Nil before the node has started and after it has stopped.
     var router: ChannelRouter? {
         didSet {
             oldValue?.onPublication = { _, _ in }
@@ -48,14 +48,14 @@ final class Channels {
         router?.onInterest(in: topic, subscribers: audience.members.count)
     }
 
-    /// - Returns: for how many subscribers it is, in the whole ring.
+    /// - Returns: the number of receivers in the whole ring.
     @discardableResult
     func publish(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
         deliver(payload, on: channel) + (router?.publish(payload, on: channel) ?? 0)
     }
 
-    /// To the subscribers of this node only.
-    /// - Returns: how many they are.
+    /// Delivers only to this node's subscribers.
+    /// - Returns: their number.
     @discardableResult
     func deliver(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
         var count = 0

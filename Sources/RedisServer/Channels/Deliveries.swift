@@ -1,22 +1,22 @@
 import TorcBase
 import TorcConnections
 
-/// Brings messages to the subscribers of this node. Within a turn they are only gathered, once for a whole audience; at its end
-/// the same bytes are written to each member. So a message costs the same for one subscriber and for a thousand, and publishing
-/// never touches a conversation, which may be in the middle of a reply.
+/// Delivers messages to this node's subscribers. During a turn they are buffered, once per audience; at its end each member is
+/// sent the same bytes. So publishing costs the same for one subscriber as for a thousand, and never touches a conversation,
+/// which may be in the middle of a reply.
 ///
-/// Invariant: of a subscriber's audiences at most one is gathering, and its mail is older than what that one has. So it gets all
-/// in the order in which it was published here.
+/// Invariant: at most one of a subscriber's audiences is gathering, and the subscriber's `mail` is older than that audience's
+/// buffer. So messages arrive in the order in which they were published here.
 final class Deliveries {
-    /// Where copies for all members would be more, large runs are shared: that is written more slowly.
+    /// If copies for all members would exceed this, large buffers are shared instead, although those are slower to write.
     private static let copiedBytesMax = 16 * 1024 * 1024
 
     /// Nil until there is a subscriber.
     unowned var clients: Clients?
     private var due: [Subscriber] = []
-    /// Of all mail of this turn.
+    /// The bytes copied into subscribers' `mail` in this turn.
     private var copiedBytes = 0
-    /// Subscribers that were closed because too much waited for them.
+    /// The number of subscribers that were closed for exceeding their output limit.
     private(set) var closed: UInt64 = 0
 
     /// To be called before an audience gathers something.
@@ -34,7 +34,7 @@ final class Deliveries {
         }
     }
 
-    /// What it has gathered becomes the mail of its members.
+    /// Moves the audience's buffer into the `mail` of each member.
     func close(_ audience: Audience) {
         guard audience.isGathering else { return }
         for member in audience.members { post(audience, to: member) }
@@ -54,7 +54,7 @@ final class Deliveries {
         }
     }
 
-    /// Puts all that there is for it before its next reply.
+    /// Queues the subscriber's pending messages ahead of its next reply.
     func catchUp(_ subscriber: Subscriber) {
         if let audience = subscriber.audience { close(audience) }
         guard !subscriber.mail.isEmpty else { return }
@@ -81,7 +81,7 @@ final class Deliveries {
         copiedBytes = 0
     }
 
-    /// Without a copy to those for whom nothing else waits.
+    /// Writes the buffer directly to members with no other pending output, which saves a copy.
     private func write(_ audience: Audience) {
         for member in audience.members {
             if member.mail.isEmpty, !member.hasMissed, member.conversation.isQuiet {

@@ -4,9 +4,9 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// A client that publishes, or listens.
+/// Publishing and subscribing.
 extension RedisConversation {
-    /// As many are taken up before the connection sees whether its part of the turn is over.
+    /// The most PUBLISH commands that run before the connection checks its time slice.
     private static let publicationsMax = 64
     private static let placeOfPublish = CommandTable.find(ArraySlice("publish".utf8))?.place ?? -1
 
@@ -14,10 +14,10 @@ extension RedisConversation {
 
     // MARK: Publishing
 
-    /// A message may tell of the writes before it, so these have to be done.
+    /// A message may refer to the client's earlier writes, so those must have completed.
     var mayPublish: Bool { answers.isEmpty && channels.hasRoom }
 
-    /// Goes on when it may publish; nothing else is taken up before.
+    /// Blocks the connection until it may publish, then calls `goOn`.
     func awaitPublishing(_ goOn: @escaping () -> Void) {
         schedule(
             ClosureJob { conversation in
@@ -26,7 +26,7 @@ extension RedisConversation {
             })
     }
 
-    /// What `take` would come to for the PUBLISH commands that come next, with fewer steps.
+    /// The fast path for consecutive PUBLISH commands. It has the same effect as `take`.
     /// - Returns: whether any was taken up.
     func takePublications(from reader: RESPReader) -> Bool {
         guard reader.hasPublication, session.takesPlain, redis.takesPlain, mayPublish,
@@ -49,20 +49,20 @@ extension RedisConversation {
 
     // MARK: Listening
 
-    /// Whether nothing is to be written before a message.
+    /// True if no reply has to be written before a message.
     var isQuiet: Bool { answers.isEmpty && !answers.hasOutput }
 
-    /// Behind the replies to all that was asked so far, whatever CLIENT REPLY says.
+    /// Queues a message behind the replies to all earlier commands. CLIENT REPLY does not suppress it.
     func push(_ output: Output) {
         answers.appendAnswer { $0 += output }
     }
 
-    /// What was published for it so far comes before the next reply.
+    /// Queues the messages published so far ahead of the next reply.
     func catchUp() {
         if let subscriber { channels.deliveries.catchUp(subscriber) }
     }
 
-    /// Nil: the connection has closed.
+    /// Returns nil if the connection has closed.
     func beginListening() -> Subscriber? {
         channels.deliveries.clients = clients
         if subscriber == nil { subscriber = clients.connection(at: place).map { Subscriber($0, self) } }
@@ -107,8 +107,8 @@ extension RedisConversation {
         push(writer.output)
     }
 
-    /// Nothing that is said from here on leaves before the nodes in reach know what it listens to. Until then only further changes of
-    /// its subscriptions are taken up.
+    /// Holds back further output until the reachable nodes know of this client's subscriptions. Meanwhile only commands that
+    /// change subscriptions are started.
     func awaitOtherNodes(then confirm: @escaping () -> Void = {}) {
         guard let router = channels.router, router.hasPeers else { return confirm() }
         let sequence: UInt64 = answers.append(.question { _ in })

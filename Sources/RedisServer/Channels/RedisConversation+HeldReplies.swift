@@ -37,7 +37,7 @@ extension RedisConversation {
         }
     }
 
-    /// The connection has closed, and the answers that these waited for will not be heard of.
+    /// Called when the connection closes, since the replies that these outcomes were waiting for will not arrive.
     func publishHeldOutcomes() {
         for (sequence, held) in exchange(&heldOutcomes, with: [:]).sorted(by: { $0.key < $1.key }) {
             clients.orphans.removeValue(forKey: ClientToken(place: place, sequence: sequence).rawValue)?(held.outcome)

@@ -5,8 +5,8 @@ import TorcRedis
 
 /// PUBLISH, SPUBLISH, PUBSUB, and the events of keys.
 ///
-/// Clients that are told where to go (`redirects`) ask every node and listen at every node: for them PUBSUB and events are of this
-/// node alone, or they would count and hear everything several times.
+/// Cluster clients (`redirects`) query and subscribe at every node. For them PUBSUB and keyspace events cover only this node, or
+/// they would see everything several times.
 extension RedisNode {
     /// What PUBLISH or SPUBLISH would answer now.
     func subscriberCount(of channel: [UInt8], isSharded: Bool) -> Int {
@@ -60,7 +60,7 @@ extension RedisNode {
         return topics
     }
 
-    /// For INFO: of this node.
+    /// This node's fields for INFO.
     func channelFields() -> [(String, String)] {
         func count(_ kind: Topic.Kind) -> String { "\(channels.audiences.items(of: kind).count)" }
         return [
@@ -72,7 +72,7 @@ extension RedisNode {
 }
 
 extension RESPCommand {
-    /// - Throws: where its name is too long.
+    /// - Throws: if the name is too long.
     func topic(_ kind: Topic.Kind, at index: Int) throws(RedisFault) -> Topic {
         guard slice(index).count <= Topic.nameBytesMax else {
             throw RedisFault("ERR channel or pattern is over the limit of \(Topic.nameBytesMax) bytes")

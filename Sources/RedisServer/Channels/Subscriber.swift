@@ -3,18 +3,18 @@ import TorcConnections
 import TorcCoordination
 import TorcModel
 
-/// A Redis client that is told what it has not asked for: messages, or the commands of others. Its conversation lets go of it
-/// when the connection closes.
+/// A Redis client that receives pushes: pub/sub messages or MONITOR lines. Its conversation releases it when the connection
+/// closes.
 final class Subscriber {
     let connection: ClientConnection
     let conversation: RedisConversation
     var topics = TopicTable<Audience>()
 
-    // What `Deliveries` has for it in this turn: the mail, then what that audience has gathered.
+    // Its pending output in this turn is `mail`, followed by the buffer of `audience`.
     var mail = Output()
     var audience: Audience?
     var isDue = false
-    /// There was no room for some of it: it is told nothing more, and closed.
+    /// True if a message was dropped for lack of memory. The client then gets no more, and is closed.
     var hasMissed = false
 
     init(_ connection: ClientConnection, _ conversation: RedisConversation) {
@@ -26,6 +26,6 @@ final class Subscriber {
 
     func count(of kind: Topic.Kind) -> Int { topics.items(of: kind).count }
 
-    /// As a confirmation says it: channels and patterns count together.
+    /// The count in a subscription's confirmation, which adds up channels and patterns.
     func total(beside kind: Topic.Kind) -> Int { kind == .shard ? count(of: .shard) : count(of: .channel) + count(of: .pattern) }
 }

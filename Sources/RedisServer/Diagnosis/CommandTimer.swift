@@ -60,11 +60,11 @@ final class CommandTimer {
     }
 
     func didDispatch(_ command: RESPCommand, since: UInt64) {
-        // What is only queued is not done yet, and what waits is meant to take long.
+        // A queued command has not run yet, and a blocking command is expected to be slow.
         guard conversation.session.queuedCommands <= 0, !(hasJob && command.waitsForCopies),
             conversation.job?.series?.mayWait != true
         else { return }
-        // So is a login, and anybody could fill the log with those.
+        // Logins are slow by design too, and an unauthenticated client could fill the log with them.
         guard !hasJob || clients.access.tries[conversation.place] == nil else { return }
         guard hasJob || !conversation.answers.isEmpty else {
             return note(command, at: conversation.session.lastCommand, nanoseconds: clients.loop.now - since)
@@ -87,7 +87,7 @@ final class CommandTimer {
         clients.hasRedisWork = true
     }
 
-    /// Notes those that have their replies.
+    /// Records the commands that have been answered.
     private func settleTimes(at now: UInt64) {
         guard !items.isEmpty else { return }
         if items[items.count - 1].hasJob, !hasJob, var last = items.popLast() {

@@ -1,21 +1,21 @@
 /// What SLOWLOG, LATENCY and MONITOR keep at one node.
 final class Diagnosis {
     var slowLog = SlowLog()
-    /// In milliseconds; 0: nothing is kept.
+    /// In milliseconds; 0 turns the latency monitor off.
     var latencyThreshold: Int64 = 0
     /// By the name of the event.
     var latencies: [String: LatencyHistory] = [:]
     let monitors = Audience()
     /// True while another node has a monitor.
     var hasRemoteMonitors: Bool = false
-    /// Conversations with commands whose time runs, each once.
+    /// The conversations whose commands are being timed, each listed once.
     var timed: [RedisConversation] = []
 
     var isMonitored: Bool { hasRemoteMonitors || !monitors.members.isEmpty }
     var isTiming: Bool { slowLog.threshold >= 0 || latencyThreshold > 0 }
 
-    /// Whether somebody has asked for a closer look. Only then plain commands leave their short way, on which nobody keeps their
-    /// words or reads a clock.
+    /// True if an operator has asked for details. Only then do GET and SET leave their fast path, which keeps no arguments and
+    /// reads no clock.
     var looksAtAll: Bool {
         isMonitored || latencyThreshold > 0 || (0..<SlowLog.usualThreshold).contains(slowLog.threshold)
     }

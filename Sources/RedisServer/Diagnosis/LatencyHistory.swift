@@ -1,13 +1,13 @@
 import TorcModel
 import TorcProtocol
 
-/// When one kind of event took long, and how long: LATENCY. Of each second the worst is kept.
+/// The latency spikes of one kind of event, for LATENCY. The worst sample of each second is kept.
 struct LatencyHistory {
     private static let samplesMax = 160
 
     /// The oldest first.
     private(set) var samples: [(seconds: Int64, milliseconds: Int64)] = []
-    /// Also of those that are forgotten.
+    /// The all-time maximum, including samples that were dropped.
     private(set) var worst: Int64 = 0
 
     mutating func note(_ milliseconds: Int64, at seconds: Int64) {

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcRedis
 
-/// A command as other clients are shown it: without passwords.
+/// Formats a command for other clients, with passwords redacted.
 extension RESPCommand {
     private static let wordsKeptMax = 32
     static let bytesKeptMax = 128
@@ -19,7 +19,7 @@ extension RESPCommand {
         return kept == count ? words : words + [Array("... (\(count - kept) more arguments)".utf8)]
     }
 
-    /// For MONITOR: each word behind a blank. Large values are cut, since all other clients wait meanwhile.
+    /// For MONITOR: a space precedes each argument. Large values are truncated, since formatting blocks all other clients.
     var quoted: String {
         var text: [UInt8] = []
         for index in 0..<count {

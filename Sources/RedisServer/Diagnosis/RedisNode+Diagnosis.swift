@@ -8,7 +8,7 @@ extension RedisNode {
     private static let monitorLineBytesMax: Int = 1 << 20
 
     /// At the end of a turn.
-    /// - Returns: whether the time of some commands runs on.
+    /// - Returns: true if some commands are still being timed.
     func settleTimes() -> Bool {
         guard !diagnosis.timed.isEmpty else { return false }
         let now: UInt64 = clients.loop.now
@@ -61,7 +61,7 @@ extension RedisNode {
         diagnosis.monitors.gather(line: line)
     }
 
-    /// The diagnosis, with every command noted that has its reply by now.
+    /// The diagnosis, after recording all commands that have been answered.
     var settledDiagnosis: Diagnosis {
         _ = settleTimes()
         return diagnosis

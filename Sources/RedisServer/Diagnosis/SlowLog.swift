@@ -15,10 +15,10 @@ struct SlowLog: ~Copyable {
     }
 
     static let usualThreshold: Int64 = 10_000
-    /// Whatever `length` says.
+    /// An upper bound on `length`.
     private static let lengthMax: Int64 = 10_000
 
-    /// In microseconds; negative: nothing is kept.
+    /// In microseconds; a negative value turns the log off.
     var threshold = usualThreshold
     var length: Int64 = 128
     /// The oldest first; their ids have no gap.

@@ -1,7 +1,7 @@
 import TorcModel
 import TorcProtocol
 
-/// A job that asks no slot: it is for a command that has to come behind all before it, or waits for the ring.
+/// A job that needs no state of its own.
 final class ClosureJob: RedisJob {
     private let body: (RedisConversation) -> Void
     /// What runs instead inside MULTI, where a command cannot wait. If nil, the command is refused there.

@@ -12,7 +12,7 @@ final class HeldCommand: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        // The pause may have ended while answers were waited for.
+        // The pause may have ended while earlier replies were pending.
         if conversation.redis.pause == nil { release() }
     }
 

@@ -4,8 +4,8 @@ import TorcProcedures
 import TorcServing
 import TorcUV
 
-/// Scripts in database 0 that name no key: they are run here, and anew in the slot of the first key that they come to. One that computes
-/// for long before that goes on in slices, and holds no slot.
+/// Runs a script of database 0 that declares no key. It starts on this node, and restarts in the slot of the first key that it
+/// uses. If it computes for long before that, it continues in time slices without holding a slot.
 final class ProbeJob: RedisJob {
     /// Each has a thread and an interpreter.
     private static let runningMax: Int = 16

@@ -1,12 +1,12 @@
 import TorcModel
 import TorcRedis
 
-/// A command that takes several questions to slots. It ends with `RedisConversation.finish`, once.
+/// A command that takes several steps. It ends once, with `RedisConversation.finish`, `fail` or `end`.
 protocol RedisJob: AnyObject {
     func begin(_ conversation: RedisConversation)
-    /// Whether the conversation may go on although it has not finished: with what it held.
+    /// True if the conversation may resume the command that this job has held back.
     var isOver: Bool { get }
-    /// Quicker than a cast.
+    /// The job as a series, which is faster than a cast.
     var series: CommandSeries? { get }
     /// The client sends nothing more, and may be gone.
     func hurry()

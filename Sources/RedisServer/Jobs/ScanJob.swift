@@ -4,9 +4,9 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// SCAN: one call of it. It finds the place that its cursor means, then walks on from there.
+/// One call of SCAN. It finds the cursor's position, and walks on from there.
 final class ScanJob: RedisJob {
-    /// Slots of one call that hold nothing.
+    /// The most slots that one call passes without filling its page.
     private static let emptySlotsMax = 2_048
 
     private let request: ScanRequest
@@ -26,7 +26,7 @@ final class ScanJob: RedisJob {
         start(after: key)
     }
 
-    // MARK: The place of a cursor that another node gave
+    // MARK: Resolving a cursor from another node
 
     /// If the cursor's key is gone and no node remembers it, the slot is scanned from its start. Some keys are then returned twice, but none
     /// is missed.
@@ -55,14 +55,14 @@ final class ScanJob: RedisJob {
 
     private func take(_ found: [[UInt8]], _ next: RingWalk.Position, of slot: Slot) -> RingWalk.Verdict {
         keys += found.filter(request.matches)
-        // What has expired was looked at too.
+        // Expired keys count as scanned too.
         seen += next.after == nil ? found.count : max(found.count, request.count)
         if next.after == nil { slots += 1 }
         guard seen >= request.count || slots >= Self.emptySlotsMax, !next.isAtEnd, finish(next) else { return .goOn }
         return .stop
     }
 
-    /// - Returns: whether there is a cursor for that place; else the page goes on.
+    /// - Returns: false if no cursor can name that position. The page then continues.
     private func finish(_ next: RingWalk.Position) -> Bool {
         guard let conversation else { return true }
         var cursor = ScanCursor(slot: next.isAtEnd ? 0 : next.slot, mark: nil)

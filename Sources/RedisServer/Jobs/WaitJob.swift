@@ -3,26 +3,25 @@ import TorcModel
 import TorcRedis
 import TorcUV
 
-/// WAIT: how many members beside the primary have the connection's last write durably; where it wrote nothing, how many
-/// there are. Asks again until there are enough or the patience is over. In a transaction it asks once, before that is
-/// carried out.
+/// WAIT: counts the followers that have the connection's last write on disk, or all followers if it has written nothing. It polls
+/// until there are enough or the timeout has passed. For a transaction it asks once, before the transaction runs.
 ///
 /// In an async database the last write says nothing about earlier ones, so it asks for those too (`EarlyWrites`), and answers the
 /// lowest count. If a failover has undone one of them it answers 0 at once.
 final class WaitJob: RedisJob {
     private static let pause = Duration.milliseconds(2)
-    /// What stands for `without end`.
+    /// Replaces an infinite timeout.
     private static let patienceMax = Duration.seconds(3_600)
 
     private static let questionsMax: Int = 256
 
     private let wanted: Int64
     private let patience: Duration
-    /// Goes on with the number; nil: that is the reply.
+    /// Receives the count. If nil, the count is the reply.
     private let goOn: ((Int64) -> Void)?
     private var deadline = ContinuousClock.now
     private var timer: Timer?
-    /// Those that this round asks for, and those of them that too few members have.
+    /// The writes that this round checks, and those of them that too few members have.
     private var writes: [EarlyWrites.Write] = []
     private var lacking: [EarlyWrites.Write] = []
     private var fewestLacking: Int64 = .max
@@ -39,7 +38,7 @@ final class WaitJob: RedisJob {
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
         deadline = ContinuousClock.now + patience
-        // Who wrote nothing waits for no write: as many count as there are, of whatever slot.
+        // Without a write, version zero of an arbitrary slot counts all followers.
         let last: EarlyWrites.Write = conversation.lastWrite ?? (Slot(key: []), .zero)
         writes = conversation.ownEarlyWrites.map(conversation.earlyWrites.writes) ?? []
         if !writes.contains(where: { $0 == last }) { writes.append(last) }
@@ -77,7 +76,7 @@ final class WaitJob: RedisJob {
         guard !lacking.isEmpty, !isAnyUndone, ContinuousClock.now < deadline else {
             timer?.close()
             let count: Int64 = min(fewestLacking, fewestSatisfied)
-            // The client knows now what became of them.
+            // The client now knows the fate of these writes.
             if isAnyUndone || lacking.isEmpty && wanted > 0 { conversation.ownEarlyWrites = nil }
             if let goOn { return conversation.end { goOn(count) } }
             return conversation.finish { $0.integer(count) }

@@ -1,7 +1,7 @@
 import TorcModel
 import TorcRedis
 
-/// WATCH: finds out what is under the keys.
+/// WATCH: reads the current versions of the keys.
 final class WatchJob: RedisJob {
     private let keys: [[UInt8]]
     private let database: Database

@@ -1,32 +1,32 @@
 import TorcRedis
 
-/// What a node has been asked by its Redis clients: for INFO.
+/// Counts the commands of this node's Redis clients, for INFO.
 struct CommandCounters {
     struct Command {
         var calls: UInt64 = 0
-        /// Unknown to it, or with too many or too few words.
+        /// Calls with an unknown subcommand or the wrong number of arguments.
         var rejected: UInt64 = 0
-        /// Refused for what its words say.
+        /// Calls that were refused because of their arguments.
         var failed: UInt64 = 0
         var times: CommandTimes = CommandTimes()
     }
 
-    /// By their place in `CommandTable.pages`.
+    /// Indexed like `CommandTable.pages`.
     private var commands: [Command] = []
     private(set) var errors: ErrorCounts = ErrorCounts()
-    /// GET and SET that were carried out as plain ones: counted apart, since that takes less.
+    /// GETs and SETs on the fast path, where separate counters are cheaper.
     var gets: UInt64 = 0
     var sets: UInt64 = 0
-    /// Keys that were looked for, and those of them that were not there.
+    /// Key lookups, and how many of them found nothing.
     private var lookUps: UInt64 = 0
     var misses: UInt64 = 0
 
     var total: UInt64 { commands.reduce(gets + sets + unknown) { $0 + $1.calls } }
     private var unknown: UInt64 = 0
-    /// Those that a key was there for.
+    /// Lookups that found their key.
     var hits: UInt64 { gets + lookUps - min(misses, gets + lookUps) }
 
-    /// - Parameter place: -1: there is no such command.
+    /// - Parameter place: -1 for an unknown command.
     mutating func take(_ place: Int, isRejected: Bool) {
         guard place >= 0 else { return unknown += 1 }
         if place >= commands.count { makeRoom() }
@@ -50,7 +50,7 @@ struct CommandCounters {
         if let place, commands.indices.contains(place) { commands[place].failed += 1 }
     }
 
-    /// Plain commands have been taken up.
+    /// Counts commands from the fast path.
     mutating func add(_ counts: PlainCounts) {
         gets &+= UInt64(truncatingIfNeeded: counts.all &- counts.sets)
         sets &+= UInt64(truncatingIfNeeded: counts.sets)
@@ -62,7 +62,7 @@ struct CommandCounters {
         misses += UInt64(missing)
     }
 
-    /// Those that there were, with their names.
+    /// The commands that have been called, with their names.
     var named: [(name: String, counts: Command)] {
         let plain = [gets, sets]
         return CommandTable.pages.indices.compactMap { place in

@@ -1,4 +1,4 @@
-/// Commands or bytes in a second, over the time since somebody last asked: nothing is measured while nobody does.
+/// Commands or bytes per second since the previous query. Nothing is measured between queries.
 struct CommandRate {
     private static let spanMin = Duration.milliseconds(100)
 
@@ -11,7 +11,7 @@ struct CommandRate {
         let now = ContinuousClock.now
         let span = now - since
         guard span >= Self.spanMin else { return latest }
-        // They were counted anew.
+        // The counters were reset.
         if total < before { before = 0 }
         latest = UInt64(Double(total - before) / (span / Duration.seconds(1)))
         since = now

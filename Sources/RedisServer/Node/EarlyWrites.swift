@@ -52,7 +52,7 @@ final class EarlyWrites {
         droppedEpochs += Self.endedEpochsMax
     }
 
-    /// Whoever has these has all writes of the record.
+    /// A member that has these writes has all writes of the record.
     func writes(of record: Record) -> [Write] {
         let ended: [Write] = endedEpochs.dropFirst(max(record.firstEnded - droppedEpochs, 0)).filter {
             record.slots.contains($0.slot)

@@ -1,12 +1,12 @@
 import TorcBase
 import TorcModel
 
-/// A part of what INFO says.
+/// A section of INFO.
 struct InfoSection {
     let name: String
-    /// What else asks for it.
+    /// An alias that also selects it.
     var otherName: String?
-    /// Whether INFO shows it to who names none.
+    /// True if INFO without arguments includes it.
     var isDefault = true
     let fields: () -> [(String, String)]
 
@@ -17,14 +17,14 @@ struct InfoSection {
         return sections.filter { $0.isAsked(by: words) }
     }
 
-    /// - Parameter words: of the command, in lower case.
+    /// - Parameter words: the command's arguments, in lower case.
     func isAsked(by words: [String]) -> Bool {
         if isDefault, words.isEmpty || words.contains("default") { return true }
         return words.contains { ["all", "everything", name.lowercased(), otherName].contains($0) }
     }
 }
 
-/// As Redis shows an amount of memory to people.
+/// Formats a size like the `_human` fields of Redis.
 func readable(_ bytes: UInt64) -> String {
     var (amount, unit) = (Double(bytes), 0)
     while amount >= 1_024, unit < 5 {
@@ -34,7 +34,7 @@ func readable(_ bytes: UInt64) -> String {
     return unit == 0 ? "\(bytes)B" : decimal(amount) + ["", "K", "M", "G", "T", "P"][unit]
 }
 
-/// With so many digits behind the point.
+/// Formats a number with a fixed count of decimal places.
 func decimal(_ number: Double, digits: Int = 2) -> String {
     let scale = (0..<digits).reduce(1.0) { scale, _ in scale * 10 }
     let whole = Int64((max(number, 0) * scale).rounded())

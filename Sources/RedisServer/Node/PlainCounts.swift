@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Plain commands of one hand-over, by kind.
+/// Counts one batch of GETs and SETs on the fast path.
 struct PlainCounts {
     var all = 0
     var sets = 0

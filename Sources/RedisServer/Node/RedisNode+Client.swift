@@ -90,7 +90,7 @@ extension RedisNode {
         return chosen.map { ReplyRow(bytes: Array((description(of: $0, doing: $0 === asker ? command : nil) + "\n").utf8)) }
     }
 
-    /// Both forms: an address, and filters.
+    /// Parses either form of CLIENT KILL: an address, or filters.
     func killFilter(_ command: RESPCommand) throws(RedisFault) -> KillFilter {
         guard command.count != 3 else { return KillFilter(address: command.slice(2).text) }
         let filter: KillFilter = try KillFilter(command) { clients.access.book[$0] != nil }
@@ -107,7 +107,7 @@ extension RedisNode {
                 localAddress: connection?.localAddress?.description ?? "", isSelf: victim === asker, type: victim.type,
                 user: victim.user, age: victim.ageSeconds)
         }
-        // Those of JSON and HTTP have no id and are in no list, but they are a user's too.
+        // JSON and HTTP connections have no id and are not listed, but KILL USER closes them too.
         let others = Array(clients.connections).filter {
             command.count == 4 && command.slice(2).means("user") && $0.conversation.speaks != .resp
                 && $0.login?.user == command[3]

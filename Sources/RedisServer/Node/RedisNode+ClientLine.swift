@@ -3,20 +3,20 @@ import TorcConnections
 import TorcModel
 import TorcRedis
 
-/// The line of a connection in CLIENT LIST and INFO: every field of Redis 7.2, in its order, since client libraries take
-/// them for granted; then Torc's own. What Torc has not is shown as Redis shows none.
+/// A connection's line in CLIENT LIST and CLIENT INFO. It has all fields of Redis 7.2 in their order, since libraries rely on
+/// them, and then Torc's own. Fields that do not apply have Redis's empty value.
 extension RedisNode {
-    /// - Parameter command: what the connection has under way: the one that asks.
+    /// - Parameter command: the running command, if this is the caller's own connection.
     func description(of conversation: RedisConversation, doing command: RESPCommand?) -> String {
         (identity(of: conversation, conversation.session) + buffers(of: conversation, command)
             + manners(of: conversation, conversation.session))
             .map { "\($0)=\($1)" }.joined(separator: " ")
     }
 
-    /// For ACL LOG, of a connection of any protocol. Libraries read the numbers of such a line whatever it is about.
+    /// The line for ACL LOG, for any protocol. Libraries parse its numeric fields, so those must always be present.
     package func description(of connection: ClientConnection) -> String {
         if let conversation = connection.conversation as? RedisConversation {
-            // Its names are as long as its client likes.
+            // A client can choose names of any length, so they are truncated.
             let fields =
                 identity(of: conversation, conversation.session) + buffers(of: conversation, nil)
                 + manners(of: conversation, conversation.session)
@@ -87,7 +87,7 @@ extension RedisNode {
 }
 
 extension RESPCommand {
-    /// As an array of bulk strings.
+    /// Its size as an array of bulk strings.
     fileprivate var sizeAsSent: Int {
         (0..<count).reduce(3 + "\(count)".utf8.count) { $0 + 5 + slice($1).count + "\(slice($1).count)".utf8.count }
     }

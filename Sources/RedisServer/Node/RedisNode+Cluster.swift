@@ -52,7 +52,7 @@ extension RedisNode {
     }
 
     private func writeSlots(_ ring: any RingView, _ writer: inout RESPWriter) {
-        // Of each range only the primary: every node leads some slots, and clients keep one role for each address.
+        // Only each range's leader is listed: every node leads some slots, and clients keep one role per address.
         let records = records(ring)
         let ranges = SlotLeaders(ring).ranges.filter { records[$0.primary] != nil }
         writer.array(ranges.count)

@@ -54,7 +54,7 @@ extension RedisNode {
         return .answered
     }
 
-    /// As it was asked for, where that was no pattern; nil: it was not.
+    /// The name as the client spelled it, or the canonical name if a pattern matched. Nil if no argument matches.
     private func shownName(of name: String, in command: RESPCommand) -> String? {
         for index in 2..<command.count {
             let pattern = command.slice(index)

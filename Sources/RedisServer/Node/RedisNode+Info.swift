@@ -4,9 +4,8 @@ import TorcModel
 import TorcRedis
 import TorcUV
 
-/// INFO: the sections and names of Redis 7.2, which boards and exporters read, and what a node of a ring has to say. All of
-/// it is about this node, but for the counts of clients and keys and the fields of the section Torc that begin with `ring_`.
-/// What Torc has not is shown as Redis shows none.
+/// INFO: the sections and fields of Redis 7.2, which dashboards and exporters read, and a section for Torc. It describes this
+/// node, except for the counts of clients and keys and the `ring_` fields. Fields that do not apply have Redis's empty value.
 extension RedisNode {
     func information(_ command: RESPCommand, asReplica: Bool = false) -> String {
         InfoSection.asked(by: command, among: sections(asReplica: asReplica)).map(\.text).joined(separator: "\r\n")

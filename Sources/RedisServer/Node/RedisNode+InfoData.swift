@@ -4,7 +4,7 @@ import TorcModel
 import TorcRedis
 import TorcUV
 
-/// What INFO says of the data, and of what was asked of it.
+/// The sections of INFO about data and commands.
 extension RedisNode {
     func memoryFields() -> [(String, String)] {
         let resident: UInt64 = UInt64(Process.residentBytes)
@@ -51,10 +51,10 @@ extension RedisNode {
             + counts
     }
 
-    /// What Torc has not.
+    /// Zeros for fields that do not apply to Torc.
     private func none(_ names: [String]) -> [(String, String)] { names.map { ($0, "0") } }
 
-    /// Whatever is acknowledged is in the log; nothing is ever saved besides.
+    /// Every acknowledged write is in the log, and no snapshots are saved.
     func persistenceFields() -> [(String, String)] {
         let hasLog: String = isOnDisk ? "1" : "0"
         return [
@@ -157,7 +157,7 @@ extension RedisNode {
         ]
     }
 
-    /// Of the slots that this node leads: all nodes together have every key once.
+    /// Covers the slots that this node leads, so the sum over all nodes counts each key once.
     var keyspaceRows: [ReplyRow] {
         guard let ring else { return [] }
         return ([(database: .zero, counts: ring.keysLed)] + databases()).filter { $0.counts.keys > 0 }.map {

@@ -3,7 +3,7 @@ import TorcUV
 
 /// CLIENT PAUSE and UNPAUSE: the Redis clients of this node wait; those of other protocols do not.
 extension RedisNode {
-    /// Where one is under way the stricter holds, until the later end.
+    /// If a pause is already in effect, the stricter mode and the later end apply.
     func begin(_ pause: Pause) {
         let now = ContinuousClock.now
         let end = now + pause.length

@@ -8,21 +8,21 @@ import TorcRedis
 import TorcServing
 import TorcUV
 
-/// What the Redis clients of a node have in common, and the commands that concern the node.
+/// The state that a node's Redis connections share, and the commands that concern the node.
 package final class RedisNode {
     enum Taken {
         case answered
-        /// The same, and the connection is to be closed.
+        /// Answered, and the connection must be closed.
         case closing
         case job(any RedisJob)
         case ring(RingQuery)
     }
 
     let node: NodeID
-    /// Nil until the node is there, and once it stops.
+    /// Nil before the node has started and after it has stopped.
     var ring: (any RingView)? { clients.ring }
     unowned let clients: Clients
-    /// Whether a node that does not lead a key's slot answers with who does, as Redis Cluster.
+    /// True if the node answers MOVED for slots that it does not lead, as in Redis Cluster.
     package var redirects: Bool = false {
         didSet {
             hasCrossSlotTransactions = !redirects
@@ -37,18 +37,18 @@ package final class RedisNode {
     package var crossSlotCounts: () -> CrossSlotTransactions.Counts = { CrossSlotTransactions.Counts() }
     /// Whether all parts of the command would take effect within this call.
     package var writesAtOnce: (SplitCommand) -> Bool = { _ in false }
-    /// Which commands of clients wait; nil: there is no pause.
+    /// The commands that CLIENT PAUSE holds, or nil if there is no pause.
     var pause: Pause.Scope? { didSet { updateTakesPlain() } }
     var pauseEnd = ContinuousClock.now
     var pauseTimer: Timer?
-    /// Nil: the node is not cut off from the majority of its ring.
+    /// Why the node is cut off from the majority of its ring, or nil if it is not.
     var cutOffReason: String? { didSet { updateTakesPlain() } }
     let cutOffClients: CutOffClients = CutOffClients()
-    /// Whether plain commands are carried out without a look at what they are.
+    /// True if commands may use the fast paths, which bypass the session.
     private(set) var takesPlain = true
     /// Whether DEBUG is served: for tests.
     package var allowsDebug = false
-    /// Where the latest pages that this node gave end.
+    /// The last keys of this node's recent SCAN pages.
     var places = CursorCache()
     var counters = CommandCounters()
     var rate = CommandRate()
@@ -64,7 +64,7 @@ package final class RedisNode {
     package private(set) lazy var peers: PeerAsker = PeerAsker(of: self)
     private(set) lazy var census: ClientCensus = ClientCensus(of: self)
     private(set) var ids: ClientIDs
-    /// Connections, and what had expired, when CONFIG RESETSTAT had the counters begin anew.
+    /// The counts of connections, expired keys and evicted keys at the last CONFIG RESETSTAT.
     private var idsBefore: Int64 = 0
     private(set) var expiredKeysBefore: UInt64 = 0
     var evictedKeysBefore: UInt64 = 0
@@ -109,7 +109,7 @@ package final class RedisNode {
         return ids.next(at: clients.loop.turnTime) { ring.nodes.map(\.node) + ring.gateways }
     }
 
-    /// Of Redis clients, whether they are still there or not.
+    /// The Redis connections accepted since the last reset, including closed ones.
     var connections: Int64 { ids.count - idsBefore }
 
     func resetCounters() {
@@ -194,20 +194,20 @@ package final class RedisNode {
         return writer.output.whole
     }
 
-    /// Whether SCAN, KEYS and RANDOMKEY are about a slot: where clients go to the slot's node themselves they ask every
-    /// node, so each has to answer for its own.
+    /// True if SCAN, KEYS and RANDOMKEY cover this slot. Cluster clients ask every node, so for them a node covers only the slots
+    /// that it leads.
     package func walksOver(_ slot: Slot) -> Bool {
         guard redirects, let ring else { return true }
         return ring.configuration(of: slot)?.primary == ring.member
     }
 
-    /// About how many slots have so many keys together.
+    /// Estimates how many slots hold that many keys.
     func slots(with keys: Int) -> Int {
         guard let counts = ring?.counts, counts.keys > 0 else { return RingWalk.windowMax }
         return min(keys * counts.held / Int(clamping: counts.keys) + 1, RingWalk.windowMax)
     }
 
-    /// - Throws: `MOVED`, where another node leads the slot and clients are to be told.
+    /// - Throws: `MOVED`, if redirection is on and another node leads the slot.
     func redirect(_ slot: Slot, isRead: Bool, _ session: borrowing RedisSession) throws(RedisFault) {
         guard redirects, let ring, let primary = ring.configuration(of: slot)?.primary, primary != ring.member,
             !(isRead && session.isReadOnly && ring.isComplete(slot)), ring.isAlive(primary.node),

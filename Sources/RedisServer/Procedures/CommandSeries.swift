@@ -2,18 +2,18 @@ import TorcConnections
 import TorcModel
 import TorcRedis
 
-/// Commands and scripts of one client that go to one slot as they are. Those of a pipeline go together: they are one entry of
-/// the log then, and a page that they all change is hashed and sent once.
+/// One client's commands and scripts for one slot. Pipelined commands are sent together, so they share a log entry, and a page
+/// that they all change is hashed and sent once.
 ///
-/// Invariant: while it has several, of which the primary may leave some, or one that may wait, it is its conversation's job: nothing
-/// overtakes them.
+/// Invariant: a series is its conversation's job while it has a blocking command, or several commands of which the leader may run
+/// only some. So no later command overtakes it.
 final class CommandSeries: RedisJob {
     /// A client cannot tell a first try that takes this long from a command that blocks.
     private static let firstTryMillisecondsMax: UInt64 = 2_000
 
     let slot: Slot
     var procedure: Procedure
-    /// Whether any of them may.
+    /// True if any of the commands may block.
     var mayWait: Bool
     /// Whether all of them are `isOnStrings`.
     var isOnStrings: Bool
@@ -22,13 +22,13 @@ final class CommandSeries: RedisJob {
     let isMuted: Bool
     /// To be sent once `procedure` is answered.
     private var later: Procedure?
-    /// Of the request that is under way.
+    /// The token of the request in flight.
     private(set) var token: UInt64 = 0
-    /// Its client will hardly hear the reply.
+    /// True if the client has probably left.
     private(set) var isAbandoned = false
     /// The loop time from which the request counts as blocked.
     private var blockedFrom: UInt64 = 0
-    /// In the place of a null array: CLIENT UNBLOCK.
+    /// The error that replaces the timeout's null array after CLIENT UNBLOCK.
     var timeoutFault: RedisFault?
     private unowned(unsafe) let clients: Clients
 
@@ -55,11 +55,11 @@ final class CommandSeries: RedisJob {
         conversation.submit(.procedure(procedure), [], slot, level, sequence)
     }
 
-    /// So many of the commands under way have their replies.
+    /// Removes the first `count` commands, which have been answered.
     /// - Returns: whether others are to be sent now.
     func pass(_ count: Int) -> Bool {
         if count < procedure.commands.count {
-            // Where the first was not run it has to go by itself.
+            // If the first command did not run, it must be sent alone.
             let (first, rest) = procedure.split(at: max(count, 1))
             (procedure, later) = count == 0 ? (first, rest) : (rest, nil)
             return true

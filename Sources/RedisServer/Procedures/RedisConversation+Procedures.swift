@@ -44,7 +44,7 @@ extension RedisConversation {
     }
 
     /// - Parameters:
-    ///   - hasAskedRing: for the scripts that this node does not know.
+    ///   - hasAskedRing: true if the scripts that this node lacks have been fetched.
     ///   - hasLease: true if the `ScriptLease` was renewed for this call.
     ///   - functions: the libraries, if they were read for this call.
     func carryOut(_ call: ProcedureCall, hasAskedRing: Bool = false, hasLease: Bool = false, functions: FunctionSet? = nil) {

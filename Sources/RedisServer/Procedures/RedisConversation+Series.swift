@@ -6,7 +6,7 @@ import TorcRedis
 
 /// Commands of a pipeline that go to one slot together, and their replies.
 extension RedisConversation {
-    /// Fewer are not worth that what is behind them waits.
+    /// A shorter series does not justify blocking the commands behind it.
     static let seriesCountMin = 8
     private static let seriesCountMax = 128
     private static let seriesBytesMax = 256 << 10
@@ -98,7 +98,7 @@ extension RedisConversation {
         return redis.spanningScripts.isEmpty || !maySpanSlots(script) ? script : nil
     }
 
-    /// Takes up what follows it for the same slot, or for any slot if it is a cross-slot transaction.
+    /// Adds the following commands for the same slot to the series, or for any slot if it is a cross-slot transaction.
     /// - Parameter isWorthIt: is told how many commands the series would have, and whether they are all that has arrived.
     func gather(into series: CommandSeries, if isWorthIt: (_ count: Int, _ isAll: Bool) -> Bool) {
         var (procedure, mayWait, isOnStrings) = (series.procedure, series.mayWait, series.isOnStrings)
@@ -136,7 +136,7 @@ extension RedisConversation {
             (mayWait, isOnStrings) = (mayWait || info.mayWait, isOnStrings && info.isOnStrings)
             return true
         }
-        // In database 0 the next one is mostly of another slot.
+        // In database 0 the next command is usually for another slot.
         while reader.peek(behind: offset, countMax: places.count < 2 && session.database == .zero ? 2 : 16, take) {}
         guard let last = places.last, isWorthIt(places.count + 1, offset == reader.pendingBytes) else { return }
         (series.procedure, series.mayWait, series.isOnStrings) = (procedure, mayWait, isOnStrings)

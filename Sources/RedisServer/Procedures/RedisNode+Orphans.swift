@@ -4,7 +4,8 @@ import TorcProcedures
 import TorcProtocol
 import TorcRedis
 
-/// What a script or transaction publishes leaves also where its client is gone: others may wait to hear that its lock is free.
+/// Publishes the messages of a script or transaction even if its client has left: other clients may be waiting for a lock's
+/// release.
 /// The same goes for a function that was called over JSON or HTTP.
 extension RedisNode {
     func addOrphan(_ open: RedisConversation.Open, token: UInt64) {
@@ -29,7 +30,7 @@ extension RedisNode {
         }
     }
 
-    /// Puts back where it was what a blocking command has popped for a client that is gone.
+    /// Pushes back the elements that a blocking command has popped for a client that has left.
     /// - Returns: whether there was anything.
     func giveBack(_ outcome: Outcome, of series: CommandSeries) -> Bool {
         var reply = outcome.procedureReply

@@ -3,7 +3,7 @@ import TorcProtocol
 import TorcRedis
 import TorcUV
 
-/// A client of the Sentinel port. Its commands and replies are small, so it is closed where either piles up.
+/// A client of the Sentinel port. Its commands and replies are small, so it is closed if either piles up.
 final class SentinelConnection {
     private static let bytesMax: Int = 256 << 10
 

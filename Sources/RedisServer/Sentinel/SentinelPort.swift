@@ -36,7 +36,7 @@ package final class SentinelPort {
         let (view, time): (SentinelView, UInt64) = (view(), node.loop.turnTime)
         let news: [SentinelEvents.Event] = events.follow(view.masters)
         for event in news where event.channel == "+switch-master" { node.log.info("sentinel: +switch-master \(event.message)") }
-        // Many clients listen to one Sentinel only: where that is cut off, they have to look for another.
+        // Many clients subscribe to only one Sentinel. If that is cut off, they must look for another.
         let isCutOff: Bool = node.isCutOff
         for connection in Array(connections.values) {
             let isLate: Bool = !connection.session.isLoggedIn && time >= connection.since + Guests.stayMax

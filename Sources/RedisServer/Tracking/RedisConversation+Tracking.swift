@@ -44,7 +44,7 @@ extension RedisConversation {
 
     // MARK: Messages
 
-    /// RESP2 has no form for them but a message to a subscriber.
+    /// In RESP2 an invalidation can only be sent as a message to a subscriber.
     func push(_ invalidations: [Invalidation]) {
         let isPush: Bool = session.version == .three
         guard isPush || session.listening.contains(.subscriber) else { return }
@@ -67,7 +67,7 @@ extension RedisConversation {
         pushAhead(writer.output)
     }
 
-    /// Before the replies that are not there yet, but behind the confirmation of a subscription or of tracking.
+    /// Queues a push ahead of pending replies, but behind the confirmation of a subscription or of tracking.
     private func pushAhead(_ output: Output) {
         guard let connection, connection.isListening else { return }
         if unconfirmedSubscriptions > 0 { push(output) } else { answers.insertAhead(output) }

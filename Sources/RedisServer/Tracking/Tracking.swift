@@ -9,13 +9,13 @@ import TorcRedis
 /// Invariant: a key is tracked from before its read is sent, and leaves the table only with an invalidation for each of its readers.
 final class Tracking {
     private static let bytesMax: Int = 256 << 20
-    /// So many keys are evicted, or taken from a retired table, in one turn.
+    /// The most keys that are evicted, or taken from a retired table, in one turn.
     private static let rowsPerTurnMax: Int = 2_048
 
     /// The setting `tracking-table-max-keys`; 0 leaves only the bound in bytes.
     var keysMax: Int = 1_000_000 { didSet { clients?.hasRedisWork = true } }
     unowned var clients: Clients?
-    /// Nil until the node is there, and once it stops.
+    /// Nil before the node has started and after it has stopped.
     var feed: ChangeFeed? {
         didSet {
             oldValue?.onInvalidation = { _ in }

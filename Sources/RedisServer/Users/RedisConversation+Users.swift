@@ -41,7 +41,7 @@ extension RedisConversation {
         say(writer.output)
     }
 
-    /// What its scripts were denied at their primary.
+    /// Logs the ACL denials that the client's scripts met at the leader.
     func noteDenials(in outcome: Outcome, of procedure: Procedure) {
         guard procedure.rights != nil else { return }
         for denial in outcome.procedureReply?.denials.compactMap(Denial.init(bytes:)) ?? [] {
