@@ -68,13 +68,9 @@ struct RememberedRequests: ~Copyable {
     }
 
     private func otherAnswer(of version: Version) -> BriefAnswer {
-        var (low, high): (Int, Int) = (0, others.count - 1)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if others[middle].version < version { low = middle + 1 } else { high = middle }
-        }
-        return others[low].answer
+        others[(0..<others.count - 1).partition { others[$0].version < version }].answer
     }
+
     /// Oldest first.
     var all: [RememberedRequest] { (0..<count).map { self[$0] } }
 }

@@ -192,12 +192,6 @@ package struct ShardLog: ~Copyable {
     private func index(after version: Version) -> Int {
         if version >= position { return entries.count }
         if version == commit { return pending }
-        var low = 0
-        var high = entries.count
-        while low < high {
-            let middle = (low + high) / 2
-            if entries[middle].version <= version { low = middle + 1 } else { high = middle }
-        }
-        return low
+        return (0..<entries.count).partition { entries[$0].version <= version }
     }
 }

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcStore
 
@@ -95,11 +96,6 @@ final class SlotSnapshot {
 
     /// Binary search. Returns `count` if no index matches.
     private static func firstIndex(below count: Int, where matches: (Int) -> Bool) -> Int {
-        var (low, high): (Int, Int) = (0, count)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if matches(middle) { high = middle } else { low = middle + 1 }
-        }
-        return low
+        (0..<count).partition { !matches($0) }
     }
 }

@@ -45,11 +45,6 @@ struct SlotSampler {
         guard let last = sums.last else { return nil }
         let rank = UInt64.random(in: 0..<last, using: &random)
         // Find the first slot whose running total exceeds the rank.
-        var (low, high) = (0, sums.count - 1)
-        while low < high {
-            let middle = (low + high) / 2
-            if sums[middle] > rank { high = middle } else { low = middle + 1 }
-        }
-        return slots[low]
+        return slots[(0..<sums.count - 1).partition { sums[$0] <= rank }]
     }
 }

@@ -262,13 +262,8 @@ extension SimulatedNode: Replies {
         switch operation {
         case .get: take(.get, key, slot, consistency, token)
         case .write(let write):
-            switch write.action {
-            case .set(.plain(let value)) where write == Write(write.action, for: .forever):
-                value.withUnsafeBytes { take(.set($0), key, slot, consistency, token) }
-            case .add(let number) where write == Write(write.action, for: .kept):
-                take(.add(number), key, slot, consistency, token)
-            default: return false
-            }
+            guard case .set(.plain(let value)) = write.action, write == Write(write.action, for: .forever) else { return false }
+            value.withUnsafeBytes { take(.set($0), key, slot, consistency, token) }
         case .procedure(let procedure):
             guard procedure.commands.count == 1, case let command = procedure.commands[0],
                 command.count <= CommandView.argumentCountMax
