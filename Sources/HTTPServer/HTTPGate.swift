@@ -16,7 +16,7 @@ final class HTTPGate {
     /// The header that the connection's current login came from.
     private var accepted: [UInt8]?
     /// The token's expiry in Unix seconds, or nil without a token.
-    private(set) var tokenEnd: UInt64?
+    private var tokenEnd: UInt64?
 
     init(_ clients: Clients, place: Int) { (self.clients, self.place) = (clients, place) }
 

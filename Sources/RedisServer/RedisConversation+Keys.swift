@@ -14,9 +14,9 @@ final class OpenSplit {
     let transaction: QueuedTransaction?
     let version: RESPVersion
     let isMuted: Bool
-    let lastSequence: UInt64
+    fileprivate let lastSequence: UInt64
     /// Whether a `SplitJob` sends the parts.
-    let isInRounds: Bool
+    fileprivate let isInRounds: Bool
     weak var job: SplitJob?
 
     init(_ split: SplitCommand, in transaction: QueuedTransaction?, of conversation: RedisConversation) {

@@ -6,9 +6,9 @@ struct LatencyHistory {
     private static let samplesMax = 160
 
     /// The oldest first.
-    private(set) var samples: [(seconds: Int64, milliseconds: Int64)] = []
+    private var samples: [(seconds: Int64, milliseconds: Int64)] = []
     /// The all-time maximum, including samples that were dropped.
-    private(set) var worst: Int64 = 0
+    private var worst: Int64 = 0
 
     mutating func note(_ milliseconds: Int64, at seconds: Int64) {
         worst = max(worst, milliseconds)

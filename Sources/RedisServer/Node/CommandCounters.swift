@@ -15,8 +15,8 @@ struct CommandCounters {
     private var commands: [Command] = []
     private(set) var errors: ErrorCounts = ErrorCounts()
     /// GETs and SETs on the fast path, where separate counters are cheaper.
-    var gets: UInt64 = 0
-    var sets: UInt64 = 0
+    private var gets: UInt64 = 0
+    private var sets: UInt64 = 0
     /// Key lookups, and how many of them found nothing.
     private var lookUps: UInt64 = 0
     var misses: UInt64 = 0

@@ -8,7 +8,7 @@ struct ErrorCounts {
         "MASTERDOWN", "MOVED", "NOAUTH", "NOGROUP", "NOPERM", "NOPROTO", "NOREPLICAS", "NOSCRIPT", "NOTBUSY", "OOM", "READONLY",
         "TRYAGAIN", "UNAVAILABLE", "UNBLOCKED", "UNKILLABLE", "WRONGPASS", "WRONGTYPE",
     ]
-    static let customCodesMax: Int = 128
+    private static let customCodesMax: Int = 128
     private static let codeBytesMax: Int = 32
 
     private var standard: [String: UInt64] = [:]

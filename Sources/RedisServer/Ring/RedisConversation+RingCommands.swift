@@ -7,11 +7,11 @@ import TorcWire
 /// The rows that the other nodes gave before a transaction ran: the reply to EXEC is written in one go and cannot wait for them.
 struct TransactionRows {
     /// Further commands of one transaction are answered for this node alone.
-    static let commandsMax: Int = 16
+    fileprivate static let commandsMax: Int = 16
 
-    var items: [(command: RESPCommand, rows: [ReplyRow])] = []
+    fileprivate var items: [(command: RESPCommand, rows: [ReplyRow])] = []
     /// True between their arrival and the EXEC that they are for.
-    var areReady: Bool = false
+    fileprivate var areReady: Bool = false
 }
 
 /// Waits for the other nodes in commands that are answered for the whole ring.
