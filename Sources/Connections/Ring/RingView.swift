@@ -1,5 +1,6 @@
 import TorcBase
 import TorcControl
+import TorcCoordination
 import TorcModel
 import TorcRedis
 import TorcReplication
@@ -62,6 +63,17 @@ package protocol RingView: AnyObject {
     var parameters: [(name: String, value: String)] { get }
     var ringParameters: Parameters { get }
     var databaseFigures: [DatabaseFigures] { get }
+    /// The one-slot databases that this node leads.
+    var databasesLed: [(database: Database, counts: KeyCounts)] { get }
+    /// In milliseconds.
+    func averageTTL(of database: Database) -> UInt64
+    /// One slot for each node that leads any.
+    var slotOfEachLeader: [Slot] { get }
+    var crossSlotCounts: CrossSlotTransactions.Counts { get }
+    var scriptTimeLimit: Duration { get }
+    var runningScripts: [(procedure: Procedure, time: Duration)] { get }
+    /// Ends the scripts that hold a slot at this node, and returns their number.
+    func killLongScripts() -> Int
     /// Why the database takes no more data, as far as this node has heard.
     func memoryRefusal(in database: Database) -> String?
     /// Changes the ring's settings, and calls `take` with the result.

@@ -49,7 +49,7 @@ extension RedisNode {
 
     /// A row for each function that runs long at this node: its milliseconds, and its `running_script` for FUNCTION STATS.
     func runningFunctions(_ version: RESPVersion) -> [ReplyRow] {
-        runningScripts().compactMap { procedure, time in
+        (ring?.runningScripts ?? []).compactMap { procedure, time in
             let calls: [RESPCommand] = procedure.commands.filter { $0.slice(0).means("fcall") || $0.slice(0).means("fcall_ro") }
             guard let call = calls.first, call.count > 1 else { return nil }
             let milliseconds: Int64 = Int64(time / .milliseconds(1))

@@ -35,7 +35,8 @@ final class FlushJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        var leaders: [Slot] = scopes.contains { $0.slots.count > 1 } ? conversation.redis.slotOfEachLeader() : []
+        let spansSlots: Bool = scopes.contains { $0.slots.count > 1 }
+        var leaders: [Slot] = spansSlots ? conversation.redis.ring?.slotOfEachLeader.filter(conversation.walksOver) ?? [] : []
         RequestWindow.run(size: .max) { [self] _, done in
             guard let slot = leaders.popLast() else { return false }
             ask(.query(.emptySlots), of: slot) { [self] outcome in

@@ -41,7 +41,8 @@ final class ProbeJob: RedisJob {
             return nil
         }
         if isKilled { return .answered(.refused(.killed)) }
-        if longSince.duration(to: .now) > redis.scriptTimeLimit() { return .answered(.refused(.procedureTooSlow)) }
+        let limit: Duration = redis.ring?.scriptTimeLimit ?? .seconds(60)
+        if longSince.duration(to: .now) > limit { return .answered(.refused(.procedureTooSlow)) }
         if run == nil, redis.longProbes.all.count(where: { $0.run != nil }) < Self.runningMax {
             start(redis, at: conversation.now)
         }

@@ -105,7 +105,7 @@ extension RedisNode {
     }
 
     private var crossSlotFields: [(String, String)] {
-        let counts: CrossSlotTransactions.Counts = crossSlotCounts()
+        let counts: CrossSlotTransactions.Counts = ring?.crossSlotCounts ?? CrossSlotTransactions.Counts()
         return [
             ("cross_slot_transactions", "\(counts.completed)"), ("cross_slot_retries", "\(counts.retries)"),
             ("cross_slot_runs", "\(counts.runs)"),
@@ -148,7 +148,7 @@ extension RedisNode {
     func ringFields() -> [(String, String)] {
         guard let ring else { return [] }
         let counts = ring.counts
-        let keysLed: UInt64 = databases().reduce(ring.keysLed.keys) { $0 + $1.counts.keys }
+        let keysLed: UInt64 = ring.databasesLed.reduce(ring.keysLed.keys) { $0 + $1.counts.keys }
         return [
             ("slots_held", "\(counts.held)"), ("slots_led", "\(counts.open)"), ("slots_targeted", "\(ring.slotsTargeted)"),
             ("keys_held", "\(counts.keys)"), ("keys_led", "\(keysLed)"), ("bytes_held", "\(counts.bytes)"),
@@ -160,8 +160,9 @@ extension RedisNode {
     /// Covers the slots that this node leads, so the sum over all nodes counts each key once.
     var keyspaceRows: [ReplyRow] {
         guard let ring else { return [] }
-        return ([(database: .zero, counts: ring.keysLed)] + databases()).filter { $0.counts.keys > 0 }.map {
-            KeyspaceRows.row(of: $0.database, $0.counts, averageTTL: $0.counts.expiring > 0 ? averageTTL($0.database) : 0)
+        return ([(database: .zero, counts: ring.keysLed)] + ring.databasesLed).filter { $0.counts.keys > 0 }.map {
+            KeyspaceRows.row(
+                of: $0.database, $0.counts, averageTTL: $0.counts.expiring > 0 ? ring.averageTTL(of: $0.database) : 0)
         }
     }
 

@@ -56,7 +56,7 @@ extension RedisNode {
         }
     }
 
-    private func killScripts() -> Int { killLongScripts() + longProbes.all.count { $0.kill() } }
+    private func killScripts() -> Int { (ring?.killLongScripts() ?? 0) + longProbes.all.count { $0.kill() } }
 
     /// SCRIPT as another node passes it on. FLUSH empties the cache and gives a row with this node's name. EXISTS gives a row with the
     /// text and generation of each script in the cache, and KILL a row with the number of scripts that it has ended.

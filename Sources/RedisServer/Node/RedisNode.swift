@@ -34,7 +34,6 @@ package final class RedisNode {
     package var answersClusterProbes: Bool = false
     /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
     var spanningScripts: Set<[UInt8]> = []
-    package var crossSlotCounts: () -> CrossSlotTransactions.Counts = { CrossSlotTransactions.Counts() }
     /// Whether all parts of the command would take effect within this call.
     package var writesAtOnce: (SplitCommand) -> Bool = { _ in false }
     /// The commands that CLIENT PAUSE holds, or nil if there is no pause.
@@ -82,18 +81,8 @@ package final class RedisNode {
     /// As `Procedures.isTurnLong`.
     package var isTurnLong: () -> Bool = { false }
     var longProbes: LongProbes = LongProbes()
-    package var scriptTimeLimit: () -> Duration = { .seconds(60) }
-    /// Ends the scripts that hold a slot here; returns how many there were.
-    package var killLongScripts: () -> Int = { 0 }
     /// False for cluster clients, whose commands on several slots run in parts.
     var hasCrossSlotTransactions: Bool = true
-    /// One slot for each node that leads any.
-    package var slotOfEachLeader: () -> [Slot] = { [] }
-    /// The databases in one slot that this node leads.
-    package var databases: () -> [(database: Database, counts: KeyCounts)] = { [] }
-    /// In milliseconds.
-    package var averageTTL: (Database) -> UInt64 = { _ in 0 }
-    package var runningScripts: () -> [(procedure: Procedure, time: Duration)] = { [] }
 
     package init(_ clients: Clients) {
         self.clients = clients
@@ -196,7 +185,7 @@ package final class RedisNode {
 
     /// True if SCAN, KEYS and RANDOMKEY cover this slot. Cluster clients ask every node, so for them a node covers only the slots
     /// that it leads.
-    package func walksOver(_ slot: Slot) -> Bool {
+    func walksOver(_ slot: Slot) -> Bool {
         guard redirects, let ring else { return true }
         return ring.configuration(of: slot)?.primary == ring.member
     }

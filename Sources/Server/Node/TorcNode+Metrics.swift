@@ -38,7 +38,7 @@ extension TorcNode {
         text.add("torc_slots_led", .gauge, "Slots that it leads.", counts.open)
         text.add("torc_slots_unsettled", .gauge, "Slots in which something is still to be done.", slotsUnsettled)
         text.add("torc_keys", .gauge, "Keys that the node has copies of.", counts.keys)
-        let led = redis.databases().reduce(keysLed.keys) { $0 + $1.counts.keys }
+        let led = databasesLed.reduce(keysLed.keys) { $0 + $1.counts.keys }
         text.add("torc_keys_led", .gauge, "Keys of the slots that it leads: over all nodes each once.", led)
         text.add("torc_data_bytes", .gauge, "Bytes of keys and values that it has copies of.", counts.bytes)
         text.add("torc_keys_expired_total", .counter, "Keys removed because their time was over.", expiredKeys)

@@ -55,6 +55,8 @@ extension TorcNode: RingView {
         _ = now
         return ringNode.service.keyQueries.keysLed()
     }
+    var databasesLed: [(database: Database, counts: KeyCounts)] { ringNode.service.keyQueries.databasesLed() }
+    var slotOfEachLeader: [Slot] { ringNode.replicator.reporter.slotOfEachLeader }
     var slotsTargeted: Int { ringNode.replicator.targets.placesHeld(by: identity.node) }
     var slotsUnsettled: Int { ringNode.replicator.census.unsettled.count }
     var expiredKeys: UInt64 { ringNode.service.expirer.expiredKeys }
@@ -76,6 +78,7 @@ extension TorcNode: RingView {
 
     func lag(of slot: Slot) -> Duration? { ringNode.replicator.readReplicas.lag(of: slot.shard) }
 
+    func averageTTL(of database: Database) -> UInt64 { ringNode.service.keyQueries.averageTTL(of: database) }
     func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }
 
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void) {
