@@ -1,3 +1,4 @@
+import TorcBase
 import TorcClient
 
 /// A plan as people read it.

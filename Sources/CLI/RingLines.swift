@@ -1,3 +1,4 @@
+import TorcBase
 import TorcClient
 import TorcModel
 

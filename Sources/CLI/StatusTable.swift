@@ -1,3 +1,4 @@
+import TorcBase
 import TorcClient
 
 /// The status of a ring as people read it.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcClient
 
 /// DATABASES: what each database holds and how it is used, and what that takes of each node.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcFlags
 import TorcProtocol
 import XCTest
@@ -11,7 +12,7 @@ final class ReportTests: XCTestCase {
         XCTAssertEqual([0, 0.005, 1.999, -0.25, 12.3].map { Words.fixed($0, 2) }, ["0.00", "0.01", "2.00", "-0.25", "12.30"])
         XCTAssertEqual(Words.fixed(.nan, 1), "0.0")
         XCTAssertEqual(Words.fixed(2.6, 0), "3")
-        XCTAssertEqual(Words.table([["a", "1"], ["bcd", "234"]]), ["a      1", "bcd  234"])
+        XCTAssertEqual(Columns.lines([["a", "1"], ["bcd", "234"]], firstNumber: 1), ["a      1", "bcd  234"])
     }
 
     func test_json_isJSON() throws {

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcProtocol
 
 /// Interleaved runs of two servers, and what the first is of the second.
@@ -63,7 +64,7 @@ struct Comparison {
         }
         let counts = rounds.reduce(0) { $0 + $1.ours.errors.count + $1.theirs.errors.count }
         return ["medians of \(rounds.count) interleaved runs of each, with the least and the greatest ratio of a round", ""]
-            + Words.table(rows) + ["", "errors: \(counts == 0 ? "none" : Words.grouped(counts))"]
+            + Columns.lines(rows, firstNumber: 1) + ["", "errors: \(counts == 0 ? "none" : Words.grouped(counts))"]
     }
 
     var value: JSONValue {

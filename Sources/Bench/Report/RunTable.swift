@@ -1,3 +1,5 @@
+import TorcBase
+
 /// A run as people read it.
 enum RunTable {
     /// A generator that takes more of its core is no measure of the server any more.
@@ -7,7 +9,7 @@ enum RunTable {
         var rows = [["ms"] + ["operations", "per second", "mean"] + Percentiles.all.map(\.name)]
         for part in result.verbs { rows.append(row(part.verb.name, part.latencies, result)) }
         if result.verbs.count > 1 { rows.append(row("all", result.latencies, result)) }
-        return [head(result, plan), ""] + Words.table(rows) + [""] + notes(result, plan)
+        return [head(result, plan), ""] + Columns.lines(rows, firstNumber: 1) + [""] + notes(result, plan)
     }
 
     private static func head(_ result: RunResult, _ plan: RunPlan) -> String {

@@ -27,20 +27,6 @@ enum Words {
     /// Nanoseconds in milliseconds.
     static func milliseconds(_ nanoseconds: UInt64) -> String { fixed(Double(nanoseconds) / 1e6, 3) }
 
-    /// Columns of equal width; the first is words, the others are numbers and end in line.
-    static func table(_ rows: [[String]]) -> [String] {
-        let columns = rows.map(\.count).max() ?? 0
-        let widths = (0..<columns).map { column in
-            rows.map { column < $0.count ? $0[column].count : 0 }.max() ?? 0
-        }
-        return rows.map { row in
-            row.indices.map { column in
-                let padding = String(repeating: " ", count: widths[column] - row[column].count)
-                return column == 0 ? row[column] + padding : padding + row[column]
-            }.joined(separator: "  ")
-        }
-    }
-
     /// What an `Int` can hold, and 0 for what is no number.
     private static func bounded(_ number: Double) -> Double {
         number.isFinite ? min(max(number, -9e18), 9e18) : 0

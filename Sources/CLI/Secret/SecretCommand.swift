@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 import TorcClient
 import TorcCrypto
 import TorcModel

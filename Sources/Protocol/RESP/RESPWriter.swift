@@ -132,6 +132,14 @@ package struct RESPWriter: Sendable {
         for item in list { bulk(item) }
     }
 
+    package mutating func map(_ fields: [(String, String)]) {
+        map(fields.count)
+        for (name, value) in fields {
+            bulk(name)
+            bulk(value)
+        }
+    }
+
     package mutating func simples(_ list: [String]) {
         array(list.count)
         for item in list { simple(item) }

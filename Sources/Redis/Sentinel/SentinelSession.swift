@@ -105,11 +105,7 @@ package struct SentinelSession {
     }
 
     private mutating func logIn(as user: [UInt8]?, with password: [UInt8]) throws(RedisFault) {
-        guard isPassword != nil || user != nil else {
-            throw RedisFault(
-                "ERR AUTH <password> called without any password configured for the default user. Are you sure your "
-                    + "configuration is correct?")
-        }
+        guard isPassword != nil || user != nil else { throw .needlessPassword }
         guard user ?? User.defaultName == User.defaultName, isPassword?(password) != false else {
             throw Denial(.wrongPassword).fault
         }

@@ -27,7 +27,7 @@ extension SentinelView {
                 ("replica-announced", "1"),
             ]
             let flags: String = replica.isDown ? "s_down,slave,disconnected" : "slave"
-            write(fields(of: replica, name: replica.address.description, flags: flags) + own, to: &writer)
+            writer.map(fields(of: replica, name: replica.address.description, flags: flags) + own)
         }
     }
 
@@ -49,7 +49,7 @@ extension SentinelView {
         for other in others {
             let own: Fields = [("last-hello-message", "0"), ("voted-leader", "?"), ("voted-leader-epoch", "0")]
             let flags: String = other.isDown ? "s_down,sentinel,disconnected" : "sentinel"
-            write(fields(of: other, name: other.id, flags: flags) + own, to: &writer)
+            writer.map(fields(of: other, name: other.id, flags: flags) + own)
         }
     }
 
@@ -62,14 +62,6 @@ extension SentinelView {
         // rueidis looks for this field, not for the flag.
         if instance.isDown { fields.append(("s-down-time", "0")) }
         return fields + [("down-after-milliseconds", "\(downAfterMilliseconds)")]
-    }
-
-    func write(_ fields: Fields, to writer: inout RESPWriter) {
-        writer.map(fields.count)
-        for field in fields {
-            writer.bulk(field.name)
-            writer.bulk(field.value)
-        }
     }
 
     /// The reply to CKQUORUM.

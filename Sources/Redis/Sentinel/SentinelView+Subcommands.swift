@@ -26,10 +26,10 @@ extension SentinelView {
             } else {
                 writeReplicas(of: master, to: &writer)
             }
-        case .master: write(fields(of: try requireMaster(named: name)), to: &writer)
+        case .master: writer.map(fields(of: try requireMaster(named: name)))
         case .masters:
             writer.array(masters.count)
-            for master in masters { write(fields(of: master), to: &writer) }
+            for master in masters { writer.map(fields(of: master)) }
         case .sentinels:
             _ = try configured(name)
             writeOthers(to: &writer)
@@ -52,7 +52,7 @@ extension SentinelView {
         case .config: try configure(command, &writer)
         case .debug:
             let timers: Fields = [("DEFAULT-DOWN-AFTER", "\(downAfterMilliseconds)")]
-            if command.count == 2 { write(timers, to: &writer) } else { try confirm(command, from: 2, among: timers, &writer) }
+            if command.count == 2 { writer.map(timers) } else { try confirm(command, from: 2, among: timers, &writer) }
         case .monitor where (try? configured(name)) != nil: throw RedisFault("ERR Duplicate master name.")
         case .monitor, .remove, .simulateFailure:
             if subcommand == .remove { _ = try configured(name) }
@@ -80,7 +80,7 @@ extension SentinelView {
         if command.slice(2).means("set") { return try confirm(command, from: 3, among: Self.settings, &writer) }
         guard command.slice(2).means("get") else { throw .unknownForm(command.slice(1), of: "SENTINEL") }
         let patterns: [[UInt8]] = (3..<command.count).map { Array(command.slice($0).text.lowercased().utf8) }
-        write(Self.settings.filter { setting in patterns.contains { Glob.matches($0, Array(setting.name.utf8)) } }, to: &writer)
+        writer.map(Self.settings.filter { setting in patterns.contains { Glob.matches($0, Array(setting.name.utf8)) } })
     }
 
     /// Accepts names and values that change nothing. An OK to any other would claim a change that did not happen.

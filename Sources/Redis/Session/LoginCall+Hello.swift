@@ -33,6 +33,9 @@ extension LoginCall {
 }
 
 extension RedisFault {
+    package static let needlessPassword: RedisFault = RedisFault(
+        "ERR AUTH <password> called without any password configured for the default user. "
+            + "Are you sure your configuration is correct?")
     static let helloWithoutLogin: RedisFault = RedisFault(
         "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> "
             + "option can be used to authenticate the client and select the RESP protocol version at the same time")

@@ -36,11 +36,7 @@ extension RedisNode {
             let found = parameters.compactMap { parameter in
                 shownName(of: parameter.name, in: command).map { ($0, parameter.value) }
             }
-            writer.map(found.count)
-            for (name, value) in found {
-                writer.bulk(name)
-                writer.bulk(value)
-            }
+            writer.map(found)
         case ("set", 4...): return try set(try change(by: command), &writer)
         case ("resetstat", 2):
             resetCounters()

@@ -49,9 +49,3 @@ extension RedisConversation {
         }
     }
 }
-
-extension RedisFault {
-    fileprivate static let needlessPassword = RedisFault(
-        "ERR AUTH <password> called without any password configured for the default user. "
-            + "Are you sure your configuration is correct?")
-}
