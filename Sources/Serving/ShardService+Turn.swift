@@ -62,13 +62,14 @@ extension ShardService {
     }
 
     private var nextFlushStepAt: Instant? { keyspace.flushing.isEmpty ? nil : flushCollector.nextStepAt }
-    private var hasWork: Bool { readPath.isDue || responder.hasWork || blockedClients.isAnyDue }
+    private var hasWork: Bool { readPath.isDue || responder.hasWork || blockedClients.isAnyDue || admission.hasDrainedLog }
     private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }
 
     private func flush() {
         repeat {
             replicator.commitAcknowledged()
             if replicator.isBeyondMemory { parking.resume() }
+            if admission.hasDrainedLog { admission.resumeBlocked() }
             replicator.handleOwnMessages()
             responder.deliverLocal()
             if blockedClients.isAnyDue { blockedClients.wakeWaiters() }

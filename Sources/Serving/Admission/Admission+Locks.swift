@@ -19,7 +19,9 @@ extension Admission {
         case .crossSlot(.fetch(let fetch)):
             return fetch.ticket == nil && (found.contains(.waiters) || reservations.mustPause(in: replica))
         // Without a majority, clients that retry would have their work done again and again, for replies that nobody gets.
-        case .procedure(let procedure): return procedure.isWrite && isStuck(replica) || executor.isTurnLong()
+        case .procedure(let procedure):
+            return procedure.isWrite && (hasFullLog(replica) || isStuck(replica)) || executor.isTurnLong()
+        case .write, .batch: return hasFullLog(replica)
         default: return false
         }
     }

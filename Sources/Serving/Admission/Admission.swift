@@ -14,7 +14,7 @@ package final class Admission: ServingPart {
         case readCopy
         /// Replication says when the shard serves again, or has a new epoch.
         case waitForShard
-        /// For a lock, a majority or a new turn. Such a request is tried again at every tick.
+        /// For a lock, a majority, space in the log or a new turn. Such a request is tried again at every tick.
         case waitForTurn
         case redirect
         case refuse(String)
@@ -28,6 +28,8 @@ package final class Admission: ServingPart {
     package private(set) var parkedRefusals: UInt64 = 0
     /// The shards in which a request waits for its turn.
     private(set) var blockedShards: ShardSet = ShardSet()
+    /// The blocked shards whose logs were full.
+    private var fullShards: [Replica] = []
     /// The last commit that was seen in shards whose writes have waited long.
     private var commits: [ShardID: (version: Version, seenAt: Instant)] = [:]
 
@@ -110,7 +112,7 @@ package final class Admission: ServingPart {
         case .waitForTurn:
             slotLocks.noticeLock(in: replica)
             if lockTable.reservation(in: replica) != nil { reservations.noteWait(in: request.slot) }
-            blockedShards.insert(replica.shard)
+            noteBlocked(replica)
             hold(request, from: origin, replica, since: since)
         case .redirect: responder.respond(replica.configuration.map { .redirect($0) } ?? .again, to: request.number, at: origin)
         case .refuse(let reason): responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
@@ -128,7 +130,7 @@ package final class Admission: ServingPart {
     }
 
     func hold(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil) {
-        guard queue[replica]?.requests.count ?? 0 < Limits.pendingWritesPerSlotMax else {
+        guard queue[replica]?.requests.count ?? 0 < Limits.requestsInFlightMax else {
             let reason: String = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
             return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
         }
@@ -149,9 +151,20 @@ package final class Admission: ServingPart {
         }
     }
 
-    /// Call this when a lock is released.
+    private func noteBlocked(_ replica: Replica) {
+        blockedShards.insert(replica.shard)
+        if hasFullLog(replica), !fullShards.contains(where: { $0 === replica }) { fullShards.append(replica) }
+    }
+
+    func hasFullLog(_ replica: Replica) -> Bool { replica.log.pendingCount >= Limits.pendingWritesPerSlotMax }
+
+    /// Whether a full log is half empty again. Resuming walks the whole line, which pays only for many writes.
+    var hasDrainedLog: Bool { fullShards.contains { $0.log.pendingCount <= Limits.pendingWritesPerSlotMax / 2 } }
+
+    /// Call this when a lock is released, or a log has drained.
     func resumeBlocked() {
         guard !blockedShards.isEmpty else { return }
+        fullShards = []
         // The oldest comes first, since one slot may use up every turn.
         let shards: [ShardID] = blockedShards.take().map { (queue[replica($0)]?.requests.first?.since ?? now, $0) }.sorted(by: <)
             .map(\.1)
@@ -170,7 +183,7 @@ package final class Admission: ServingPart {
                     queue.append(item, to: replica)
                 }
             }
-            if !held.isEmpty { blockedShards.insert(replica.shard) }
+            if !held.isEmpty { noteBlocked(replica) }
         }
     }
 
@@ -241,6 +254,7 @@ package final class Admission: ServingPart {
         guard replica.leadership != nil else { return nil }
         if let reason = integrity.stopReason(replica) { return .unavailable(reason) }
         guard isBlocked else { return nil }
+        if hasFullLog(replica) { return .busy("too many writes of slot \(replica.slot) are under way") }
         return .busy(
             stuckReason(replica) ?? lockReason(replica)
                 ?? "slow scripts, or keys that change their database, keep \(me.node) busy")
@@ -252,7 +266,7 @@ package final class Admission: ServingPart {
 
     var bounds: [Bound] {
         [
-            Bound(what: "held requests", count: queue.longestCount, max: Limits.pendingWritesPerSlotMax),
+            Bound(what: "held requests", count: queue.longestCount, max: Limits.requestsInFlightMax),
             Bound(what: "parked requests", count: queue.parkedCount, max: Limits.requestsInFlightMax),
             Bound(
                 what: "slots wrongly taken for steadily led",

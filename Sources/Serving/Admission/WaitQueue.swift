@@ -39,7 +39,10 @@ final class WaitQueue {
 
         fileprivate init(_ key: Key, number: UInt64) { (self.key, self.number) = (key, number) }
 
-        func contains(where matches: (HeldRequest) -> Bool) -> Bool { (0..<requests.count).contains { matches(requests[$0]) } }
+        /// Searches from the end, where a sender's previous request usually is.
+        func contains(where matches: (HeldRequest) -> Bool) -> Bool {
+            (0..<requests.count).reversed().contains { matches(requests[$0]) }
+        }
     }
 
     private var lines: [Key: Line] = [:]

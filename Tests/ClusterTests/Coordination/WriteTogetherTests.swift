@@ -157,17 +157,27 @@ final class WriteTogetherTests: XCTestCase {
         let most = Limits.pendingWritesPerSlotMax
         XCTAssertEqual(write(host, [Pair](repeating: (key, [1]), count: most + 1)), most)
         XCTAssertEqual(write(host, [(key, [1])], token: 50_000), 0)
-        XCTAssertEqual(host.answers.count, 2)
+        XCTAssertEqual(host.answers.count, 0)
+        nodes.run(for: .seconds(3))
         for token in [100 + UInt64(most), 50_000] {
             guard case .busy? = host.answers[token] else { return XCTFail("\(String(describing: host.answers[token]))") }
         }
-        nodes.run(for: .seconds(3))
         XCTAssertEqual(host.answers.count, most + 2)
         for token in 100..<100 + UInt64(most) {
             guard case .unknown? = host.answers[token] else { return XCTFail("\(token)") }
             // It is in the log, and may yet be committed.
         }
         XCTAssertEqual(host.node?.coordinator.requestsInFlight, 0)
+    }
+
+    func test_moreThanTheLogTakes_waitAtTheGate_andRunInOrderAsItDrains() throws {
+        let host = try primary()
+        let count = 3 * Limits.pendingWritesPerSlotMax + 1
+        _ = write(host, [Pair](repeating: (key, [1]), count: count))
+        // Less than the three ticks that would also resume them.
+        nodes.run(for: .milliseconds(90))
+        XCTAssertEqual(versions(host).count, count)
+        XCTAssertEqual(versions(host), versions(host).sorted())
     }
 
     /// Nobody hears of them before the node has told how far they have come.
