@@ -12,12 +12,14 @@ extension Coordinator {
         }
     }
 
-    /// Whether writes to these slots, submitted in one go, are appended in one batch and commit together.
-    package func writesAtOnce(in slots: some Sequence<Slot>) -> Bool {
-        replicator.hasNoPeers && !replicator.isBeyondMemory && replicator.takesAtOnce && !service.memory.isAnyDatabaseFull
-            && !service.executor.isTurnLong() && requestsInFlight + Limits.batchWritesMax <= Limits.requestsInFlightMax
-            && slots.allSatisfy {
-                service.admission.appendsAlone(in: $0) && !hasWaiting(in: $0, before: 0)
-            }
+    /// Calls `submit` if its writes to these slots will be appended in one batch and commit together, as they do at a lone node.
+    /// - Returns: whether it was called.
+    package func submitTogether(in slots: some Sequence<Slot>, _ submit: () -> Void) -> Bool {
+        guard replicator.hasNoPeers, !replicator.isBeyondMemory, replicator.takesAtOnce, !service.memory.isAnyDatabaseFull,
+            !service.executor.isTurnLong(), requestsInFlight + Limits.batchWritesMax <= Limits.requestsInFlightMax,
+            slots.allSatisfy({ service.admission.appendsAlone(in: $0) && !hasWaiting(in: $0, before: 0) })
+        else { return false }
+        service.executor.withoutTurnLimit(submit)
+        return true
     }
 }

@@ -34,8 +34,8 @@ package final class RedisNode {
     package var answersClusterProbes: Bool = false
     /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
     var spanningScripts: Set<[UInt8]> = []
-    /// Whether all parts of the command would take effect within this call.
-    package var writesAtOnce: (SplitCommand) -> Bool = { _ in false }
+    /// See `Coordinator.submitTogether`.
+    package var submitTogether: (SplitCommand, _ submit: () -> Void) -> Bool = { _, _ in false }
     /// The commands that CLIENT PAUSE holds, or nil if there is no pause.
     var pause: Pause.Scope? { didSet { updateTakesPlain() } }
     var pauseEnd = ContinuousClock.now

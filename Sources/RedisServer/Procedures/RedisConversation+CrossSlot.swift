@@ -17,8 +17,9 @@ extension RedisConversation {
     /// An MSET or DEL goes whole, so that it is atomic. Reads go in parts, and so do writes that the ring cannot take whole, or that
     /// would hold their database for longer than clients wait.
     func sendAtomicallyIfWrite(_ split: SplitCommand) {
+        if split.info.isWrite, sendPartsTogether(split) { return }
         let slot: Slot = split.parts[0].slot
-        if !split.info.isWrite || split.keyCount > Limits.atomicKeysMax || isAtomicInParts(split) {
+        if !split.info.isWrite || split.keyCount > Limits.atomicKeysMax {
             send(split, in: nil)
         } else if split.spansSlots, redis.hasCrossSlotTransactions {
             send(split.command, split.info, acrossSlotsFrom: slot)
@@ -30,9 +31,10 @@ extension RedisConversation {
     }
 
     /// A lone node appends all parts of a small command in one batch, so they commit together.
-    private func isAtomicInParts(_ split: SplitCommand) -> Bool {
+    /// - Returns: false if nothing was sent.
+    private func sendPartsTogether(_ split: SplitCommand) -> Bool {
         split.keyCount <= Limits.batchWritesMax && split.command.size < Limits.largeValueBytes
-            && redis.writesAtOnce(split)
+            && redis.submitTogether(split) { send(split, in: nil) }
     }
 
     func send(_ command: RESPCommand, _ info: CommandInfo, acrossSlotsFrom slot: Slot) {

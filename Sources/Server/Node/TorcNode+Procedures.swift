@@ -23,7 +23,7 @@ extension TorcNode {
         redis.runner.report = { [unowned redis] in redis.reportToScript($0, $1, $2) }
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
         let coordinator: Coordinator = ringNode.coordinator
-        redis.writesAtOnce = { [unowned coordinator] in coordinator.writesAtOnce(in: $0.parts.lazy.map(\.slot)) }
+        redis.submitTogether = { [unowned coordinator] in coordinator.submitTogether(in: $0.parts.lazy.map(\.slot), $1) }
         coordinator.crossSlot.mayEscalate = { [unowned redis] in redis.mayEscalate($0) }
         redis.runner.log = { [log = log.unrecorded] line, level in
             let text = "a script says: " + line

@@ -22,6 +22,12 @@ extension Admission {
             && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(replica))
     }
 
+    /// At a lone node such a read waits for pending writes, so that every pipeline there reads its own writes.
+    @inline(__always)
+    func mayReadCopy(_ replica: Replica) -> Bool {
+        mayShow(replica) && !(replica.memberCount == 1 && replica.log.pendingCount > 0 && replicator.hasNoPeers)
+    }
+
     package func mayShow(_ slot: Slot) -> Bool { mayShow(replica(slot)) }
 
     /// Whether nothing stops a read and all members follow, so that it needs only their confirmation.

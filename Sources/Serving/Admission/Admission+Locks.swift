@@ -20,10 +20,15 @@ extension Admission {
             return fetch.ticket == nil && (found.contains(.waiters) || reservations.mustPause(in: replica))
         // Without a majority, clients that retry would have their work done again and again, for replies that nobody gets.
         case .procedure(let procedure):
-            return procedure.isWrite && (hasFullLog(replica) || isStuck(replica)) || executor.isTurnLong()
-        case .write, .batch: return hasFullLog(replica)
+            return procedure.isWrite && (lacksSpace(request, replica) || isStuck(replica)) || executor.isTurnLong()
+        case .write, .batch: return lacksSpace(request, replica)
         default: return false
         }
+    }
+
+    /// A retry that is in the log already needs only its answer.
+    private func lacksSpace(_ write: ForwardedRequest, _ replica: Replica) -> Bool {
+        hasFullLog(replica) && replica.requests?.find(write.request) == nil
     }
 
     /// Whether the request passes both the lock and its waiters.

@@ -59,7 +59,7 @@ package final class Admission: ServingPart {
     private func decide(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Decision {
         guard failure == nil else { return .refuse(responder.failureReason) }
         let isWrite: Bool = request.operation.isWrite
-        if request.consistency == .one, !isWrite, mayShow(replica) { return .readCopy }
+        if request.consistency == .one, !isWrite, mayReadCopy(replica) { return .readCopy }
         // This node will hear of the later configuration in a moment.
         if request.epoch > replica.epoch { return .waitForShard }
         guard let leadership = replica.leadership else { return .redirect }

@@ -9,7 +9,7 @@ final class InquiriesTests: XCTestCase {
     private let begin = Instant(microseconds: 1_000_000)
 
     private func finish(_ inquiries: inout Inquiries<Int>) {
-        for tell in inquiries.takeFinished() { tell() }
+        for tell in inquiries.removeFinished() { tell() }
     }
 
     func test_whoAsked_hearsOnce_ofAllThatAnswered() {
@@ -18,9 +18,9 @@ final class InquiriesTests: XCTestCase {
         let number = inquiries.begin(awaiting: nodes, now: begin) { heard.append($0) }
         for node in nodes {
             XCTAssertEqual(heard, [])
-            inquiries.take(1, of: node, number: number)
-            inquiries.take(2, of: node, number: number)
-            inquiries.take(3, of: node, number: number + 1)
+            inquiries.onAnswer(1, from: node, number: number)
+            inquiries.onAnswer(2, from: node, number: number)
+            inquiries.onAnswer(3, from: node, number: number + 1)
             finish(&inquiries)
             finish(&inquiries)
         }

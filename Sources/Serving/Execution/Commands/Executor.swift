@@ -166,6 +166,14 @@ package final class Executor: ServingPart {
 
     func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool { snapshots.need(id, in: slot) }
 
+    /// No procedure that `body` submits is put off because the turn has become long.
+    package func withoutTurnLimit(_ body: () -> Void) {
+        let limit: () -> Bool = isTurnLong
+        isTurnLong = { false }
+        body()
+        isTurnLong = limit
+    }
+
     func noteOverrun(in slot: Slot) { overrun = slot }
     func clearOverrun() { overrun = nil }
     func onTick() { snapshots.removeUnused(for: settings.requestTimeout, now: now) }

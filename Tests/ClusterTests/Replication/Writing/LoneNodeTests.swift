@@ -198,6 +198,26 @@ final class LoneNodeTests: XCTestCase {
         XCTAssertEqual(host.answers[token], .unknown("the disk of \(host.id) did not sync in 1.75 s"))
     }
 
+    func test_readAtOne_behindAPendingWrite_seesIt() {
+        let host = alone(quick: false)
+        nodes.turn(host) { _ in host.take([(TestNodes.keys[0], [1]), (TestNodes.keys[0], nil)], at: .one, token: 100) }
+        XCTAssertTrue(nodes.run(until: { host.answers[101] != nil }))
+        XCTAssertEqual(host.answers[101].map(kind), "found [1]")
+    }
+
+    func test_partsOfOneCommand_areAllAppended_evenIfTheTurnBecomesLong() {
+        var isLong = false
+        nodes.turn(alone(quick: false)) { node in
+            node.service.executor.isTurnLong = { isLong }
+            let isSubmitted = node.coordinator.submitTogether(in: TestNodes.slots) {
+                isLong = true
+                XCTAssertFalse(node.service.executor.isTurnLong())
+            }
+            XCTAssertTrue(isSubmitted)
+            XCTAssertFalse(node.coordinator.submitTogether(in: TestNodes.slots) { XCTFail("the turn is long") })
+        }
+    }
+
     /// What its client may send again is remembered.
     func test_writeThatItsClientNamed_isFoundAgain() throws {
         let host = alone(quick: true)
