@@ -194,7 +194,8 @@ let package = Package(
         tests("ControlTests", of: ["TorcControl", "TorcModel", "TorcBase"]),
         tests("CoordinationTests", of: ["TorcCoordination", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ServingTests", of: ["TorcServing", "TorcModel", "TorcBase"]),
-        tests("ReplicationTests", of: ["TorcTestStore", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
+        tests(
+            "ReplicationTests", of: ["TorcTestSupport", "TorcTestStore", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
         tests(
             "ClusterTests",
             of: ["TorcTestSupport", "TorcTestStore", "TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
