@@ -262,6 +262,11 @@ extension SimulatedNode: Replies {
         switch operation {
         case .get: take(.get, key, slot, consistency, token)
         case .write(let write):
+            // Workloads mix increments with plain requests, and rely on their being sent.
+            if case .add = write.action {
+                process?.coordinator.submit(operation, key: key, slot: slot, consistency: consistency, token: token)
+                return true
+            }
             guard case .set(.plain(let value)) = write.action, write == Write(write.action, for: .forever) else { return false }
             value.withUnsafeBytes { take(.set($0), key, slot, consistency, token) }
         case .procedure(let procedure):
