@@ -165,7 +165,7 @@ final class HTTPConversation: Conversation {
             headSince = nil
             http.requestCount += 1
             let count = withUnsafePointer(to: request) {
-                clients.take(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
+                clients.submitInPlace(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
                     switch reception {
                     case .answered(let answer):
                         answers.appendAnswer { write(answer, usual.exchange, &$0) }

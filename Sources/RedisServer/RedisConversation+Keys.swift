@@ -85,7 +85,8 @@ extension RedisConversation {
             }
             requests.withUnsafeBufferPointer { requests in
                 clients.prefetch(UnsafeBufferPointer(rebasing: requests.prefix(LookAhead.countMax)))
-                _ = clients.take(requests, token: ClientToken(place: place, sequence: sequence).rawValue) { _, reception in
+                _ = clients.submitInPlace(requests, token: ClientToken(place: place, sequence: sequence).rawValue) {
+                    _, reception in
                     if case .answered(let answer) = reception { written.append((sequence + UInt64(taken), Outcome(answer))) }
                     taken += 1
                     return true

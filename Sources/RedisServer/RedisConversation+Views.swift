@@ -80,7 +80,8 @@ extension RedisConversation {
         let (redis, since): (RedisNode, UInt64) = (redis, clients.loop.now)
         var (index, size, watch): (Int, Int, SlowCommandWatch) = (0, 0, SlowCommandWatch(since: since))
         var firstOpen: Int?
-        _ = clients.take(requests, token: ClientToken(place: place, sequence: answers.tail).rawValue) { request, reception in
+        _ = clients.submitInPlace(requests, token: ClientToken(place: place, sequence: answers.tail).rawValue) {
+            request, reception in
             guard case .command(let command) = request.kind else { return false }
             let commandPlace: Int = found[index].place
             redis.counters.take(commandPlace, isRejected: false)

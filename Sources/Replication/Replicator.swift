@@ -97,7 +97,7 @@ package final class Replicator {
     /// Set once the store failed: nothing is acknowledged any more.
     package private(set) var failure: StoreError?
     /// Whether writes may take the fast path: the store has not failed, and no node is out of space.
-    package private(set) var takesAtOnce = true
+    package private(set) var acceptsAllData = true
     /// A stopping node transfers its leaderships.
     package private(set) var isStopping = false
     /// True while the disk may be an old copy (`DiskGuard`). The node then decides nothing, not even alone.
@@ -229,11 +229,11 @@ package final class Replicator {
     package func fail(_ error: StoreError) {
         guard failure == nil else { return }
         failure = error
-        takesAtOnce = false
+        acceptsAllData = false
         notice(.error(error.message))
     }
 
-    func onCapacityChange(hasShortage: Bool) { takesAtOnce = failure == nil && !hasShortage }
+    func onCapacityChange(hasShortage: Bool) { acceptsAllData = failure == nil && !hasShortage }
     func beginStopping() { isStopping = true }
 
     func restoreBacklog(of replica: Replica) {

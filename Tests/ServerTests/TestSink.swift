@@ -49,7 +49,7 @@ final class TestSink: RequestTaker, NodeDesk {
     /// Answers to what was taken up in this turn.
     private var due: [(token: UInt64, outcome: Outcome)] = []
 
-    func take(
+    func submitInPlace(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
         var first: UInt64?

@@ -161,11 +161,11 @@ package final class Clients {
     // MARK: - For the connections
 
     /// - Returns: how many were submitted; 0 if the node is stopping.
-    package func take(
+    package func submitInPlace(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
         willHandOver()
-        return self.requests?.take(requests, token: token, hear) ?? 0
+        return self.requests?.submitInPlace(requests, token: token, hear) ?? 0
     }
 
     /// - Parameter name: the client's own id for a write, if it gave one.

@@ -57,7 +57,7 @@ package struct LookAhead {
         var count = 0
         withViews(in: reader, gets: gets, writes: writes) { requests in
             if isFresh, requests.count > 1 { clients.prefetch(requests) }
-            count = clients.take(requests, token: token, hear)
+            count = clients.submitInPlace(requests, token: token, hear)
         }
         next += count
         return count

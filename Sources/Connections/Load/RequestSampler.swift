@@ -140,11 +140,11 @@ final class RequestSampler: RequestTaker {
 
     // MARK: Intercepted calls
 
-    func take(
+    func submitInPlace(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
         begin()
-        let count = taker?.take(requests, token: token, hear) ?? 0
+        let count = taker?.submitInPlace(requests, token: token, hear) ?? 0
         guard count > 0 else { return 0 }
         note(token + UInt64(count - 1), RequestClass(requests[count - 1]), command: Self.command(of: requests[count - 1]))
         return count

@@ -4,7 +4,8 @@ import TorcModel
 /// Runs clients' requests on keys; in a node this is the coordinator. Answers that are not immediate arrive through `Clients`,
 /// which is its `Replies`.
 package protocol RequestTaker: AnyObject {
-    func take(_ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool) -> Int
+    func submitInPlace(_ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool)
+        -> Int
     func submit(
         _ operation: Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64, request: ClientRequest?)
     func giveBack(_ procedure: Procedure, in slot: Slot)

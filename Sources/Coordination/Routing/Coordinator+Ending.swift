@@ -11,7 +11,7 @@ extension Coordinator {
     }
 
     /// A paused leader keeps its links, so requests are still sent to it. The slots of those requests should fail over first.
-    func awaitSilentPrimaries(dueBy time: Instant) {
+    func awaitSilentLeaders(dueBy time: Instant) {
         let numbers: [UInt64] = inFlight.numbers(dueBy: time) { request in
             guard let primary = replicator.replica(request.slot).primary else { return false }
             return request.target == primary.node && !replicator.isAlive(primary)

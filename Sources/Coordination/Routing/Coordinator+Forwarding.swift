@@ -12,7 +12,7 @@ extension Coordinator {
     /// Batches a request whose route is cached.
     /// - Returns: false if nothing was done.
     @inline(__always)
-    func sendOn(_ request: RequestView, token: UInt64) -> Bool {
+    func forward(_ request: RequestView, token: UInt64) -> Bool {
         guard let route = routes[request.slot], request.isInOrder, request.isShort, hasRoom else { return false }
         return gather(request, token: token, for: route.peer, epoch: route.epoch)
     }
@@ -82,7 +82,7 @@ extension Coordinator {
                     replies.complete(item.token, with: outcome, servedBy: node)
                 }
             }
-            if let request = item.request { goOnBehind(request) }
+            if let request = item.request { resumeBehind(request) }
         }
     }
 }

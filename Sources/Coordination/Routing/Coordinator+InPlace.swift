@@ -11,7 +11,7 @@ extension Coordinator {
     ///   - token: the first request's token. The others follow consecutively.
     ///   - hear: gets the state of each request, and returns whether to continue.
     /// - Returns: how many requests were submitted.
-    package func take(
+    package func submitInPlace(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
         var reads: ReadGroup?
@@ -21,7 +21,7 @@ extension Coordinator {
             let request = requests[count]
             let isBehind = mayWait && request.isInOrder && hasWaiting(in: request.slot, before: token)
             let takesMore: Bool
-            if !isBehind, !routes.isEmpty, sendOn(request, token: token + UInt64(count)) {
+            if !isBehind, !routes.isEmpty, forward(request, token: token + UInt64(count)) {
                 takesMore = hear(request, .underWay)
             } else {
                 takesMore = begin(request, isBehind: isBehind, token: token + UInt64(count), &reads, hear)

@@ -157,11 +157,11 @@ package final class Coordinator: LocalCoordinator {
     func dispatch(_ number: UInt64, _ request: RequestInFlight) {
         endRetry(number)
         guard !isBehindAnother(number, request) else { return stall(number, request) }
-        if send(number, request), request.isInOrder { goOn(in: request.slot) }
+        if send(number, request), request.isInOrder { resumeStalled(in: request.slot) }
     }
 
     /// Sends the slot's stalled requests, up to the first that still has to wait.
-    private func goOn(in slot: Slot) {
+    private func resumeStalled(in slot: Slot) {
         guard !stalled.isEmpty, let waiting = stalled[slot], !replicator.isReconfigured(slot.shard) else { return }
         for next in waiting.sorted() {
             guard retryAt[next] == nil, inFlight[next].map({ send(next, $0) }) ?? true else { return }
@@ -235,9 +235,9 @@ package final class Coordinator: LocalCoordinator {
         case .outcome(.unavailable(let reason)) where request.openSends > 1 && request.isWrite:
             finish(number, with: .unknown(reason), servedBy: node)
         case .outcome(let outcome):
-            if request.isDeclined(by: outcome) { return askPrimary(number) }
+            if request.isDeclined(by: outcome) { return askLeader(number) }
             if request.consistency == .one, request.isBehind(outcome), !replicator.has(.showWhatIsOlder) {
-                return askPrimary(number)
+                return askLeader(number)
             }
             finish(number, with: outcome, servedBy: node)
         case .redirect(let configuration):
@@ -258,9 +258,9 @@ package final class Coordinator: LocalCoordinator {
     }
 
     /// The request gets a new number, so that late answers of other copies are ignored.
-    private func askPrimary(_ number: UInt64) {
+    private func askLeader(_ number: UInt64) {
         guard let request = remove(number) else { return }
-        request.askPrimary()
+        request.askLeader()
         let next = inFlight.next
         inFlight.append(request)
         dispatch(next, request)
@@ -270,12 +270,12 @@ package final class Coordinator: LocalCoordinator {
         guard let request = remove(number) else { return }
         if case .written(_, _, .reply(let reply?)) = outcome { fetched.note(reply, to: request) }
         complete(request, with: outcome, servedBy: node)
-        goOnBehind(request)
+        resumeBehind(request)
     }
 
     /// An earlier attempt may be answered while the request is stalled for a retry.
-    func goOnBehind(_ request: RequestInFlight) {
-        if request.target == nil { goOn(in: request.slot) }
+    func resumeBehind(_ request: RequestInFlight) {
+        if request.target == nil { resumeStalled(in: request.slot) }
     }
 
     private func endRetry(_ number: UInt64) {
@@ -316,7 +316,7 @@ package final class Coordinator: LocalCoordinator {
         let changed: SlotSet = replicator.takeReconfigured().slots
         routes.remove(changed)
         continuations.onRoutesChanged()
-        sendAgain(inFlight.numbers { changed.contains($0.slot) })
+        resend(inFlight.numbers { changed.contains($0.slot) })
     }
 
     private func tellOutcomes() {
@@ -329,7 +329,7 @@ package final class Coordinator: LocalCoordinator {
         buffers[node]?.requests = nil
         routes.removeAll()
         continuations.onRoutesChanged()
-        sendAgain(inFlight.waiting())
+        resend(inFlight.waiting())
     }
 
     package func onSessionClosed(with node: NodeID) {
@@ -345,11 +345,11 @@ package final class Coordinator: LocalCoordinator {
                 finish(number, with: .refused(.interrupted), servedBy: node)
             }
         }
-        sendAgain(numbers)
+        resend(numbers)
     }
 
     /// Stalls all of them first, so that none overtakes another.
-    private func sendAgain(_ numbers: [UInt64]) {
+    private func resend(_ numbers: [UInt64]) {
         for number in numbers {
             if let request = inFlight[number] { stall(number, request) }
         }
@@ -369,9 +369,9 @@ package final class Coordinator: LocalCoordinator {
         let due = now + replicator.settings.requestTimeout * 3 / 4
         let clock: Instant = replicator.timeoutClock
         for number in inFlight.numbers(dueBy: due, where: { clock >= $0.deadline || isHopeless($0) }) { giveUp(number) }
-        awaitSilentPrimaries(dueBy: due)
+        awaitSilentLeaders(dueBy: due)
         for (number, time) in retryAt where now >= time { retryAt[number] = nil }
-        sendAgain(inFlight.waiting().filter { retryAt[$0] == nil })
+        resend(inFlight.waiting().filter { retryAt[$0] == nil })
     }
 
     package var bound: Bound {

@@ -109,7 +109,7 @@ final class RequestInFlight {
     }
 
     /// The copy that was asked lacks a write that the client has seen, so the leader must answer.
-    func askPrimary() {
+    func askLeader() {
         consistency = .quorum
         (target, firstEpoch, openSends) = (nil, nil, 0)
     }

@@ -19,7 +19,10 @@ package struct BriefAnswer: Sendable {
     private let number: Int64
     private let other: Other?
 
-    package init(_ answer: WriteAnswer = .written()) {
+    /// A write without a result.
+    package init() { (number, other) = (Self.nothing, nil) }
+
+    package init(_ answer: WriteAnswer) {
         switch answer {
         case .written(.none): (number, other) = (Self.nothing, nil)
         case .written(.number(let result)) where result != Self.nothing: (number, other) = (result, nil)

@@ -62,6 +62,6 @@ extension Admission {
     /// Whether every member has room for more data, and this node may write.
     @inline(__always)
     func takesData(_ replica: Replica) -> Bool {
-        replicator.takesAtOnce || failure == nil && replicator.capacity.allMembersHaveSpace(replica)
+        replicator.acceptsAllData || failure == nil && replicator.capacity.allMembersHaveSpace(replica)
     }
 }

@@ -50,7 +50,7 @@ final class Participant: ServingPart {
 
     private func read(_ fetch: SlotFetch, of replica: Replica) -> FetchAnswer {
         var answer: FetchAnswer = FetchAnswer(position: replica.log.position, time: wallTime)
-        if !replicator.takesAtOnce || memory.isAnyDatabaseFull {
+        if !replicator.acceptsAllData || memory.isAnyDatabaseFull {
             answer.shortage = memory.shortage(in: replica, for: .set(value: [], ttlMilliseconds: nil))
             answer.memoryRefusal = memory.refusal(in: .zero)
         }

@@ -169,7 +169,7 @@ final class TestHost: NodeHost, Replies {
             }
             var (first, index) = (UInt64?.none, token)
             let count = views.withUnsafeBufferPointer {
-                node?.coordinator.take($0, token: token) { _, reception in
+                node?.coordinator.submitInPlace($0, token: token) { _, reception in
                     switch reception {
                     case .answered(let answer): complete(index, with: Outcome(answer), servedBy: id)
                     case .unconfirmed(let answer):

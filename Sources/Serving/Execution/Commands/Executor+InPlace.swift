@@ -7,7 +7,7 @@ import TorcReplication
 /// caller falls back to a procedure.
 extension Executor {
     private func runner(for command: CommandView, in replica: Replica) -> (any ProcedureRunner)? {
-        guard replicator.takesAtOnce, command.database.slot ?? replica.slot == replica.slot, overrun != replica.slot,
+        guard replicator.acceptsAllData, command.database.slot ?? replica.slot == replica.slot, overrun != replica.slot,
             !isTurnLong()
         else { return nil }
         return memory.isAnyDatabaseFull && command.isWrite && evictor.isFull(command.database) ? nil : runner

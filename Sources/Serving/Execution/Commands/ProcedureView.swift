@@ -38,7 +38,7 @@ final class ProcedureView: SlotView {
     var isTurnLong: Bool { service.executor.isTurnLong() }
     func noteOverrun() { if !isOfCopy { service.executor.noteOverrun(in: slot) } }
     func obstacle(to level: FeatureLevel) -> String? { service.obstacle(level) }
-    var hasRoom: Bool { replicator.takesAtOnce && !service.memory.isAnyDatabaseFull }
+    var hasRoom: Bool { replicator.acceptsAllData && !service.memory.isAnyDatabaseFull }
     func shortage(for write: Write) -> String? { hasRoom ? nil : service.memory.shortage(in: replica, for: .write(write)) }
     func duplicate(_ head: Content) -> Content? {
         batch.bytes = 0

@@ -124,7 +124,7 @@ package final class MemoryLimits: ServingPart {
 
     /// The reason why the slot has no capacity for the write; nil if it has.
     func shortage(in replica: Replica, for operation: Operation) -> String? {
-        replicator.takesAtOnce ? nil : replicator.capacity.refusal(in: replica) { $0.forbids(operation) }
+        replicator.acceptsAllData ? nil : replicator.capacity.refusal(in: replica) { $0.forbids(operation) }
     }
 }
 

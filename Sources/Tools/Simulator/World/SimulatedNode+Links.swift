@@ -289,7 +289,7 @@ extension SimulatedNode: Replies {
         key.withUnsafeBytes { key in
             let request = RequestView(kind, slot: slot, key: key, consistency: consistency)
             withUnsafePointer(to: request) {
-                _ = process?.coordinator.take(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
+                _ = process?.coordinator.submitInPlace(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
                     switch reception {
                     case .answered(let answer): complete(token, with: Outcome(answer), servedBy: name)
                     case .unconfirmed(let answer): foundTogether[token] = Outcome(answer)
