@@ -52,18 +52,25 @@ extension DiskTuning {
         rocks.writeBufferBytes = part(64, of: rocks.writeBufferBytes)
         rocks.tableBytes = part(256, of: rocks.tableBytes)
         rocks.mergedBytesMax = part(12, of: rocks.mergedBytesMax)
+        // A burst would otherwise fill the disk with log, and be refused although the data fits.
+        limitUnreadLog(to: Int(clamping: diskBytes / 8))
     }
-}
 
-extension DiskTuning {
     /// Scales what may pile up to `-memory`. An entry cannot leave the table before it is written back, so the write-back must stay
-    /// within a part of the memory. With so little slack writers soon wait for it, and it must not wait for idle processors.
+    /// within a part of the memory.
     mutating func limitMemory(to bytes: Int) {
         memoryBytesMax = bytes
         checkpointBytes = min(checkpointBytes, max(bytes / 16, writeBackBytes))
-        rocks.isPatient = bytes / 4 >= behindBytesMax
-        behindSlackBytes = min(behindBytesMax / 4, max(bytes / 2, 64 << 20))
-        behindBytesMax = min(behindBytesMax, max(bytes / 4, 4 * writeBackBytes))
+        behindSlackBytes = min(behindSlackBytes ?? behindBytesMax / 4, max(bytes / 2, 64 << 20))
+        limitUnreadLog(to: bytes / 4)
+    }
+
+    /// Makes writers wait for the write-back sooner, which therefore must not wait for idle processors.
+    private mutating func limitUnreadLog(to bytes: Int) {
+        guard bytes < behindBytesMax else { return }
+        rocks.isPatient = false
+        behindSlackBytes = behindSlackBytes ?? behindBytesMax / 4
+        behindBytesMax = min(behindBytesMax, max(bytes, 4 * writeBackBytes))
         copyBehindBytesMax = min(copyBehindBytesMax, behindBytesMax / 2)
     }
 }
