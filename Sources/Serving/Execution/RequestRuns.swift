@@ -76,10 +76,11 @@ package final class RequestRuns: ServingPart {
         return true
     }
 
-    /// Whether the word of this peer alone makes a majority with this node. A member that sends a read on says with it that it
+    /// Whether this node is a majority by itself, or together with this peer. A member that forwards a read confirms with it that it
     /// still follows: had it promised anything about a later epoch, it would have said so before on this connection.
     private func isConfirmed(by peer: PeerConnection, _ replica: Replica) -> Bool {
         guard replica.memberCount <= 3 else { return false }
+        if replica.memberCount == 1 { return true }
         if has(.confirmByAnybody) { return true }
         guard !peer.isGateway || has(.confirmByGateways) else { return false }
         // Where there are no more nodes than members all others are members, and a slot that is led steadily has heard them all.

@@ -77,22 +77,34 @@ final class OrderTests: XCTestCase {
         }
     }
 
-    func test_ringOfOne_readsAreAnsweredAtOnce_butNotBeforeTheWritesBeforeThemLast() throws {
+    func test_ringOfOne_readsAreAnsweredInTheirTurn_butNotBeforeEarlierWritesAreDurable() throws {
         nodes = TestNodes()
         let host = nodes.found(TestNodes.settings(1))
         nodes.run(until: { host.readyIn != nil })
         _ = nodes.ask(host, .add(5), key)
         nodes.turn(host) { node in
             node.submit(.get, key: self.key, consistency: .quorum, token: 101)
-            XCTAssertEqual(self.number(host.answers[101]), 5, "nobody has to be asked")
-            node.submit(.add(1), key: self.key, consistency: .quorum, token: 102)
-            node.submit(.get, key: self.key, consistency: .quorum, token: 103)
-            XCTAssertNil(host.answers[103], "what it would show may be undone")
-            node.submit(.get, key: self.key, consistency: .one, token: 104)
-            XCTAssertEqual(self.number(host.answers[104]), 5)
+            node.submit(.get, key: self.key, consistency: .one, token: 102)
+            node.submit(.add(1), key: self.key, consistency: .quorum, token: 103)
+            node.submit(.get, key: self.key, consistency: .quorum, token: 104)
+            node.submit(.get, key: self.key, consistency: .one, token: 105)
         }
+        XCTAssertEqual((101...105).map { number(host.answers[$0]) }, [5, 5, nil, nil, nil], "the write may still be undone")
         nodes.run(for: .seconds(1))
-        XCTAssertEqual([102, 103].map { number(host.answers[$0]) }, [6, 6])
+        XCTAssertEqual((103...105).map { number(host.answers[$0]) }, [6, 6, 6])
+    }
+
+    func test_oneCopyOfEachKey_readsAreAnsweredThroughEveryNode() throws {
+        nodes = TestNodes()
+        let hosts = nodes.makeRing(2, replicas: 1)
+        nodes.run(for: .seconds(3))
+        _ = nodes.ask(hosts[0], .add(5), key)
+        for host in hosts {
+            token += 1
+            nodes.turn(host) { _ in _ = host.readTogether([self.key], token: self.token) }
+            nodes.run(for: .milliseconds(50))
+            XCTAssertEqual(number(host.answers[token]), 5, "at \(host.id)")
+        }
     }
 
     // MARK: While the slot changes hands

@@ -42,6 +42,7 @@ package final class InPlaceReads: ServingPart {
             takesMore = hear(request, .unconfirmed(.value(view)))
         }
         guard isShown else { return nil }
+        replicator.check(replica.memberCount > 1, "a read waits for a confirmation only if another member can give one")
         confirmations.want(for: replica)
         return takesMore
     }
