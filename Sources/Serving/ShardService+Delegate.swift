@@ -17,7 +17,10 @@ extension ShardService: ReplicationDelegate {
         admission.resume(replica)
     }
 
-    package func onEntryDiscarded(in replica: Replica) { keyEvents.discardEvents(of: replica) }
+    package func onEntryDiscarded(in replica: Replica) {
+        keyEvents.discardEvents(of: replica)
+        lockTable.onEntryDiscarded(in: replica)
+    }
 
     /// Hands the admitted requests back to their coordinators. `onNewEpoch` redirects those that still wait at the gate.
     package func onStepDown(from leadership: Leadership) {

@@ -50,6 +50,12 @@ package final class LockTable {
 
     func noteLock(at version: Version, in replica: Replica) { update(replica) { $0.lockedAt = version } }
     func noteUnlock(at version: Version, in replica: Replica) { update(replica) { $0.unlockedAt = version } }
+
+    /// The entry after the log's last was computed, but not appended. A lock that it took would wait for its commit forever.
+    func onEntryDiscarded(in replica: Replica) {
+        if !rows.isEmpty { update(replica) { $0.lockedAt = min($0.lockedAt, replica.log.position) } }
+    }
+
     func clear(_ replica: Replica) { if !rows.isEmpty { rows[replica.shard.index] = Row() } }
 
     private func update(_ replica: Replica, _ change: (inout Row) -> Void) {
