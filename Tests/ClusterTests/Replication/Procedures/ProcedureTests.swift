@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcProcedures
 import XCTest
@@ -165,6 +166,19 @@ final class ProcedureTests: XCTestCase {
             run("redis.call('copy', 'list', 'b') redis.call('rename', 'b', 'c') return redis.call('del', 'list')"), ":1")
         nodes.run(for: .seconds(2))
         XCTAssertEqual(run("return #redis.call('lrange', 'c', 0, -1)"), ":50")
+    }
+
+    func test_transaction_thatOutgrowsItsWriteSet_doesNothing() {
+        _ = run("redis.call('set', 'kept', 1)")
+        let end = Limits.valueBytesMax - 1
+        let writes = commands(
+            "del kept", "setrange a \(end) x", "setrange b \(end) x", "setrange c \(end) x", "setrange d \(end) x",
+            "setrange e \(end) x")
+        guard case .procedure(var procedure) = writes else { return XCTFail() }
+        procedure.manner = .whole
+        submit(.procedure(procedure), at: hosts[0])
+        XCTAssertEqual(outcome(), .refused(.procedureTooLarge))
+        XCTAssertEqual(run("return redis.call('keys', '*')"), "*1 $4 kept")
     }
 
     // MARK: Scripts
