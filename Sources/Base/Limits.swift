@@ -55,7 +55,7 @@ package enum Limits {
     package static let heldReadBytesMax = 256 * 1024 * 1024
     /// Pending writes of one slot. Further ones wait at the gate.
     package static let pendingWritesPerSlotMax = 8_192
-    /// What the pending writes of one slot take; then `busy`. A short append makes a whole value of it.
+    /// The same limit in bytes. Even a short append logs the whole value.
     package static let pendingBytesPerSlotMax = 128 * 1024 * 1024
     /// Writes of one batch.
     package static let batchWritesMax = 4_096

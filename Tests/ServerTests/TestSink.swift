@@ -24,6 +24,8 @@ final class TestSink: RequestTaker, NodeDesk {
     /// What is read at once: the value, or that there is none; nil: it is to be submitted.
     var valueAtOnce: ((_ key: [UInt8], Slot, Consistency) -> [UInt8]??)?
     var onTurnEnd: (() -> Void)?
+    var pendingMax = Int.max
+    var isNearlyFull: Bool { pending.count >= pendingMax }
 
     private unowned let clients: Clients
     let server = NodeID("there")!

@@ -340,10 +340,10 @@ package final class ClientConnection {
 
     // MARK: - Phases
 
-    /// How many requests may be open, so that their answers stay near `outputBytesAhead`. After `requestBytesAhead` of input, all must be
-    /// answered first.
+    /// How many requests may be open, so that their answers stay near `outputBytesAhead`. After `requestBytesAhead` of input, and while
+    /// the node is nearly full, all must be answered first.
     private var requestsMax: Int {
-        guard bytesAhead <= clients.limits.requestBytesAhead else { return 0 }
+        guard bytesAhead <= clients.limits.requestBytesAhead, clients.requests?.isNearlyFull != true else { return 0 }
         return max(1, min(clients.limits.outputBytesAhead / expectedAnswerBytes, clients.limits.pipelinedRequestsMax))
     }
     /// Answers that wait for earlier ones drain whatever the client does, so they have a lower limit than unread ones.

@@ -140,6 +140,8 @@ final class RequestSampler: RequestTaker {
 
     // MARK: Intercepted calls
 
+    var isNearlyFull: Bool { taker?.isNearlyFull == true }
+
     func submitInPlace(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {

@@ -4,6 +4,9 @@ import TorcModel
 /// Runs clients' requests on keys; in a node this is the coordinator. Answers that are not immediate arrive through `Clients`,
 /// which is its `Replies`.
 package protocol RequestTaker: AnyObject {
+    /// True if pipelines have to slow down, or requests will be refused.
+    var isNearlyFull: Bool { get }
+
     func submitInPlace(_ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool)
         -> Int
     func submit(

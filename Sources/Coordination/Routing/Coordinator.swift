@@ -67,6 +67,8 @@ package final class Coordinator: LocalCoordinator {
 
     package var requestsInFlight: Int { inFlight.count + reserved }
     var hasRoom: Bool { requestsInFlight < Limits.requestsInFlightMax }
+    /// True if just enough room is left for one request from every connection.
+    package var isNearlyFull: Bool { requestsInFlight >= Limits.requestsInFlightMax / 4 * 3 }
 
     /// The deadline of a request that starts now.
     var nextDeadline: Instant { Instant(microseconds: replicator.now.microseconds &+ patience) }
@@ -109,6 +111,11 @@ package final class Coordinator: LocalCoordinator {
             return crossSlot.begin(operation, in: slot, consistency, token: token, as: name)
         }
         if case .relocation(.whole(let relocation)) = operation { return crossSlot.relocate(relocation, token: token) }
+        if case .get = operation, !hasWaiting(in: slot, before: token),
+            let outcome = service.readPath.readLocally(key, in: slot, at: consistency)
+        {
+            return replies.complete(token, with: outcome, servedBy: replicator.me.node)
+        }
         guard hasRoom else {
             // An earlier attempt may have taken effect.
             let outcome: Outcome = isRetry ? .unknown(lackOfRoom) : .busy(lackOfRoom)

@@ -28,6 +28,12 @@ extension Admission {
         mayShow(replica) && !(replica.memberCount == 1 && replica.log.pendingCount > 0 && replicator.hasNoPeers)
     }
 
+    /// Whether a read needs neither another member nor a pending write.
+    @inline(__always)
+    func mayReadLocally(_ replica: Replica, at consistency: Consistency) -> Bool {
+        failure == nil && (consistency == .one ? mayReadCopy(replica) : replica.memberCount == 1 && mayReadInPlace(replica))
+    }
+
     package func mayShow(_ slot: Slot) -> Bool { mayShow(replica(slot)) }
 
     /// Whether nothing stops a read and all members follow, so that it needs only their confirmation.

@@ -28,7 +28,7 @@ extension Admission {
 
     /// A retry that is in the log already needs only its answer.
     private func lacksSpace(_ write: ForwardedRequest, _ replica: Replica) -> Bool {
-        hasFullLog(replica) && replica.requests?.find(write.request) == nil
+        !replicator.hasRoom(replica) && replica.requests?.find(write.request) == nil
     }
 
     /// Whether the request passes both the lock and its waiters.

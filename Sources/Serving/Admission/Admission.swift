@@ -153,13 +153,15 @@ package final class Admission: ServingPart {
 
     private func noteBlocked(_ replica: Replica) {
         blockedShards.insert(replica.shard)
-        if hasFullLog(replica), !fullShards.contains(where: { $0 === replica }) { fullShards.append(replica) }
+        if !replicator.hasRoom(replica), !fullShards.contains(where: { $0 === replica }) { fullShards.append(replica) }
     }
 
-    func hasFullLog(_ replica: Replica) -> Bool { replica.log.pendingCount >= Limits.pendingWritesPerSlotMax }
-
     /// Whether a full log is half empty again. Resuming walks the whole line, which pays only for many writes.
-    var hasDrainedLog: Bool { fullShards.contains { $0.log.pendingCount <= Limits.pendingWritesPerSlotMax / 2 } }
+    var hasDrainedLog: Bool {
+        fullShards.contains {
+            $0.log.pendingCount <= Limits.pendingWritesPerSlotMax / 2 && $0.log.pendingBytes <= Limits.pendingBytesPerSlotMax / 2
+        }
+    }
 
     /// Call this when a lock is released, or a log has drained.
     func resumeBlocked() {
@@ -254,7 +256,7 @@ package final class Admission: ServingPart {
         guard replica.leadership != nil else { return nil }
         if let reason = integrity.stopReason(replica) { return .unavailable(reason) }
         guard isBlocked else { return nil }
-        if hasFullLog(replica) { return .busy("too many writes of slot \(replica.slot) are under way") }
+        if !replicator.hasRoom(replica) { return .busy("too many writes of slot \(replica.slot) are under way") }
         return .busy(
             stuckReason(replica) ?? lockReason(replica)
                 ?? "slow scripts, or keys that change their database, keep \(me.node) busy")

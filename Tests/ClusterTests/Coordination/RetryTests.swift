@@ -127,7 +127,7 @@ final class RetryTests: XCTestCase {
     }
 
     /// A few bytes from a client make a long entry.
-    func test_append_toALongValue_isBusyBeforeItFillsTheMemory() throws {
+    func test_append_toALongValue_waitsBeforeItFillsTheMemory() throws {
         nodes = TestNodes()
         let node = nodes.found()
         nodes.run(for: .seconds(1))
@@ -138,10 +138,10 @@ final class RetryTests: XCTestCase {
                 node.submit(.append([1]), key: self.key, consistency: .quorum, token: token)
             }
         }
+        let fit = Limits.pendingBytesPerSlotMax / Limits.formerValueBytesMax + 1
+        XCTAssertEqual(node.node?.replicator.replica(Slot(key: key)).log.pendingCount, fit)
         nodes.run(for: .seconds(1))
-        let (fit, all) = (Limits.pendingBytesPerSlotMax / Limits.formerValueBytesMax + 1, UInt64(1_000)..<1_020)
-        XCTAssertEqual(all.filter { number(outcome($0)) != nil }.count, fit)
-        XCTAssertEqual(all.filter { if case .busy = outcome($0) { true } else { false } }.count, 20 - fit)
+        XCTAssertEqual((UInt64(1_000)..<1_020).map { number(outcome($0)) }, (1...20).map { Int64(value.count + $0) })
     }
 
     // MARK: Retries

@@ -111,6 +111,23 @@ final class ClientsLimitsTests: ClientsTestCase {
         XCTAssertTrue((2...13).contains(most), "\(most)")
     }
 
+    func test_nodeThatIsNearlyFull_slowsPipelinesDown_andStillServesEveryConnection() throws {
+        try serve()
+        sink.pendingMax = 10
+        let (first, second) = (try connect(), try connect())
+        for number in 0..<60 { first.send(get("\(number)")) }
+        run { self.sink.isNearlyFull }
+        run(turns: 20)
+        let open = sink.pending.count
+        XCTAssertLessThan(open, 30)
+        for number in 0..<60 { second.send(get("\(number)")) }
+        run { self.sink.pending.count > open }
+        run(turns: 20)
+        XCTAssertEqual(sink.pending.count, open + 1)
+        sink.onTurnEnd = { [unowned self] in sink.answerAll() }
+        run { first.lineCount == 60 && second.lineCount == 60 }
+    }
+
     func test_answersAtOnce_farMoreThanTheLimitInOneRead_reachAClientThatReads() throws {
         try serve(limits: smallOutput)
         sink.valueAtOnce = { _, _, _ in .some(text(20_000)) }

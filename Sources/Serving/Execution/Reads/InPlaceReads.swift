@@ -55,9 +55,7 @@ package final class InPlaceReads: ServingPart {
         guard replica.memberCount == 1 || request.consistency == .one, failure == nil else { return nil }
         var takesMore: Bool?
         if case .get = request.kind {
-            guard request.consistency == .one ? admission.mayReadCopy(replica) : admission.mayReadInPlace(replica) else {
-                return nil
-            }
+            guard admission.mayReadLocally(replica, at: request.consistency) else { return nil }
             _ = showCommitted(request, bytesMax: .max) { takesMore = hear(request, .answered(.value($0))) }
         } else if case .command(let command) = request.kind, replica.memberCount == 1 {
             _ = executor.show(command, of: replica) { takesMore = hear(request, .answered(.reply($0))) }

@@ -30,6 +30,12 @@ package final class ReadPath: ServingPart {
         if let outcome { responder.respond(.outcome(outcome), to: request.number, at: origin) }
     }
 
+    /// Answers a GET of this node's own client at once, so that it counts towards no limit on waiting reads.
+    /// - Returns: nil if it has to wait for a member, a write or the disk.
+    package func readLocally(_ key: [UInt8], in slot: Slot, at consistency: Consistency) -> Outcome? {
+        admission.mayReadLocally(replica(slot), at: consistency) ? cold.attempt { readEntry(key, in: slot) } : nil
+    }
+
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
         if case .procedure(let procedure) = request.operation { return executor.read(procedure, of: replica) }
         if case .relocation(let step) = request.operation { return slotLocks.read(step, of: replica) }

@@ -75,6 +75,18 @@ final class LoneNodeTests: XCTestCase {
         }
     }
 
+    /// As the parts of an MGET are.
+    func test_readsOfOneTurn_beyondTheLimitOnWaitingReads_areAllAnswered() {
+        let host = alone(quick: true)
+        let (key, size) = (TestNodes.keys[0], 4 << 20)
+        _ = nodes.ask(host, .set(value: [UInt8](repeating: 1, count: size), ttlMilliseconds: nil), key)
+        let tokens = UInt64(1_000)...UInt64(1_010 + Limits.heldReadBytesMax / size)
+        nodes.turn(host) { node in
+            for token in tokens { node.submit(.get, key: key, consistency: .quorum, token: token) }
+        }
+        XCTAssertEqual(tokens.count { if case .found? = host.answers[$0] { true } else { false } }, tokens.count)
+    }
+
     func test_pipelineOnAColdKey_runsInOrder() throws {
         let host = alone(quick: true)
         host.store.isOnDiskOnly = true
@@ -117,6 +129,11 @@ final class LoneNodeTests: XCTestCase {
         let version = try XCTUnwrap(host.node?.replicator.replica(slot).nextVersion)
         let entry = Entry(.plain([2]), version: version, timestamp: Timestamp(milliseconds: 1), expiry: nil)
         host.store.put(entry, key: key, in: slot)
+        let other = try XCTUnwrap(TestNodes.keys.first { Slot(key: $0) != slot }), otherSlot = Slot(key: other)
+        let expiring = Entry(
+            .plain([3]), version: try XCTUnwrap(host.node?.replicator.replica(otherSlot).nextVersion),
+            timestamp: Timestamp(milliseconds: 1), expiry: Timestamp(milliseconds: UInt64(TestNodes.epoch) + 20_000))
+        host.store.put(expiring, key: other, in: otherSlot)
         _ = host.store.commit(mustSync: true)
         nodes.kill(host)
         let again = try nodes.restart(host)
@@ -125,6 +142,9 @@ final class LoneNodeTests: XCTestCase {
         XCTAssertEqual(again.node?.replicator.replica(slot).log.commit, version)
         XCTAssertEqual(again.node?.replicator.replica(slot).tally, tally)
         XCTAssertEqual(nodes.ask(again, .get, key), .found(entry))
+        XCTAssertEqual(nodes.ask(again, .get, other), .found(expiring))
+        XCTAssertTrue(nodes.run(until: { again.store.table(of: otherSlot).isEmpty }), "the new key expires")
+        XCTAssertEqual(again.node?.replicator.replica(otherSlot).tally, Tally(of: otherSlot))
     }
 
     func test_nodesThatJoin_getIt_andFromThenOnWritesWaitForThem() throws {
