@@ -54,7 +54,7 @@ package struct ReplicatorSettings: Sendable {
     package var dropQueryInterval = Duration.milliseconds(200)
     /// How often the node compares its configurations with a random peer's.
     package var digestInterval = Duration.seconds(1)
-    package var chunkBytesMax = 256 * 1024
+    package var chunkBytesMax: Int = Limits.chunkBytesMax
     /// The bytes of tables that a node supplies each second; 0 for no limit.
     package var transferRate = 0
     /// The same limit for one turn, give or take a chunk. Clients' requests wait for the turn.
@@ -71,7 +71,7 @@ package struct ReplicatorSettings: Sendable {
     package var scrubInterval = Duration.seconds(600)
     /// 0 disables the scrub.
     package var scrubBytesPerSecond = 2 * 1024 * 1024
-    package var backlogBytesMax = 64 * 1024 * 1024
+    package var backlogBytesMax: Int = Limits.backlogBytesMax
     /// Set only on a read replica, which does not answer from a copy that may be staler than this.
     package var readerLagMax: Duration?
     #if DEFECTS

@@ -119,7 +119,7 @@ package protocol Store: AnyObject {
     /// Every log entry; those of one slot in the order of their versions.
     func loadLogs(_ each: (ShardID, LogEntry) throws(StoreError) -> Void) throws(StoreError)
 
-    /// The highest version of an entry of the slot; nil: there is none.
+    /// The highest version among the slot's entries, or nil if it has none.
     func latestVersion(in slot: Slot) -> Version?
 
     // MARK: Changing, in the open batch

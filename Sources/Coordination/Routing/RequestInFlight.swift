@@ -18,7 +18,7 @@ final class RequestInFlight {
     private var contents: Contents
     let isWrite: Bool
     private(set) var consistency: Consistency
-    /// It moves while the slot's primary is busy with a long command.
+    /// It moves while the slot's leader is busy with a long command.
     var deadline: Instant
     /// The epoch of the first attempt that may have been admitted. It is 0 for an attempt at another coordinator, and nil if there was none.
     var firstEpoch: Epoch?
@@ -45,7 +45,7 @@ final class RequestInFlight {
         openSends = isRetry ? 1 : 0
     }
 
-    /// A write that the primary, this node, has entered in its log.
+    /// A write that this node, as the leader, has appended to its log.
     convenience init(_ entered: EnteredRequest, at node: NodeID) {
         let entry = entered.entry
         self.init(
@@ -127,7 +127,7 @@ final class RequestInFlight {
     /// Any copy answers reads at `one`.
     var isInOrder: Bool { consistency != .one || isWrite }
 
-    /// Whether it is a read at `one` that the copy has left to the primary.
+    /// Whether it is a read at `one` that the copy has left to the leader.
     func isDeclined(by outcome: Outcome) -> Bool { !isInOrder && isProcedure && outcome == .refused(.interrupted) }
 
     /// Whether the answer is older than what the client has seen.

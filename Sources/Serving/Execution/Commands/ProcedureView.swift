@@ -2,20 +2,20 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// A slot at its leader, for one write after the other. Nothing but its draft is changed.
+/// The view of a slot on which its leader runs one procedure after another. They change only its write set.
 final class ProcedureView: SlotView {
     /// Not counted: the service keeps this view, and the thread of a long command must not keep the service.
     private let owner: Unmanaged<ShardService>
     let draft: Draft
     var batch: Batch
-    /// Shown in the place of what the slot has now.
+    /// Overrides the slot's current records.
     var snapshot: Snapshots.Snapshot?
     /// Whether entries are compared with their checksums as they are read.
     var verifiesEntries = false
     var isOfCopy: Bool = false
     var mayLeaveReplyUnlogged: Bool = false
 
-    /// - Parameter gate: through which the draft reads, if it is that of a long command.
+    /// - Parameter gate: a long command's write set reads through it.
     init(at service: ShardService, behind gate: Gate? = nil) {
         owner = Unmanaged.passUnretained(service)
         let writeSets: Unmanaged<WriteSets> = Unmanaged.passUnretained(service.writeSets)

@@ -1,10 +1,10 @@
 import CTorcXXHash
 import TorcModel
 
-/// The versions that keys had when they were removed lately: WATCH of a missing key has to notice one that came and went. Every
+/// The last versions of recently removed keys, by which WATCH notices that a missing key was created and deleted again. Every
 /// member keeps them, so a failover loses none.
 ///
-/// Invariant: it errs only by forgetting. Libraries drop a job whose transaction is aborted, taking it for one that is there already.
+/// Invariant: it errs only by forgetting. A false abort would be worse: libraries take it to mean that the job exists, and drop it.
 struct RemovedKeys {
     private static let places = 1 << 16
 

@@ -5,8 +5,8 @@ import TorcReplication
 
 /// Collections as they were when a long reply began, at their leader: the head, and the earlier state of each page that has changed since.
 ///
-/// Invariant: a snapshot over the slot shows the collection of that moment, or it is gone. It goes with its epoch, since what another
-/// leader wrote is not in it; when nobody asks for it; and, the oldest first, when they are too many or too large.
+/// Invariant: a snapshot shows the collection as it was at that moment, or it is dropped. It is dropped when the epoch ends, since it
+/// would miss another leader's writes, and when nobody reads it. If there are too many or they are too large, the oldest go first.
 final class Snapshots {
     final class Snapshot {
         fileprivate let number: UInt64
