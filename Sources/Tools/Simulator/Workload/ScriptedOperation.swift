@@ -4,11 +4,11 @@ import TorcModel
 
 /// An operation on one key as a script, which reads and then writes: it is one step only where a procedure is.
 struct ScriptedOperation {
-    /// `!`: nothing is there.
+    /// `~` stands for a missing key. No single flipped bit turns a digit into it, so a rotten counter is not mistaken for one.
     private static let text = """
         local kind, old = ARGV[1], redis.call('get', KEYS[1])
         local new, reply = ARGV[3], 'ok'
-        if kind == 'get' or kind == 'swap' and (old or '!') ~= ARGV[4] then return ARGV[2] .. '=' .. (old or '!') end
+        if kind == 'get' or kind == 'swap' and (old or '~') ~= ARGV[4] then return ARGV[2] .. '=' .. (old or '~') end
         if kind == 'add' then new = (old or 0) + new; reply = new end
         if kind == 'append' then new = (old or '') .. new; reply = #new end
         if kind == 'swap' then redis.call('set', KEYS[1], new) else redis.call('set', KEYS[1], new, 'keepttl') end
@@ -17,7 +17,7 @@ struct ScriptedOperation {
         """
     private static let script = Script(
         sha: Array(repeating: 0x61, count: Script.shaBytes), text: Array(text.utf8), isReadOnly: false)
-    private static let nothing = Array("!".utf8)
+    private static let nothing = Array("~".utf8)
 
     private let call: KeyCall
     /// What its reply begins with: its own, and often too long to be remembered with a request id.
@@ -56,7 +56,7 @@ struct ScriptedOperation {
             case let whole = bulk.drop(while: { $0 != 0x0A }).dropFirst().dropLast(2), whole.starts(with: head)
         else { return nil }
         let text = String(decoding: whole.dropFirst(head.count), as: UTF8.self)
-        let found = text == "=!" ? nil : Array(whole.dropFirst(head.count + 1))
+        let found = text == "=~" ? nil : Array(whole.dropFirst(head.count + 1))
         switch call {
         case .add: return Int64(text).map { .number($0) }
         case .append: return Int(text).map { .length($0) }
