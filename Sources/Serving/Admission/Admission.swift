@@ -200,9 +200,11 @@ package final class Admission: ServingPart {
     /// Whether its coordinator has given it up.
     private func isAbandoned(_ held: HeldRequest) -> Bool { age(of: held) >= settings.requestTimeout }
 
-    /// Whether too little time is left to run it and answer. The margin is doubled for a disk that is known to be slow.
+    /// Whether too little time is left to run it and answer. The margin is larger for a disk that is known to be slow, and largest
+    /// behind large writes: a write that is appended too late ends with an unknown outcome.
     func isOverdue(_ held: HeldRequest, isParked: Bool) -> Bool {
-        age(of: held) >= settings.requestTimeout / 8 * (isParked ? 6 : 7)
+        let isBehindLargeWrites: Bool = replica(held.request.slot).log.pendingBytes > Limits.pendingBytesPerSlotMax / 2
+        return age(of: held) >= settings.requestTimeout / 8 * (isBehindLargeWrites ? 4 : isParked ? 6 : 7)
     }
 
     func onTick() {

@@ -144,6 +144,22 @@ final class RetryTests: XCTestCase {
         XCTAssertEqual((UInt64(1_000)..<1_020).map { number(outcome($0)) }, (1...20).map { Int64(value.count + $0) })
     }
 
+    func test_append_behindLargeWritesOnASlowDisk_isRefusedBeforeItsOutcomeCouldBeUnknown() throws {
+        nodes = TestNodes()
+        let node = nodes.found()
+        nodes.run(for: .seconds(1))
+        _ = try answer(.set(value: [UInt8](repeating: 1, count: 4 << 20), ttlMilliseconds: nil), at: node)
+        node.store.syncTime = { .milliseconds(700) }
+        let tokens = UInt64(1_000)..<1_100
+        nodes.turn(node) { node in
+            for token in tokens { node.submit(.append([1]), key: self.key, consistency: .quorum, token: token) }
+        }
+        nodes.run(for: .seconds(3))
+        let written = tokens.count { number(outcome($0)) != nil }
+        XCTAssertEqual(written, 64)
+        XCTAssertEqual(tokens.count { if case .busy = outcome($0) { true } else { false } }, tokens.count - written)
+    }
+
     // MARK: Retries
 
     func test_retry_elsewhere_getsTheFirstAnswerAndIsNotDoneAgain() throws {
