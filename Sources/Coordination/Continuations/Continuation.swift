@@ -24,7 +24,7 @@ final class Continuation {
 
     let token: UInt64
     let slot: Slot
-    let consistency: Consistency
+    var consistency: Consistency
     /// The next request to send.
     var procedure: Procedure
     /// Nil unless the command is waiting now.

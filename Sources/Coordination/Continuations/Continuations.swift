@@ -64,6 +64,8 @@ final class Continuations: CoordinatorPart {
             }
             guard item.pieces.count <= Limits.replyBytesMax else { return end(item, with: .refused(.procedureTooLarge), node) }
             item.procedure.manner = .piece(rest)
+            // The leader may have begun a read at `one` too, and a copy would answer without its snapshot.
+            if item.consistency == .one { item.consistency = .quorum }
             unfinished.append(item)
         }
     }

@@ -153,6 +153,24 @@ final class ProcedureTests: XCTestCase {
         XCTAssertEqual(hosts.map { replica($0)?.tally.spaces.isEmpty }, [true, true, true], "no page and no garbage stays")
     }
 
+    /// Behind a pending write, a lone node runs such a read as the leader.
+    func test_longReply_atOne_thatTheLeaderBegins_isWhole() {
+        nodes = TestNodes()
+        let host = nodes.found(slots: [slot])
+        nodes.run(for: .seconds(1))
+        hosts = [host, host]
+        fillList(2_000)
+        let read = commands("lrange list 0 -1", isWrite: false)
+        nodes.turn(host) { node in
+            for operation in [commands("set a 1"), read, commands("lset list 1500 y")] {
+                token += 1
+                node.submit(operation, key: [], slot: slot, consistency: operation == read ? .one : .quorum, token: token)
+            }
+        }
+        let element = " $200 " + String(repeating: "x", count: 200)
+        XCTAssertTrue(replies(to: token - 1) == ["*2000" + String(repeating: element, count: 2_000)])
+    }
+
     func test_series_endsBeforeACommandThatNeedsPieces() {
         fillList(2_000)
         submit(commands("llen list", "lrange list 0 -1", "del list"), at: hosts[1])
