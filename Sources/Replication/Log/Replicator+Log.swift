@@ -250,6 +250,7 @@ extension Replicator {
     func drop(_ replica: Replica) {
         check(!replica.isMember(me), "a member never drops its copy")
         replica.invitedEpoch = 0
+        replica.hasGap = false
         copier.endPull(of: replica)
         store.removeAll(in: replica.slot)
         for request in replica.requests?.kept ?? [] {
