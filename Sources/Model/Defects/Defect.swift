@@ -144,6 +144,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case ignoreCuts = "ignore-cuts"
     case readPastCutMarks = "read-past-cut-marks"
     case keepCutsSecret = "keep-cuts-secret"
+    case keepCutNumbersSecret = "keep-cut-numbers-secret"
     case forgetCutsAtRestart = "forget-cuts-at-restart"
     case reopenForgottenCuts = "reopen-forgotten-cuts"
 

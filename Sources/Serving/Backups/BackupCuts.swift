@@ -30,7 +30,7 @@ final class BackupCuts: ServingPart {
     /// count as cuts, since this node or that peer may have forgotten any earlier one in a restart.
     var latestCut: UInt64 {
         if let since = cuts.uncountedSince.take(), !has(.forgetCutsAtRestart) {
-            cuts.latest = max(cuts.latest, wallTime.milliseconds.less(now.since(since).wholeMicroseconds / 1_000))
+            raiseLatestCut(to: wallTime.milliseconds.less(now.since(since).wholeMicroseconds / 1_000))
         }
         return cuts.latest
     }
@@ -57,18 +57,19 @@ final class BackupCuts: ServingPart {
         broadcast([known.cut])
     }
 
-    /// A new cut is forwarded at once, so it reaches every node before any transaction that knows it.
+    /// A new cut or a higher number is forwarded at once, so it reaches every node before any transaction that knows it.
     func onCuts(latest: UInt64, _ heard: [Cut]) {
+        let isHigher: Bool = latest > cuts.latest && !has(.keepCutNumbersSecret)
         cuts.latest = max(cuts.latest, latest)
         let news: [Cut] = heard.filter { cuts.note($0, now: now) }
-        if !news.isEmpty { broadcast(news) }
+        if isHigher || !news.isEmpty { broadcast(news) }
     }
 
-    /// Called when this node sees a mark with that number.
+    /// Peers hear of every rise. Otherwise a relocation's slots could get different marks, and a later cut fall between them.
     private func raiseLatestCut(to number: UInt64) {
         guard number > cuts.latest else { return }
         cuts.latest = number
-        broadcast([])
+        if !has(.keepCutNumbersSecret) { broadcast([]) }
     }
 
     func exchangeCuts(with node: NodeID) {

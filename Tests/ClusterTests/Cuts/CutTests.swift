@@ -139,6 +139,25 @@ final class CutTests: XCTestCase {
         #endif
     }
 
+    /// One node counts the opening of a link as a cut, and no transaction carries that number to the others.
+    private func highestNumbersAfterALinkHasOpened(_ change: (inout NodeSettings) -> Void) -> Set<UInt64> {
+        ring = DatabaseRing(change)
+        let nodes = ring.nodes.hosts.compactMap(\.node)
+        for node in nodes { _ = node.service.backupCuts.latestCut }
+        ring.nodes.run(for: .seconds(1))
+        nodes[0].service.backupCuts.exchangeCuts(with: nodes[1].service.replicator.me.node)
+        _ = nodes[0].service.backupCuts.latestCut
+        ring.nodes.run(for: .milliseconds(100))
+        return Set(nodes.map(\.service.backupCuts.latestCut))
+    }
+
+    func test_link_thatCountsAsACut_raisesTheNumberAtAllNodes() {
+        XCTAssertEqual(highestNumbersAfterALinkHasOpened { _ in }.count, 1)
+        #if DEFECTS
+            XCTAssertGreaterThan(highestNumbersAfterALinkHasOpened { $0.replication.defect = .keepCutNumbersSecret }.count, 1)
+        #endif
+    }
+
     func test_snapshots_areFreedWhenTheCutIsClosedOrItsBackupFallsSilent() {
         for closes in [true, false] {
             let cut = openCut()

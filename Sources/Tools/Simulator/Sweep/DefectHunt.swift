@@ -13,8 +13,8 @@ package struct DefectHunt: Sendable {
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
-        .keepCutsSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero, .abandonAcceptedRepairs,
-        .keepCorruptRecentWrites,
+        .keepCutsSecret, .keepCutNumbersSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero,
+        .abandonAcceptedRepairs, .keepCorruptRecentWrites,
     ]
 
     package let defect: Defect
