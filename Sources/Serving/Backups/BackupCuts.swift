@@ -30,7 +30,9 @@ final class BackupCuts: ServingPart {
     /// count as cuts, since this node or that peer may have forgotten any earlier one in a restart.
     var latestCut: UInt64 {
         if let since = cuts.uncountedSince.take(), !has(.forgetCutsAtRestart) {
-            raiseLatestCut(to: wallTime.milliseconds.less(now.since(since).wholeMicroseconds / 1_000))
+            let number: UInt64 = wallTime.milliseconds.less(now.since(since).wholeMicroseconds / 1_000)
+            if has(.keepCutNumbersSecret) { cuts.latest = max(cuts.latest, number) }
+            raiseLatestCut(to: number)
         }
         return cuts.latest
     }
@@ -69,7 +71,7 @@ final class BackupCuts: ServingPart {
     private func raiseLatestCut(to number: UInt64) {
         guard number > cuts.latest else { return }
         cuts.latest = number
-        if !has(.keepCutNumbersSecret) { broadcast([]) }
+        broadcast([])
     }
 
     func exchangeCuts(with node: NodeID) {
