@@ -49,7 +49,7 @@ package enum Limits {
     package static let peerBurstBytesMax: Int = 3 * procedureBytesMax
     /// The most that one write or reply counts towards a bound on what is under way, so that it cannot use up the bound alone.
     package static let countedBytesMax: Int = 32 * 1024 * 1024
-    /// Committed entries that a node keeps in its log to catch a peer up from.
+    /// Committed entries that a node keeps for peers that are away, unless it has a large shard (`Backlog`).
     package static let backlogBytesMax = 64 * 1024 * 1024
     /// Values that a primary holds for reads that wait for their majority; then `busy`.
     package static let heldReadBytesMax = 256 * 1024 * 1024
@@ -82,9 +82,10 @@ package enum Limits {
     package static let relocationBytesPerKey = 4096
     /// Request ids that a slot remembers however old they are.
     package static let requestIDsPerSlotMin = 64
-    /// Request ids that a slot remembers at the most: of all writes that may be pending when a primary is lost, and of as
-    /// many that come before those are sent again.
-    package static let requestIDsPerSlotMax = 2 * pendingWritesPerSlotMax
+    /// Request ids that a shard keeps once no coordinator retries their writes any more.
+    package static let idleRequestIDsMax: Int = 16_384
+    /// Request ids that a shard keeps in any case: those of two seconds at half a million writes a second.
+    package static let requestIDsPerSlotMax: Int = 1 << 20
     /// Clients of which a slot knows the highest id that it has forgotten.
     package static let requestMarksPerSlotMax = 256
     /// One piece of a slot's copy.

@@ -47,7 +47,10 @@ enum NodeCommand {
                 .value(
                     "transfer-rate", "SIZE", \.transferRate, .bytes,
                     "bytes a second that a node supplies to those that copy; 0: no limit, and slots change hands without pauses"),
-                .value("backlog", "SIZE", \.backlogBytes, .bytes, "latest writes kept for nodes that were away"),
+                .value(
+                    "backlog", "SIZE", \.backlogBytes, .bytes,
+                    "latest writes kept for nodes that were away (default a quarter of the largest slot, from 64MiB up to an "
+                        + "eighth of -memory)"),
                 .value(
                     "output-buffer", "SIZE", \.outputBufferBytes, .bytes,
                     "what answers that clients have not read may take of memory, half of it those of one client; "

@@ -92,7 +92,7 @@ package final class Replicator {
     var batch = TurnBatch()
     /// Messages to this node. They are handled before the turn ends, and never inside another input.
     var ownMessages: [PeerMessage] = []
-    var backlog = Backlog()
+    var backlog: Backlog
     package let sync: SyncReport = SyncReport()
     /// Set once the store failed: nothing is acknowledged any more.
     package private(set) var failure: StoreError?
@@ -120,6 +120,7 @@ package final class Replicator {
         self.now = now
         startedAt = now
         lastTick = now
+        backlog = Backlog(settings)
         agenda = ShardAgenda(reviewsPerTurnMax: settings.reviewsPerTurnMax)
         reconfigurer = Reconfigurer(settings, now: now)
         spreader = ConfigurationSpreader(now: now)
@@ -237,6 +238,7 @@ package final class Replicator {
     func beginStopping() { isStopping = true }
 
     func restoreBacklog(of replica: Replica) {
+        backlog.noteSize(of: replica)
         for entry in replica.log.entries(after: replica.log.start) where entry.version <= replica.log.commit {
             backlog.add(entry, of: replica.shard)
         }

@@ -65,6 +65,8 @@ package struct ReplicatorSettings: Sendable {
     package var waitingFetchesMax = 4_096
     /// Bytes of log entries that one message carries.
     package var appendBytesMax = 1024 * 1024
+    /// Bytes of log entries that a lagging member gets at once. It must be more than clients write in one round trip.
+    var catchUpBytesMax: Int { 8 * appendBytesMax }
     /// How often a leader compares the digest of each shard with those of the other members.
     package var antiEntropyInterval = Duration.seconds(60)
     /// The minimum time between the starts of two scrub rounds.
@@ -72,6 +74,8 @@ package struct ReplicatorSettings: Sendable {
     /// 0 disables the scrub.
     package var scrubBytesPerSecond = 2 * 1024 * 1024
     package var backlogBytesMax: Int = Limits.backlogBytesMax
+    /// How far a large shard may raise that limit.
+    package var largeBacklogBytesMax: Int = 0
     /// Set only on a read replica, which does not answer from a copy that may be staler than this.
     package var readerLagMax: Duration?
     #if DEFECTS

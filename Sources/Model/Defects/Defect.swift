@@ -81,6 +81,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case keepWhatThePrimaryLacks = "keep-what-the-primary-lacks"
     case copyWithoutRequestIDs = "copy-without-request-ids"
     case copyPastTheLog = "copy-past-the-log"
+    case applyBeyondTheHeldEpoch = "apply-beyond-the-held-epoch"
+    case resumeWithoutTheLog = "resume-without-the-log"
     case compareWithoutDeletions = "compare-without-deletions"
 
     // Collections

@@ -13,8 +13,8 @@ import TorcWire
 ///   covers those entries;
 /// - the copy is whole only when its digest is what the source kept at the same position (`matchesSourceDigest`).
 ///
-/// A comparison that is interrupted, by a restart or by the loss of its source, leaves the table closer to the source's. The next
-/// one starts from the first key, and finds the copied ranges equal.
+/// A comparison that loses its source goes on at its cursor (`SuspendedCopy`). After a restart it begins at the first key, and finds
+/// the copied ranges equal.
 extension Copier {
     /// Requests the chunk after the key `after`.
     func fetchChunk(of replica: Replica, after: [UInt8]?, from source: Member) {

@@ -32,11 +32,12 @@ extension Copier {
     /// - Parameter applied: the source's commit position when it made the chunk.
     private func cursor(of replica: Replica, at applied: Version, _ pull: Pull) -> Cursor? {
         guard case .copying(let after, let started) = pull.phase else { return nil }
-        guard applied.epoch <= replica.epoch, applied >= started ?? applied else {
+        guard applied.epoch <= replica.epoch, applied >= started ?? applied, applied >= pull.newestChunk else {
             failPull(of: replica)
             return nil
         }
         if started == nil { beginCopy(of: replica, at: applied) }
+        replica.pull?.newestChunk = applied
         return (after, started ?? applied)
     }
 
@@ -61,8 +62,35 @@ extension Copier {
         }
     }
 
-    /// About one chunk. Fewer writes are not worth a fetch of their own.
-    private var unfollowedWritesMax: Int { settings.chunkBytesMax / 1_024 }
+    /// Fewer writes are not worth a round trip of their own.
+    private var unfollowedWritesMax: Int { settings.chunkBytesMax / 128 }
+
+    func suspendCopy(of replica: Replica, _ pull: Pull) {
+        guard case .copying(let after?, let start?) = pull.phase, replica.holding == .partial else { return }
+        replica.suspendedCopy = SuspendedCopy(
+            after: after, start: start, newestChunk: pull.newestChunk, generation: replica.generation)
+    }
+
+    /// Asks for the log first. If the source has trimmed it, the comparison starts over.
+    /// - Returns: false if there is no copy to resume.
+    func resumeCopy(of replica: Replica, from source: Member) -> Bool {
+        guard let copy = replica.suspendedCopy.take(), copy.generation == replica.generation, replica.holding == .partial else {
+            return false
+        }
+        replica.pull?.phase = .copying(after: copy.after, start: copy.start)
+        replica.pull?.newestChunk = copy.newestChunk
+        fetch(.log(heldEpoch: replica.epoch, position: copy.start), of: replica, from: source)
+        return true
+    }
+
+    /// Starts the comparison over, since the source no longer has the log that this node lacks.
+    func onLogTrimmed(for replica: Replica, _ pull: Pull) {
+        guard has(.resumeWithoutTheLog), case .copying(let after?, _?) = pull.phase else {
+            return fetchTable(of: replica, from: pull.source)
+        }
+        replica.pull?.phase = .copying(after: after, start: nil)
+        fetchChunk(of: replica, after: after, from: pull.source)
+    }
 
     /// Applies committed log entries to the keys that have been copied so far. Later chunks include these writes for the other keys,
     /// and the last chunk has the request ids, so neither side needs to keep the entries.

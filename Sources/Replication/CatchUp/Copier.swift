@@ -100,6 +100,7 @@ package final class Copier: ReplicationPart {
         active.insert(replica.shard)
         replica.pull = Pull(source: source, session: session, lastHeard: now)
         watch(replica)
+        if resumeCopy(of: replica, from: source) { return }
         guard replica.holding == .whole else { return fetchTable(of: replica, from: source) }
         fetch(.log(heldEpoch: replica.heldEpoch, position: replica.log.position), of: replica, from: source)
     }
@@ -130,8 +131,9 @@ package final class Copier: ReplicationPart {
         return lastFetchNumber
     }
 
-    private func fetchTable(of replica: Replica, from source: Member) {
+    func fetchTable(of replica: Replica, from source: Member) {
         replica.pull?.phase = .copying(after: nil, start: nil)
+        replica.pull?.newestChunk = .zero
         fetchChunk(of: replica, after: nil, from: source)
     }
 
@@ -144,7 +146,8 @@ package final class Copier: ReplicationPart {
     }
 
     private func removePull(of replica: Replica) -> Bool {
-        guard replica.pull != nil else { return false }
+        guard let pull = replica.pull else { return false }
+        suspendCopy(of: replica, pull)
         replica.pull = nil
         active.remove(replica.shard)
         parked.removeAll { $0.supply.shard == replica.shard }
@@ -164,7 +167,7 @@ package final class Copier: ReplicationPart {
         switch supply.content {
         case .later: break
         case .refused: failPull(of: replica)
-        case .copyNeeded: fetchTable(of: replica, from: member)
+        case .copyNeeded: onLogTrimmed(for: replica, pull)
         case .chunk(let entries, let through, let applied, let tail):
             onChunk(entries, through: through, applied: applied, tail: tail, for: replica, pull)
         case .differs(let through): fetchDifference(of: replica, through: through, pull)
@@ -197,7 +200,10 @@ package final class Copier: ReplicationPart {
         }
         replicator.truncate(replica, after: previous)
         replicator.append(entries.filter { $0.version > replica.log.position }, to: replica)
-        guard isLast else { return fetchMore(of: replica, from: pull.source) }
+        guard isLast else {
+            if pull.phase == .log { keepProgress(of: replica, commit: commit) }
+            return fetchMore(of: replica, from: pull.source)
+        }
         // A copy that is behind what this member acknowledged or promised in the epoch must not count.
         guard replica.log.position >= replica.floor else { return failPull(of: replica) }
         replicator.advanceCommit(of: replica, to: commit, isSettled: false)
@@ -209,6 +215,23 @@ package final class Copier: ReplicationPart {
         replicator.saveRecord(of: replica)
         replicator.deferHeld(replica)
         endPull(of: replica)
+    }
+
+    /// Applies a piece of a long catch-up, so that its end does not have to apply all of them in one turn.
+    ///
+    /// A log that ends in some epoch has everything up to that epoch's base, so the copy is held as of that epoch. Otherwise the
+    /// next decision would cut the log at an earlier base, below what has been applied.
+    private func keepProgress(of replica: Replica, commit: Version) {
+        guard replica.holding == .whole, replica.log.position >= replica.floor else { return }
+        if replica.log.position.epoch > replica.heldEpoch, !has(.applyBeyondTheHeldEpoch) {
+            replica.heldEpoch = replica.log.position.epoch
+            replicator.saveRecord(of: replica)
+            if replica.isHeld {
+                replica.hasGap = true
+                replicator.deferHeld(replica)
+            }
+        }
+        replicator.advanceCommit(of: replica, to: commit, isSettled: false)
     }
 
     /// The local log is a prefix of the source's, and may have grown since the fetch.

@@ -3,11 +3,12 @@ import TorcWire
 /// A shard's state while its copy is being fetched, supplied or dropped.
 final class CopyWork: SparseState {
     var pull: Pull?
+    var suspendedCopy: SuspendedCopy?
     var pullAttempts = 0
     var dropDelay: DropDelay?
     var logPins: [LogPin] = []
 
-    var isEmpty: Bool { pull == nil && pullAttempts == 0 && dropDelay == nil && logPins.isEmpty }
+    var isEmpty: Bool { pull == nil && suspendedCopy == nil && pullAttempts == 0 && dropDelay == nil && logPins.isEmpty }
 }
 
 extension Replica {
@@ -17,6 +18,11 @@ extension Replica {
             CopyWork.change(&copyWork, isNeeded: newValue != nil) { $0.pull = newValue }
             unsettle()
         }
+    }
+
+    var suspendedCopy: SuspendedCopy? {
+        get { copyWork?.suspendedCopy }
+        set { CopyWork.change(&copyWork, isNeeded: newValue != nil) { $0.suspendedCopy = newValue } }
     }
 
     /// The number of failed pulls, which selects the next source.

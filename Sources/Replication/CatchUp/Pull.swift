@@ -33,5 +33,15 @@ struct Pull {
     /// The commit position at which entries were last named to the source.
     var namedAt: Version?
     var lastHeard: Instant
+    /// The latest commit position at which a chunk was read. The table may have entries up to that version.
+    var newestChunk: Version = .zero
+}
 
+/// A copy that has lost its source. It goes on at its cursor, with any source whose log reaches back to `start`.
+struct SuspendedCopy {
+    let after: [UInt8]
+    let start: Version
+    let newestChunk: Version
+    /// The replica's generation. If that has changed, something else has replaced the table.
+    let generation: UInt32
 }

@@ -124,7 +124,7 @@ package final class Supplier: ReplicationPart {
         guard heldEpoch <= replica.epoch, start <= replica.log.position else { return .refused }
         guard replica.log.reaches(start) else { return .copyNeeded }
         movePin(of: replica, for: member.node, to: start)
-        let piece = replica.log.entries(after: start, bytesMax: settings.appendBytesMax)
+        let piece = replica.log.entries(after: start, bytesMax: settings.catchUpBytesMax)
         let isLast = piece.count == replica.log.count(after: start)
         if isLast, let flow = replica.leadership?.flow(to: member) {
             // From here on, the receiver follows the stream.

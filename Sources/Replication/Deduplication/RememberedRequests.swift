@@ -29,6 +29,18 @@ struct RememberedRequests: ~Copyable {
         return Self.whole(item, item.answer == Item.elsewhere ? otherAnswer(of: item.version) : nil)
     }
 
+    func name(at index: Int) -> (request: RequestID, version: Version) { (items[index].request, items[index].version) }
+
+    /// The index of the first request beyond `version`.
+    func index(after version: Version) -> Int { (0..<items.count).partition { items[$0].version <= version } }
+
+    /// Gives back the memory of a burst.
+    mutating func shrink() {
+        var smaller: Deque<Item> = Deque()
+        while let item = items.popFirst() { smaller.append(item) }
+        items = smaller
+    }
+
     /// - Precondition: it is not empty.
     var oldestVersion: Version { items[0].version }
 

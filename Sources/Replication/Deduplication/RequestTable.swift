@@ -9,9 +9,9 @@ import TorcWire
 /// - for a missing id, the table knows whether it may have been forgotten. If not, the write never ran, and may run now.
 ///
 /// An id enters with its write's log entry, and leaves with it when that is undone. Otherwise it is forgotten
-/// - when it has been here for `age`, longer than any coordinator retries, and is not among the latest
-///   `Limits.requestIDsPerSlotMin`;
-/// - or when there are more than `Limits.requestIDsPerSlotMax`.
+/// - after `age`, unless it is among the latest `Limits.requestIDsPerSlotMin`;
+/// - after `retrySpan`, unless it is among the latest `Limits.idleRequestIDsMax`. So the table grows with the shard's rate;
+/// - or when the table is full.
 ///
 /// Age goes by this node's monotonic clock, so members may remember different ids.
 ///
@@ -19,29 +19,32 @@ import TorcWire
 /// or below its mark may have run, even if the client says that it is new. A coordinator numbers the writes of all its clients,
 /// which may overtake each other, so its mark applies only to resent writes.
 package final class RequestTable {
-    /// A coordinator gives an ordinary request up within two seconds. A later resend is judged by the marks.
+    /// A client may retry at another node for this long. A later resend is judged by the marks.
     package static let age = Duration.seconds(10)
+    /// A coordinator gives an ordinary request up sooner than this.
+    static let retrySpan: Duration = .seconds(2)
+    /// The most ids that one write displaces. `prune` removes what a burst has left.
+    private static let displacedMax: Int = 64
+    private static let prunedMax: Int = 8_192
 
     private var requests = RememberedRequests()
     /// An upper bound of each origin's numbers in `requests`. It shows without a search that most requests are new.
     private var highest = OriginNumbers()
-    /// The requests up to `indexed`, by id. It is brought up to date only when an id is looked for.
-    private var byID: [RequestID: RememberedRequest] = [:]
-    private var indexed = Version.zero
+    private var index: RequestIndex?
+    private let countMax: Int
     private var clients: RequestMarks
     private var coordinators: RequestMarks
     /// The version of the last id that was forgotten.
     package private(set) var forgotten: Version
-    /// Requests up to version `aged` have been here for `age` or longer; those up to `aging` will have been at `agesAt`.
-    private var aged = Version.zero
-    private var aging = Version.zero
-    private var agesAt = Instant.zero
+    private var aged: AgeHorizon = AgeHorizon()
+    private var unretried: AgeHorizon = AgeHorizon()
 
     /// - Parameter unmarked: nil for a table stored by an earlier release, which kept marks only for clients.
     package init(
-        forgotten: Version = .zero, unmarked: UnmarkedRequests? = UnmarkedRequests(clients: .zero, coordinators: .zero)
+        forgotten: Version = .zero, unmarked: UnmarkedRequests? = UnmarkedRequests(clients: .zero, coordinators: .zero),
+        countMax: Int = Limits.requestIDsPerSlotMax
     ) {
-        self.forgotten = forgotten
+        (self.forgotten, self.countMax) = (forgotten, countMax)
         clients = RequestMarks(unmarked: unmarked?.clients ?? .zero, whereFull: unmarked == nil ? forgotten : .zero)
         coordinators = RequestMarks(unmarked: unmarked?.coordinators ?? forgotten)
     }
@@ -67,18 +70,10 @@ package final class RequestTable {
 
     package func find(_ request: RequestID) -> RememberedRequest? {
         guard highest.mayReach(request) else { return nil }
-        index()
-        return byID[request]
-    }
-
-    private func index() {
-        guard let latest = requests.latestVersion, latest > indexed else { return }
-        var index = requests.count
-        while index > 0, case let request = requests[index - 1], request.version > indexed {
-            byID[request.request] = request
-            index -= 1
-        }
-        indexed = latest
+        let index: RequestIndex = self.index ?? RequestIndex()
+        // Once most of its ids are forgotten, the next lookup builds a new one.
+        defer { self.index = index.count > 2 * requests.count + 64 ? nil : index }
+        return index.find(request, in: requests)
     }
 
     private func marks(for request: RequestID) -> RequestMarks { request.isNamed ? clients : coordinators }
@@ -103,28 +98,38 @@ package final class RequestTable {
         if let latest = requests.latestVersion, latest >= request.version { return }
         highest.note(request.request)
         // Evict before appending: in most shards the ring buffer is exactly full, and would otherwise grow.
-        if now >= agesAt { advanceAge(now) }
-        while mustForget { forgetOldest(drop) }
+        forget(upTo: Self.displacedMax, now: now, drop)
         requests.append(request)
     }
 
-    private func advanceAge(_ now: Instant) {
-        aged = aging
-        aging = requests.latestVersion ?? .zero
-        agesAt = now + Self.age
+    /// True if it has grown under load, and needs `prune` to shrink again when the writes stop.
+    var isLarge: Bool { requests.count > Limits.idleRequestIDsMax }
+
+    func prune(now: Instant, _ drop: (RememberedRequest) -> Void) {
+        forget(upTo: Self.prunedMax, now: now, drop)
+        guard !isLarge else { return }
+        index = nil
+        requests.shrink()
+    }
+
+    @inline(__always)
+    private func forget(upTo count: Int, now: Instant, _ drop: (RememberedRequest) -> Void) {
+        if unretried.advance(now: now, span: Self.retrySpan, latest: requests.latestVersion) {
+            aged.advance(now: now, span: Self.age, latest: requests.latestVersion)
+        }
+        var left: Int = count
+        while left > 0, mustForget, let oldest = requests.removeFirst() {
+            forgotten = Swift.max(forgotten, oldest.version)
+            mark(oldest, drop)
+            left -= 1
+        }
     }
 
     /// Whether the oldest request must go before another is added.
     private var mustForget: Bool {
         guard requests.count >= Limits.requestIDsPerSlotMin else { return false }
-        return requests.count >= Limits.requestIDsPerSlotMax || requests.oldestVersion <= aged
-    }
-
-    private func forgetOldest(_ drop: (RememberedRequest) -> Void) {
-        guard let oldest = requests.removeFirst() else { return }
-        if !byID.isEmpty, byID[oldest.request]?.version == oldest.version { byID[oldest.request] = nil }
-        forgotten = Swift.max(forgotten, oldest.version)
-        mark(oldest, drop)
+        let horizon: Version = requests.count >= Limits.idleRequestIDsMax ? unretried.passed : aged.passed
+        return requests.count >= countMax || requests.oldestVersion <= horizon
     }
 
     private func mark(_ request: RememberedRequest, _ drop: (RememberedRequest) -> Void) {
@@ -144,11 +149,8 @@ package final class RequestTable {
 
     /// Removes the requests of writes beyond `version`.
     package func undo(after version: Version) {
-        while let latest = requests.latestVersion, latest > version {
-            guard let last = requests.removeLast() else { return }
-            if byID[last.request]?.version == last.version { byID[last.request] = nil }
-        }
-        indexed = Swift.min(indexed, version)
+        while let latest = requests.latestVersion, latest > version { _ = requests.removeLast() }
+        index = nil
         clients.undo(after: version)
         coordinators.undo(after: version)
     }

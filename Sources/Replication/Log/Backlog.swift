@@ -1,34 +1,59 @@
 import TorcModel
 
-/// The committed log entries of all shards in the order in which they were committed, so that the oldest
-/// can be trimmed when together they take too much.
+/// The committed log entries of all shards in commit order, so that the oldest can be trimmed when together they take too much.
+///
+/// A member that has missed trimmed entries must compare its whole shard. So the limit grows with the node's largest shard.
 struct Backlog {
-    /// A shard's memory is prefetched this many entries before its removal.
+    /// A shard's memory is prefetched this many runs before its removal.
     private static let aheadBy = 16
+    /// The limit is this fraction of the largest shard, within `limits`.
+    private static let shardFraction: UInt64 = 4
 
-    private var entries: [(shard: ShardID, version: Version, size: Int)] = []
+    /// Consecutive entries of one shard share a run, up to a thousandth of the limit.
+    private var runs: [(shard: ShardID, version: Version, size: Int)] = []
     private var head = 0
+    private let limits: ClosedRange<Int>
+    private var largest: ShardID?
     private(set) var bytes = 0
+    private(set) var bytesMax: Int
 
-    mutating func add(_ entry: LogEntry, of shard: ShardID) {
-        entries.append((shard, entry.version, entry.size))
-        bytes += entry.size
+    init(_ settings: ReplicatorSettings) {
+        limits = settings.backlogBytesMax...max(settings.backlogBytesMax, settings.largeBacklogBytesMax)
+        bytesMax = limits.lowerBound
     }
 
-    /// Removes the oldest entries until the rest fit into `bytesMax`.
+    mutating func add(_ entry: LogEntry, of shard: ShardID) {
+        bytes += entry.size
+        let last: Int = runs.count - 1
+        if last >= head, runs[last].shard == shard, runs[last].size < bytesMax >> 10 {
+            runs[last] = (shard, entry.version, runs[last].size + entry.size)
+        } else {
+            runs.append((shard, entry.version, entry.size))
+        }
+    }
+
+    @inline(__always)
+    mutating func noteSize(of replica: Replica) {
+        let wanted: Int = Int(clamping: replica.bytes / Self.shardFraction)
+        guard wanted > bytesMax || replica.shard == largest else { return }
+        largest = replica.shard
+        bytesMax = min(max(wanted, limits.lowerBound), limits.upperBound)
+    }
+
+    /// Removes the oldest runs until the rest fit into `bytesMax`.
     /// - Parameters:
     ///   - prefetch: gets each shard shortly before `remove` does.
-    ///   - remove: gets each entry, which may have been trimmed already.
-    mutating func shrink(to bytesMax: Int, prefetch: (ShardID) -> Void, remove: (ShardID, Version) -> Void) {
-        while bytes > bytesMax, head < entries.count {
-            let oldest = entries[head]
+    ///   - remove: gets the last entry of each run, which may have been trimmed already.
+    mutating func shrink(prefetch: (ShardID) -> Void, remove: (ShardID, Version) -> Void) {
+        while bytes > bytesMax, head < runs.count {
+            let oldest = runs[head]
             head += 1
             bytes -= oldest.size
-            if head + Self.aheadBy < entries.count { prefetch(entries[head + Self.aheadBy].shard) }
+            if head + Self.aheadBy < runs.count { prefetch(runs[head + Self.aheadBy].shard) }
             remove(oldest.shard, oldest.version)
         }
-        guard head > 1_024, head * 2 > entries.count else { return }
-        entries.removeFirst(head)
+        guard head > 1_024, head * 2 > runs.count else { return }
+        runs.removeFirst(head)
         head = 0
     }
 }

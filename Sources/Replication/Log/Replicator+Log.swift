@@ -40,6 +40,16 @@ extension Replicator {
             store.setMeta(.request(replica.shard, $0.version), to: nil)
         }
         if isAnyDropped || replica.requestsForgotten != last { markProgress(of: replica) }
+        if replica.requests?.isLarge == true { watch(replica) }
+    }
+
+    /// Shrinks a request table that has grown under load, a little in each tick.
+    func pruneRequests(of replica: Replica) {
+        guard let requests = replica.requests, requests.isLarge else { return }
+        let last: Version = requests.forgotten
+        requests.prune(now: now) { store.setMeta(.request(replica.shard, $0.version), to: nil) }
+        if requests.forgotten != last { markProgress(of: replica) }
+        if requests.isLarge { watch(replica) }
     }
 
     /// At the end of an epoch, records the ids of pending writes, which the old leader may resend (`RequestID.isOfPrimary`). It answered the
@@ -86,7 +96,9 @@ extension Replicator {
             if isKept { backlog.add(entry, of: replica.shard) }
         }
         markProgress(of: replica)
-        if isKept { boundBacklog() }
+        guard isKept else { return }
+        backlog.noteSize(of: replica)
+        boundBacklog()
     }
 
     /// Whether this node leads the shard without other members or learners.
@@ -242,8 +254,8 @@ extension Replicator {
 
     /// Runs at each commit, so that the bound always holds.
     func boundBacklog() {
-        guard backlog.bytes > settings.backlogBytesMax else { return }
-        backlog.shrink(to: settings.backlogBytesMax, prefetch: prefetchLog) { trim(replica($0), through: $1, isFull: true) }
+        guard backlog.bytes > backlog.bytesMax else { return }
+        backlog.shrink(prefetch: prefetchLog) { trim(replica($0), through: $1, isFull: true) }
     }
 
     /// Deletes the shard's data. Its configuration and promises stay.
@@ -252,6 +264,7 @@ extension Replicator {
         replica.invitedEpoch = 0
         replica.hasGap = false
         copier.endPull(of: replica)
+        replica.suspendedCopy = nil
         store.removeAll(in: replica.slot)
         for request in replica.requests?.kept ?? [] {
             store.setMeta(.request(replica.shard, request.version), to: nil)

@@ -59,6 +59,16 @@ package struct ShardLog: ~Copyable {
     /// The entries beyond `version`.
     package func entries(after version: Version) -> ArraySlice<LogEntry> { slice(index(after: version)..<entries.count) }
 
+    /// Whether the entries beyond `version` take more than `bytes`, not counting the last one.
+    func exceeds(_ bytes: Int, after version: Version) -> Bool {
+        var left: Int = bytes
+        for index in (index(after: version)..<entries.count).dropLast() {
+            left -= entries[index].size
+            if left < 0 { return true }
+        }
+        return false
+    }
+
     /// As many entries as fit, and at least one if there is any.
     package func entries(after version: Version, bytesMax: Int) -> [LogEntry] {
         var (piece, bytes) = ([LogEntry](), 0)

@@ -17,6 +17,7 @@ extension ForcedReconfiguration {
             position >= configuration.base
         else { return }
         copier.endPull(of: replica)
+        replica.suspendedCopy = nil
         // Pending entries may have been acknowledged to clients.
         replicator.advanceCommit(of: replica, to: replica.log.position)
         for entry in replica.log.entries(after: replica.log.start) {

@@ -17,7 +17,7 @@ extension StatusReporter {
                 what: "request marks", count: fullest { $0.requests?.markCount ?? 0 }, max: Limits.requestMarksPerSlotMax),
             Bound(
                 what: "fetches that wait", count: supplier.waitingCount, max: settings.waitingFetchesMax),
-            Bound(what: "backlog bytes", count: replicator.backlog.bytes, max: settings.backlogBytesMax),
+            Bound(what: "backlog bytes", count: replicator.backlog.bytes, max: replicator.backlog.bytesMax),
             // Cached counts must match a recount.
             Bound(
                 what: "miscounted copies", count: abs(replicas.count { $0.pull != nil } - copier.active.count), max: 0),

@@ -7,7 +7,10 @@ extension Replicator {
         noticeOwnStall()
         reconfigurer.noteUse()
         rounds.onTick()
-        for shard in agenda.takeWatched() { step(replica(shard)) }
+        for replica in agenda.takeWatched().lazy.map(replica) {
+            pruneRequests(of: replica)
+            step(replica)
+        }
         streamAgenda.hurryCommits()
         store.onTick()
         isBeyondMemory = coldStore?.isBeyondMemory ?? false

@@ -127,8 +127,11 @@ final class TorcNode {
         settings.replication.failoverAfter = options.failoverAfter
         settings.replication.transferRate = options.transferRate
         if options.transferRate == 0 { settings.replication.transferUnpaced() }
-        settings.replication.backlogBytesMax = options.backlogBytes
-        if let store = store as? any MeasuredStore { settings.serving.snapshotBytesMax = store.memoryBytesMax / 4 }
+        settings.replication.backlogBytesMax = options.backlogBytes ?? Limits.backlogBytesMax
+        if let store = store as? any MeasuredStore {
+            settings.serving.snapshotBytesMax = store.memoryBytesMax / 4
+            if options.backlogBytes == nil { settings.replication.largeBacklogBytesMax = store.memoryBytesMax / 8 }
+        }
         settings.place = identity.place
         settings.replication.takeDefectFromEnvironment()
         return settings

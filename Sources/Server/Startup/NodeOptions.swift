@@ -54,7 +54,8 @@ package struct NodeOptions {
     package var failoverAfter = Duration.seconds(1)
     /// Bytes a second; 0: no limit, nor one for how many slots change hands.
     package var transferRate = 16 << 20
-    package var backlogBytes = Limits.backlogBytesMax
+    /// Nil: by the largest shard and the memory.
+    package var backlogBytes: Int?
     /// What answers that clients have not read may take of memory, in bytes; 0: by the machine's (`ClientLimits`).
     package var outputBufferBytes = 0
     package var logLevel = Logger.Level.info

@@ -6,6 +6,8 @@ import XCTest
 @testable import TorcReplication
 
 final class RequestTableTests: XCTestCase {
+    private static let countMax = 1_000
+
     private func request(_ number: UInt64) -> RememberedRequest {
         RememberedRequest(
             request: RequestID(origin: 7, number: number), version: Version(epoch: 2, sequence: number),
@@ -13,7 +15,7 @@ final class RequestTableTests: XCTestCase {
     }
 
     func test_find_afterRemember_returnsTheFirstAnswer() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         table.remember(request(1))
         XCTAssertEqual(table.find(RequestID(origin: 7, number: 1)), request(1))
         XCTAssertNil(table.find(RequestID(origin: 7, number: 2)))
@@ -23,7 +25,7 @@ final class RequestTableTests: XCTestCase {
         let answers: [WriteAnswer] = [
             .written(number: 7), .conflict(.nothing), .conflict(.replaced(Version(rawValue: 1))), .refused(.overflow),
         ]
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         for (index, answer) in answers.enumerated() {
             let id = RequestID(origin: 1, number: UInt64(index))
             let entry = LogEntry(
@@ -36,14 +38,14 @@ final class RequestTableTests: XCTestCase {
     }
 
     func test_remember_ofTheSame_isNothing() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         table.remember(request(1))
         table.remember(request(1))
         XCTAssertEqual(table.remembered.count, 1)
     }
 
     func test_undo_forgetsWhatWasBeyond() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         for number in 1...5 { table.remember(request(UInt64(number))) }
         table.undo(after: Version(epoch: 2, sequence: 3))
         XCTAssertNil(table.find(RequestID(origin: 7, number: 4)))
@@ -52,12 +54,12 @@ final class RequestTableTests: XCTestCase {
     }
 
     func test_remember_ofYoungOnes_forgetsOnlyBeyondTheLimit() {
-        let table = RequestTable()
-        for number in 1...UInt64(Limits.requestIDsPerSlotMax) {
+        let table = RequestTable(countMax: Self.countMax)
+        for number in 1...UInt64(Self.countMax) {
             XCTAssertEqual(table.remember(request(number)), [])
         }
         // The first that is forgotten stays as a mark, until the next one is.
-        XCTAssertEqual(table.remember(request(UInt64(Limits.requestIDsPerSlotMax) + 1)), [])
+        XCTAssertEqual(table.remember(request(UInt64(Self.countMax) + 1)), [])
         XCTAssertNil(table.find(RequestID(origin: 7, number: 1)))
         XCTAssertEqual(table.remembered.first, request(2))
         XCTAssertEqual(table.forgotten, request(1).version)
@@ -68,10 +70,10 @@ final class RequestTableTests: XCTestCase {
 
     /// Whatever a slot has forgotten of others, or of earlier ones: this one it never had.
     func test_mayHaveForgotten_ofWhatNeverCame_isFalse() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         table.remember(named(5, at: 1))
         _ = forgetAll(table, from: 2)
-        table.remember(request(UInt64(Limits.requestIDsPerSlotMax) + 2))
+        table.remember(request(UInt64(Self.countMax) + 2))
         XCTAssertGreaterThan(table.forgotten, .zero)
         XCTAssertTrue(table.mayHaveForgotten(named(5, at: 0).request, firstEpoch: 0))
         XCTAssertTrue(table.mayHaveForgotten(request(2).request, firstEpoch: 2))
@@ -83,7 +85,7 @@ final class RequestTableTests: XCTestCase {
 
     /// By this node's own clock, whatever time the writes bear.
     func test_remember_afterALongTime_keepsTheLatest() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         for number in 1...100 { table.remember(request(UInt64(number))) }
         let begin = Instant.zero + RequestTable.age
         XCTAssertEqual(table.remember(request(1_000_000), now: begin), [])
@@ -95,6 +97,33 @@ final class RequestTableTests: XCTestCase {
         XCTAssertNotNil(table.find(RequestID(origin: 7, number: 100)))
         XCTAssertNil(table.find(RequestID(origin: 7, number: 1)))
         XCTAssertTrue(table.mayHaveForgotten(RequestID(origin: 7, number: 1), firstEpoch: 2))
+    }
+
+    func test_busyShard_keepsEveryIDWhileItMayBeRetried_andShrinksWhenIdle() {
+        let (table, count) = (RequestTable(), 3 * Limits.idleRequestIDsMax)
+        var now = Instant.zero + .seconds(100)
+        for number in 1...count { table.remember(request(UInt64(number)), now: now + .microseconds(number * 40)) }
+        XCTAssertEqual(table.find(request(1).request), request(1))
+        XCTAssertTrue(table.isLarge)
+        for _ in 0..<100 where table.isLarge {
+            now = now + .milliseconds(50)
+            table.prune(now: now) { _ in }
+        }
+        XCTAssertFalse(table.isLarge)
+        XCTAssertNil(table.find(request(1).request))
+        XCTAssertTrue(table.mayHaveForgotten(request(1).request, firstEpoch: 2))
+        XCTAssertEqual(table.find(request(UInt64(count)).request), request(UInt64(count)))
+    }
+
+    func test_find_ofIDsWithTheSameHash_tellsThemApart() {
+        let table = RequestTable()
+        let twin = RememberedRequest(
+            request: RequestID(origin: 6, number: 2), version: request(2).version, timestamp: request(2).timestamp,
+            answer: BriefAnswer())
+        for item in [request(1), twin, request(3)] { table.remember(item) }
+        XCTAssertEqual(table.find(request(1).request), request(1))
+        XCTAssertEqual(table.find(twin.request), twin)
+        XCTAssertNil(table.find(request(2).request))
     }
 
     // MARK: Marks
@@ -109,12 +138,12 @@ final class RequestTableTests: XCTestCase {
     /// Everything before `sequence` is forgotten.
     private func forgetAll(_ table: RequestTable, from sequence: UInt64) -> [RememberedRequest] {
         var dropped: [RememberedRequest] = []
-        for number in 0..<UInt64(Limits.requestIDsPerSlotMax) { dropped += table.remember(request(sequence + number)) }
+        for number in 0..<UInt64(Self.countMax) { dropped += table.remember(request(sequence + number)) }
         return dropped
     }
 
     func test_mark_isTheHighestForgottenIDOfAClient_andOutlivesIt() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         for (index, number) in [5, 9, 7].enumerated() { table.remember(named(UInt64(number), at: UInt64(index + 1))) }
         XCTAssertFalse(table.isBelowMark(named(3, at: 0).request))
         let dropped = forgetAll(table, from: 10)
@@ -130,11 +159,11 @@ final class RequestTableTests: XCTestCase {
     }
 
     func test_mark_throughACopyOrARestart_isTheSame() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         table.remember(named(9, at: 1))
         _ = forgetAll(table, from: 10)
         let tail = table.tail(through: Version(epoch: 2, sequence: 1_000_000))
-        let copy = RequestTable(forgotten: tail.forgotten, unmarked: tail.unmarked)
+        let copy = RequestTable(forgotten: tail.forgotten, unmarked: tail.unmarked, countMax: Self.countMax)
         for request in tail.requests { XCTAssertEqual(copy.remember(request), []) }
         XCTAssertTrue(copy.isBelowMark(named(9, at: 0).request))
         XCTAssertEqual(copy.kept, table.kept)
@@ -144,7 +173,7 @@ final class RequestTableTests: XCTestCase {
     }
 
     func test_marks_areBounded_theOldestGoes() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         let count = UInt64(Limits.requestMarksPerSlotMax) + 3
         for client in 1...count { table.remember(named(1, of: client, at: client)) }
         let dropped = forgetAll(table, from: count + 1)
@@ -156,10 +185,10 @@ final class RequestTableTests: XCTestCase {
 
     /// Nodes number the writes of all their clients: a lower one may come later for the first time, but not once more.
     func test_marksOfNodes_tellOfWhatIsSentAgainOnly() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         table.remember(request(5))
         XCTAssertEqual(forgetAll(table, from: 6), [])
-        table.remember(request(UInt64(Limits.requestIDsPerSlotMax) + 6))
+        table.remember(request(UInt64(Self.countMax) + 6))
         XCTAssertEqual(table.markCount, 1)
         XCTAssertFalse(table.isBelowMark(request(4).request))
         XCTAssertTrue(table.mayHaveForgotten(request(4).request, firstEpoch: 2))
@@ -172,7 +201,7 @@ final class RequestTableTests: XCTestCase {
 
     /// Who has no mark any more may have had one, and who has one a higher one before.
     func test_mayHaveForgotten_whereMarksWereForgotten_isTrueForWhoHasNone() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         let count = UInt64(Limits.requestMarksPerSlotMax) + 1
         for client in 1...count { table.remember(named(1, of: client, at: client)) }
         _ = forgetAll(table, from: count + 1)
@@ -213,7 +242,7 @@ final class RequestTableTests: XCTestCase {
     }
 
     func test_tail_hasOnlyWhatTheCopyContains() {
-        let table = RequestTable()
+        let table = RequestTable(countMax: Self.countMax)
         for number in 1...5 { table.remember(request(UInt64(number))) }
         let tail = table.tail(through: Version(epoch: 2, sequence: 2))
         XCTAssertEqual(tail.requests, [request(1), request(2)])

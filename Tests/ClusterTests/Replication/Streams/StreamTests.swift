@@ -98,15 +98,15 @@ final class StreamTests: XCTestCase {
         let primary = try primary()
         let away = members(of: primary)[0]
         nodes.kill(away)
-        for number in UInt8(0)..<40 {
+        for number in UInt8(0)..<30 {
             _ = nodes.submit(primary, .set(value: [UInt8](repeating: number, count: 100), ttlMilliseconds: nil), key)
         }
         var pieces: [[Append]] = []
         primary.onSend = { [unowned self] in if let piece = appends($0) { pieces.append(piece) } }
         let back = try nodes.restart(away)
         XCTAssertTrue(
-            nodes.run(until: { back.store.table(of: self.slot)[self.key]?.value.first == 39 }, within: .seconds(5)))
-        XCTAssertGreaterThanOrEqual(pieces.joined().count { $0.entry != nil }, 40, "it got them another way")
+            nodes.run(until: { back.store.table(of: self.slot)[self.key]?.value.first == 29 }, within: .seconds(5)))
+        XCTAssertGreaterThanOrEqual(pieces.joined().count { $0.entry != nil }, 30, "it got them another way")
         for piece in pieces { XCTAssertTrue(piece.count == 1 || bytes(piece) <= Self.bytesMax, "\(bytes(piece))") }
     }
 
