@@ -172,13 +172,14 @@ let package = Package(
             on: ["TorcHistory", "TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcFlags"]),
 
         .target(name: "TorcTestSupport", dependencies: ["TorcProcedures", "TorcEngine", "TorcModel"], path: "Tests/Support"),
-        .target(name: "TorcTestStore", dependencies: ["TorcReplication", "TorcStore"], path: "Tests/Store"),
+        .target(name: "TorcTestShards", dependencies: ["TorcModel"], path: "Tests/Shards"),
+        .target(name: "TorcTestStore", dependencies: ["TorcTestShards", "TorcReplication", "TorcStore"], path: "Tests/Store"),
         .target(name: "TorcTestRandom", path: "Tests/Random"),
         tests("BaseTests", of: ["TorcTestRandom", "TorcBase"]),
         tests("ModelTests", of: ["TorcTestRandom", "TorcModel", "TorcBase"]),
         tests("EngineTests", of: ["TorcTestSupport", "TorcTestRandom", "TorcEngine", "TorcModel", "TorcBase"]),
         tests("RDBTests", of: ["TorcTestRandom", "TorcRDB", "TorcBase"]),
-        tests("WireTests", of: ["TorcTestRandom", "TorcWire", "TorcModel", "TorcBase"]),
+        tests("WireTests", of: ["TorcTestShards", "TorcTestRandom", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ProtocolTests", of: ["TorcTestRandom", "TorcProtocol", "TorcModel", "TorcBase"]),
         tests(
             "RedisTests",
@@ -193,15 +194,15 @@ let package = Package(
         tests("MembershipTests", of: ["TorcTestSupport", "TorcMembership", "TorcModel", "TorcBase"]),
         tests("ControlTests", of: ["TorcControl", "TorcModel", "TorcBase"]),
         tests("CoordinationTests", of: ["TorcCoordination", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
-        tests("ServingTests", of: ["TorcServing", "TorcModel", "TorcBase"]),
+        tests("ServingTests", of: ["TorcTestShards", "TorcServing", "TorcModel", "TorcBase"]),
         tests(
             "ReplicationTests", of: ["TorcTestSupport", "TorcTestStore", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
         tests(
             "ClusterTests",
             of: ["TorcTestSupport", "TorcTestStore", "TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
         tests("HistoryTests", of: ["TorcHistory", "TorcBase"]),
-        tests("SimulatorTests", of: ["TorcSimulator", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
-        tests("StorageTests", of: ["TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),
+        tests("SimulatorTests", of: ["TorcTestShards", "TorcSimulator", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
+        tests("StorageTests", of: ["TorcTestShards", "TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),
         tests("CryptoTests", of: ["TorcCrypto"]),
         tests("UVTests", of: ["TorcUV", "TorcCrypto"]),
         tests(

@@ -55,7 +55,9 @@ package enum Limits {
     package static let heldReadBytesMax = 256 * 1024 * 1024
     /// Pending writes of one slot. Further ones wait at the gate.
     package static let pendingWritesPerSlotMax = 8_192
-    /// The same limit in bytes. Even a short append logs the whole value.
+    /// Pending writes of a shard with several slots, which may get all of a node's requests.
+    package static let pendingWritesPerShardMax: Int = requestsInFlightMax
+    /// The same limit in bytes, for any shard. Even a short append logs the whole value.
     package static let pendingBytesPerSlotMax = 128 * 1024 * 1024
     /// Writes of one batch.
     package static let batchWritesMax = 4_096

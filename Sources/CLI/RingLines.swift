@@ -14,7 +14,7 @@ enum RingLines {
         var lines: [String] = ["\(Parameter.replicas.text)=\(settings.replicas)"] + settings.assignments
         // Released programs print the layout as the fourth line.
         lines.insert("\(Parameter.layout.text)=\(layout)", at: min(3, lines.count))
-        return lines
+        return settings.isOneShard ? lines + ["sharding=never"] : lines
     }
 
     static func replicas(of settings: TorcSettings) -> [String] {
@@ -23,7 +23,7 @@ enum RingLines {
     }
 
     static func pins(of settings: TorcSettings) -> [String] {
-        settings.pins.isEmpty ? ["no slot is placed by hand"] : settings.pins.map(line)
+        settings.pins.isEmpty ? ["no slot is placed by hand"] : settings.pins.map { line(of: $0, settings) }
     }
 
     /// - Parameter settings: after the change.
@@ -32,18 +32,20 @@ enum RingLines {
         case .replicas: return ["each key is to have \(copies(settings.replicas)); \(progress)"]
         case .parameter, .several: return all(of: settings)
         case .pin(let pin):
-            guard let placed = settings.pins.first(where: { $0.slot.number == pin.slot.index }) else {
-                return ["slot \(pin.slot) is to be where the rules say; \(progress)"]
+            guard let placed = settings.pins.first(where: { settings.isOneShard || $0.slot.number == pin.slot.index }) else {
+                return ["\(subject("slot \(pin.slot)", settings)) is to be where the rules say; \(progress)"]
             }
-            return ["\(line(of: placed)); \(progress)"]
+            return ["\(line(of: placed, settings)); \(progress)"]
         }
     }
 
     private static func copies(_ count: Int) -> String { "\(count) \(count == 1 ? "copy" : "copies")" }
 
-    private static func line(of pin: TorcSettings.Pin) -> String {
+    private static func subject(_ slot: String, _ settings: TorcSettings) -> String { settings.isOneShard ? "the shard" : slot }
+
+    private static func line(of pin: TorcSettings.Pin, _ settings: TorcSettings) -> String {
         let others = pin.members.dropFirst().joined(separator: ", ")
-        return "slot \(pin.slot) is to be led by \(pin.members.first ?? "-")"
+        return "\(subject("slot \(pin.slot)", settings)) is to be led by \(pin.members.first ?? "-")"
             + (others.isEmpty ? "" : ", with copies on \(others)")
     }
 

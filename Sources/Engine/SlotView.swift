@@ -1,6 +1,6 @@
 import TorcModel
 
-/// A slot as a procedure sees it: what is committed, under the writes that are pending, under what the procedure has done so far.
+/// A shard as a procedure sees it: what is committed, under the writes that are pending, under what the procedure has done so far.
 package protocol SlotView: AnyObject {
     var draft: Draft { get }
     func draw() -> UInt64
@@ -13,17 +13,25 @@ package protocol SlotView: AnyObject {
     /// The procedure has used up its share of the turn and is given up. It is to be run again, in slices.
     func noteOverrun()
 
-    /// The next names with a prefix, in order. The work grows with `countMax`, not with the slot.
+    /// The procedure is about to use another database, which the draft's shard has.
+    /// - Returns: false if a long command holds it. The procedure must then be given up, and its request waits.
+    func enter(_ database: Database) -> Bool
+
+    /// The slot's next names with a prefix, in order. The work grows with `countMax`, not with the slot. A prefix of the sharded
+    /// database 0 finds only its keys.
     /// - Parameter after: nil to start at the first name.
-    func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage
+    func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage
+    /// In a shard of several slots: the lowest from that index on that may have keys of the sharded database 0.
+    func slotWithKeys(from start: Int) -> Slot?
     /// Remembers where a SCAN stopped, for cursors inside and outside of procedures.
     /// - Returns: nil if the name's mark already stands for another name.
-    func mark(of name: [UInt8]) -> KeyMark?
+    func mark(of name: [UInt8], in slot: Slot) -> KeyMark?
     /// The name at which a SCAN stopped, or nil if this node does not remember it.
-    func resume(at mark: KeyMark) -> [UInt8]?
-    /// Of the database that lives in the slot.
-    func keyCount() -> Int
-    func randomName() -> [UInt8]?
+    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]?
+    /// The shard's databases that may have keys.
+    func occupiedDatabases() -> Set<Database>
+    func keyCount(of database: Database) -> Int
+    func randomName(of database: Database) -> [UInt8]?
 
     /// Names the nodes to upgrade if the ring is below `level`.
     func obstacle(to level: FeatureLevel) -> String?
@@ -33,7 +41,7 @@ package protocol SlotView: AnyObject {
     func shortage(for write: Write) -> String?
     /// Copies the pages of a collection.
     /// - Returns: the head of the copy, or nil if the collection is too large.
-    func duplicate(_ head: Content) -> Content?
+    func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content?
     /// Nothing of what was written since has happened.
     func undo(to mark: Draft.Mark)
 
@@ -48,7 +56,7 @@ package protocol SlotView: AnyObject {
     func noteLookups(_ count: Int, misses: Int, in database: Database)
     func use(of entry: DraftEntry) -> KeyUse
 
-    /// How many wait in a line; nil: nobody waits in the slot.
+    /// How many wait in a line; nil: nobody waits in the shard.
     var waiters: ((Wait.Line) -> Int)? { get }
     /// Keeps a collection as it is now, for the later pieces of a reply.
     /// - Returns: under which number.

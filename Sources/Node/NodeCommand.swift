@@ -25,7 +25,13 @@ enum NodeCommand {
                         + "1gb is 10^9 here, but 2^30 in maxmemory"),
                 .value(
                     Parameter.replicas.text, "N", \.replicas, .integer(in: 1...RingSettings.replicasMax), Parameter.replicas.help),
-                .value(Parameter.layout.text, "sharded|single", \.layout, .name, Parameter.layout.help),
+                .value(
+                    Parameter.layout.text, "sharded|single", \.layout, .choice(of: DatabaseLayout.choices, named: \.rawValue),
+                    Parameter.layout.help),
+                .value(
+                    "sharding", "always|never", \.sharding, .name,
+                    "whether a new ring has a log for each slot, or one log for all keys, as a single Redis; then further nodes are spares"
+                ),
                 .value(
                     "cluster-commands", "auto|yes|no", \.clusterCommands, .name,
                     "whether a new ring answers CLUSTER; auto: not to libraries that only probe with it; torc RING changes it"),

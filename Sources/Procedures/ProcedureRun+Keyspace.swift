@@ -4,17 +4,15 @@ import TorcEngine
 import TorcModel
 import TorcRedis
 
-/// SCAN, KEYS, DBSIZE, RANDOMKEY and FLUSHDB in scripts and transactions.
+/// SCAN, KEYS, DBSIZE, RANDOMKEY, FLUSHDB and FLUSHALL in scripts and transactions, and in a ring of one shard also by themselves.
 extension ProcedureRun {
-    /// Names that KEYS and FLUSHDB handle between two checks of the procedure's limits.
-    private static let pageCount: Int = 512
-
     func carryOut(onKeyspace kind: NodeCommand, _ command: RESPCommand) throws(RedisFault) {
         switch kind {
         case .scan: try scan(try ScanRequest(command))
         case .keys: try keys(matching: command[1])
-        case .databaseSize: if let view = try view(ofKeysFrom: []) { context.reply.integer(view.keyCount()) }
-        case .randomKey: if let view = try view(ofKeysFrom: []) { context.reply.bulk(view.randomName().map(database.key)) }
+        case .databaseSize: if let view = try view(ofKeysFrom: []) { context.reply.integer(view.keyCount(of: database)) }
+        case .randomKey:
+            if let view = try view(ofKeysFrom: []) { context.reply.bulk(view.randomName(of: database).map(database.key)) }
         default: try flush(command)
         }
     }
@@ -24,34 +22,41 @@ extension ProcedureRun {
     private func scan(_ request: ScanRequest) throws(RedisFault) {
         let prefix: [UInt8] = Self.literalPrefix(of: request.pattern ?? [])
         guard let view = try view(ofKeysFrom: prefix) else { return }
-        if request.count > 4 * Self.pageCount, leaveLoop() { throw RedisFault(.procedureTooSlow) }
-        var after: [UInt8]? = request.cursor.mark.flatMap(view.resume)
-        var names: [[UInt8]] = []
-        var mark: KeyMark?
-        repeat {
-            let page: NamePage = view.names(
-                withPrefix: database.name(of: prefix), after: after, countMax: max(request.count - names.count, 1))
-            names += page.names
-            after = page.next
-            mark = after.flatMap(view.mark)
-        } while after != nil && mark == nil
-        let keys: [[UInt8]] = names.filter { name in
-            isKey(name) && request.matches(database.key(of: name))
-                && (request.type == nil || request.type == draft.entry(name).head?.typeName ?? "string")
+        if request.count > 4 * Context.pageCount, leaveLoop() { throw RedisFault(.procedureTooSlow) }
+        let spansSlots: Bool = draft.isWide && database == .zero && Slot(ofKeysWithPrefix: prefix) == nil
+        var next: Slot? = context.slot(of: database, withPrefix: prefix, from: spansSlots ? request.cursor.slot : 0)
+        var after: [UInt8]? = next.flatMap { slot in
+            spansSlots && slot.index != request.cursor.slot ? nil : request.cursor.mark.flatMap { view.resume(at: $0, in: slot) }
         }
-        guard !isLate(after: 8 * names.count) else { throw RedisFault(.procedureTooSlow) }
+        var (keys, visited, mark): ([[UInt8]], Int, KeyMark?) = ([], 0, nil)
+        while let slot = next, mark == nil, after != nil || visited < request.count {
+            let page: NamePage = view.names(
+                withPrefix: database.name(of: prefix), in: slot, after: after, countMax: max(request.count - visited, 1))
+            keys += page.names.filter { matches($0, in: slot, request) }.map(database.key)
+            // A slot without a match counts too, so that one call does bounded work.
+            visited += max(page.names.count, 1)
+            guard !isLate(after: 16 + 8 * page.names.count) else { throw RedisFault(.procedureTooSlow) }
+            after = page.next
+            mark = after.flatMap { view.mark(of: $0, in: slot) }
+            if after == nil { next = context.slot(of: database, withPrefix: prefix, from: slot.index + 1) }
+        }
         context.reply.array(2)
-        context.reply.bulk(String(mark == nil ? 0 : ScanCursor(slot: draft.slot.index, mark: mark).rawValue))
-        context.reply.bulks(keys.map(database.key))
+        context.reply.bulk(String(next.map { ScanCursor(slot: $0.index, mark: mark).rawValue } ?? 0))
+        context.reply.bulks(keys)
+    }
+
+    private func matches(_ name: [UInt8], in slot: Slot, _ request: ScanRequest) -> Bool {
+        Database(of: name, in: slot) == database && request.matches(database.key(of: name))
+            && (request.type == nil || request.type == draft.entry(name, in: slot).head?.typeName ?? "string")
     }
 
     private func keys(matching pattern: [UInt8]) throws(RedisFault) {
         let prefix: [UInt8] = Self.literalPrefix(of: pattern)
-        guard let view = try view(ofKeysFrom: prefix) else { return }
+        guard try view(ofKeysFrom: prefix) != nil else { return }
         var keys: [[UInt8]] = []
         var bytes: Int = 0
-        try forEachPage(ofKeysFrom: prefix, on: view) { names throws(RedisFault) in
-            for case let key in names.filter(isKey).map(database.key) where Glob.matches(pattern, key) {
+        try context.forEachPage(of: database, withPrefix: prefix) { names, _ throws(RedisFault) in
+            for case let key in names.map(database.key) where Glob.matches(pattern, key) {
                 keys.append(key)
                 bytes += key.count
             }
@@ -62,46 +67,43 @@ extension ProcedureRun {
 
     private func flush(_ command: RESPCommand) throws(RedisFault) {
         guard NodeCommand.isFlush(command) else { throw .syntax }
-        guard let view = try view(ofKeysFrom: []) else { return }
-        guard database == .zero else {
-            draft.flushDatabase()
+        guard try view(ofKeysFrom: []) != nil else { return }
+        guard database == .zero, !draft.isWide else {
+            draft.flush(database)
             return context.reply.ok()
         }
-        // The sharded database 0 has no marker.
-        try forEachPage(ofKeysFrom: [], on: view) { names in
-            for name in names { context.delete(name.withUnsafeBytes(draft.events == nil ? draft.unread : draft.entry)) }
+        // A transaction across shards has no marker.
+        try context.forEachPage(of: database, withPrefix: []) { names, slot in
+            for name in names { context.delete(draft.events == nil ? draft.unread(name, in: slot) : draft.entry(name, in: slot)) }
         }
         context.reply.ok()
     }
 
-    private func forEachPage(
-        ofKeysFrom prefix: [UInt8], on view: any SlotView, _ body: ([[UInt8]]) throws(RedisFault) -> Void
-    ) throws(RedisFault) {
-        var after: [UInt8]?
-        while true {
-            let page: NamePage = view.names(withPrefix: database.name(of: prefix), after: after, countMax: Self.pageCount)
-            try body(page.names)
-            guard let next = page.next else { return }
-            guard !context.isTooLarge else { throw RedisFault(.procedureTooLarge) }
-            guard !context.isLate() else { throw RedisFault(.procedureTooSlow) }
-            after = next
-        }
+    /// In a ring of one shard.
+    func flushAll(_ command: RESPCommand) throws(RedisFault) {
+        guard NodeCommand.isFlush(command) else { throw .syntax }
+        guard let view else { return }
+        let all: [Database] = [.zero] + Database.others.filter { $0.slot.map(draft.holds) == true }
+        for database in all { try context.enter(database) }
+        // One marker is written in any case, since clients that cache keys expect to hear of every flush.
+        let occupied: Set<Database> = view.occupiedDatabases().union([database])
+        for database in all where occupied.contains(database) { draft.flush(database) }
+        context.reply.ok()
     }
 
-    /// The view that has all keys with a prefix. In database 0 that takes a cross-slot transaction, unless the prefix has a hash tag.
+    /// The view that has all keys with a prefix. In database 0 of a ring with several shards that takes a cross-slot
+    /// transaction, unless the prefix has a hash tag.
     /// - Returns: nil if the procedure is being probed for its slot, which is now known.
     private func view(ofKeysFrom prefix: [UInt8]) throws(RedisFault) -> (any SlotView)? {
         let slot: Slot? = database.slot ?? Slot(ofKeysWithPrefix: prefix)
         if view == nil {
             neededSlot = slot ?? Slot(key: [])
-        } else if slot != draft.slot, draft.scope != .allSlots {
+        } else if slot.map(draft.holds) != true, slot != nil || !draft.isWide, draft.scope != .allSlots {
             context.leaveSlot()
             throw .crossSlot
         }
         return view
     }
-
-    private func isKey(_ name: [UInt8]) -> Bool { Database(of: name, in: draft.slot) == database }
 
     private static func literalPrefix(of pattern: [UInt8]) -> [UInt8] {
         Array(pattern.prefix(Limits.keyBytesMax).prefix { !"*?[\\".utf8.contains($0) })

@@ -18,7 +18,9 @@ extension ProcedureRun {
         if words.reduce(0, { $0 + $1.count }) > Context.bytesAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
         if !context.hasRoom { try checkMaxmemory(for: text, isFunction: kind.isFunction) }
         script = (start, !kind.isReadOnly && !text.isReadOnly)
-        defer { script = nil }
+        // A SELECT in a script ends with it.
+        let database: Database = context.database
+        defer { (script, context.database) = (nil, database) }
         (context.attempt, context.pieces.bytesMax) = (.only, .max)
         let (version, published) = (context.reply.version, reply.bytes.count)
         let end = try runner.lua.run(
@@ -46,7 +48,7 @@ extension ProcedureRun {
                 throw .tooLong
             }
             let info = try info(of: words)
-            guard info.isForScripts else { throw .notForScripts }
+            guard info.isForScripts || draft.isWide && info.usesOtherDatabases else { throw .notForScripts }
             if let rights { try check(words, by: rights) }
             guard script.mayWrite || !info.isWrite && !info.publishes else {
                 throw RedisFault("ERR Write commands are not allowed from read-only scripts.")

@@ -13,7 +13,7 @@ extension ProcedureRun {
         let start: Draft.Mark = draft.mark()
         let script: Script? = command.script?.takeUnretainedValue()
         guard command.withArguments({ run($0, command.version, script: { script }, from: start) }) != nil else { return nil }
-        if share.isUsedUp, !hasLeftSlot { view?.noteOverrun() }
+        if share.isUsedUp, !hasLeftSlot, !hasYielded { view?.noteOverrun() }
         guard context.wait.take() == nil, context.pieces.rest == nil, !share.isUsedUp else {
             draft.undo(to: start)
             reply = ProcedureReply()

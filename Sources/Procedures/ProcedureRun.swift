@@ -50,6 +50,8 @@ final class ProcedureRun {
     private var looksBeforeGuess: Int?
     /// True if the share is used up only because a command has named a key of another slot.
     private(set) var hasLeftSlot: Bool = false
+    /// True if the share is used up only because a long command holds a database that the procedure needs.
+    private(set) var hasYielded: Bool = false
     /// A later piece of a long reply is short, and is never given up.
     private var isPiece: Bool = false
 
@@ -64,6 +66,10 @@ final class ProcedureRun {
             hasLeftSlot = true
             share.useUp()
         }
+        context.yield = { [unowned self] in
+            hasYielded = true
+            share.useUp()
+        }
         if let steps = runner.stepsPerLook { context.stepsPerLook = steps }
     }
 
@@ -74,7 +80,7 @@ final class ProcedureRun {
         (context.database, context.random, context.attempt, context.pieces) = (database, Random(seed: seed), .only, Pieces())
         (neededSlot, share, looks, context.hasRoom) = (nil, TimeShare(), 0, hasRoom)
         (context.lookups, context.repliesWithOldString) = ((0, 0), false)
-        (looksBeforeGuess, hasLeftSlot) = (nil, false)
+        (looksBeforeGuess, hasLeftSlot, hasYielded) = (nil, false, false)
     }
 
     func run(_ procedure: Procedure, seed: UInt64) throws(OperationFault) -> [UInt8] {
@@ -124,6 +130,7 @@ final class ProcedureRun {
     }
 
     private func overrun() -> OperationFault {
+        guard !hasYielded else { return .interrupted }
         guard !hasLeftSlot else { return .otherSlot }
         view?.noteOverrun()
         return .procedureTooSlow
@@ -163,7 +170,7 @@ final class ProcedureRun {
             let start = (draft: draft.mark(), reply: reply.bytes.count)
             share = TimeShare()
             let end = run(command, of: procedure, &scripts, from: start.draft)
-            if share.isUsedUp, index == 0 { throw overrun() }
+            if share.isUsedUp, index == 0 || hasYielded { throw overrun() }
             // By itself it may wait, has pieces, and all the room that there is.
             let isCramped =
                 end.fault != nil && !draft.isGuess || context.isTooLarge || share.isUsedUp

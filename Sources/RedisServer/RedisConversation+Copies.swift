@@ -13,7 +13,7 @@ extension RedisConversation {
     /// Called when the session starts or stops reading from copies.
     func followSession() {
         guard session.readsCopies else { return seen = nil }
-        var seen = SeenVersions(countMax: Self.slotsMax)
+        var seen = SeenVersions(countMax: Self.slotsMax, isOneShard: session.layout == .oneShard)
         if hasRead || lastWrite != nil || !answers.isEmpty { seen.seeUnknown() }
         self.seen = seen
         hasReadHere = false

@@ -18,7 +18,7 @@ extension RedisConversation {
     func takePlain(openMax: Int) -> Bool {
         guard session.takesPlain, redis.takesPlain, ahead.look(intoRESP: reader), seen == nil || hasAtHand(ahead.waiting)
         else { return false }
-        if session.database != .zero, startsBurstOfWrites { return false }
+        if session.isInOneLog, startsBurstOfWrites { return false }
         var counts = PlainCounts()
         // The sequence of the latest read whose answer awaits confirmation.
         var found: UInt64?

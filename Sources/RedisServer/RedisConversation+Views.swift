@@ -26,7 +26,7 @@ extension RedisConversation {
                     guard let info = CommandTable.find(arguments[0]), let request = request(info, arguments, resp) else {
                         return false
                     }
-                    if info.handsOver, session.database == .zero, !isInOrder(request, behind: requests[..<count]) { return false }
+                    if info.handsOver, !session.isInOneLog, !isInOrder(request, behind: requests[..<count]) { return false }
                     requests.initializeElement(at: count, to: request)
                     found.initializeElement(at: count, to: Found(place: info.place, isOnStrings: info.isOnStrings))
                     (count, size) = (count + 1, size + resp.count)
@@ -45,7 +45,8 @@ extension RedisConversation {
         _ info: CommandInfo, _ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer
     ) -> RequestView? {
         guard info.isForSeries, !info.mayWait(with: arguments), info.accepts(count: arguments.count),
-            !info.isBareGetOrSet(argumentCount: arguments.count), let slot = info.evidentSlot(of: arguments, in: session.database)
+            !info.isBareGetOrSet(argumentCount: arguments.count),
+            let slot = info.evidentSlot(of: arguments, in: session.database) ?? anchor(of: arguments, info)
         else { return nil }
         var flags: CommandView.Flags = session.version == .three ? .resp3 : []
         var script: Script?
@@ -73,6 +74,12 @@ extension RedisConversation {
         return RequestView(
             .command(CommandView(resp, script: script, in: session.database, flags)), slot: slot, key: key,
             consistency: info.isOnStrings ? session.consistency : levelOfLeader)
+    }
+
+    /// Routes a command whose keys are in several slots, or cannot be told at a glance.
+    private func anchor(of arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ info: CommandInfo) -> Slot? {
+        guard session.hasOneLog, session.database == .zero, arguments.count > 1 else { return nil }
+        return Slot(key: arguments[1])
     }
 
     private func hand(_ requests: UnsafeBufferPointer<RequestView>, _ found: UnsafeBufferPointer<Found>, openMax: Int) -> Bool {

@@ -8,8 +8,8 @@ import TorcRedis
 
 /// A client that speaks the Redis protocol.
 ///
-/// Commands on keys are pipelined. The coordinator keeps their order within a slot, and `RedisConversation+CrossSlot` keeps it
-/// across slots where that matters. A command that reads many slots, or depends on earlier replies, is a job: it starts once all
+/// Commands on keys are pipelined. The coordinator keeps their order within a shard, and `RedisConversation+CrossSlot` keeps it
+/// across shards where that matters. A command that reads many slots, or depends on earlier replies, is a job: it starts once all
 /// earlier commands are answered, and blocks all later ones until it ends.
 final class RedisConversation: Conversation {
     enum Open {
@@ -55,7 +55,7 @@ final class RedisConversation: Conversation {
     var lastWrite: (slot: Slot, version: Version)? {
         didSet {
             if earlyWrites.databases.areAny { noteEarlyWrite() }
-            tracker?.noteOwnWrite(lastWrite)
+            tracker?.noteOwnWrite(session.layout == .oneShard ? lastWrite.map { (Slot(key: []), $0.version) } : lastWrite)
         }
     }
     let earlyWrites: EarlyWrites
@@ -99,7 +99,7 @@ final class RedisConversation: Conversation {
     }
 
     func followLayout() {
-        session.layout = clients.layout
+        (session.layout, session.isOfCluster) = (clients.layout, redis.redirects)
         ahead.removeAll()
         ahead.database = session.database
     }

@@ -38,11 +38,11 @@ package protocol ReplicationDelegate: AnyObject {
     /// - Parameter previous: the version that the table has.
     func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica)
     /// These two only while `Replicator.reportsChanges` is set.
-    func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in replica: Replica)
-    func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in replica: Replica)
+    func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in slot: Slot)
+    func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in slot: Slot)
     func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot)
-    /// `Replica.soonestExpiry` has become earlier.
-    func onSoonerExpiry(in replica: Replica)
+    /// The slot's soonest expiry has become earlier.
+    func onSoonerExpiry(in slot: Slot)
     /// The slot's tally has changed in a way that `Tally.differsInUpkeep`. The store may be in the middle of a change.
     func onUpkeepChange(in slot: Slot, _ tally: Tally)
     func onDrop(of replica: Replica)

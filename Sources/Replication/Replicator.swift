@@ -59,8 +59,8 @@ package final class Replicator {
     package let bootstrap: Bootstrap = Bootstrap()
     package let reporter: StatusReporter = StatusReporter()
 
-    /// Indexed by shard. A replica is created on first use.
-    package private(set) var replicasByShard: [Replica?] = Array(repeating: nil, count: ShardID.count)
+    /// Each slot's replica. One is created on first use, and stands for its slot alone until a configuration says otherwise.
+    package private(set) var replicasBySlot: [Replica?] = Array(repeating: nil, count: ShardID.count)
     private var shardsWithReplicas: ShardSet = ShardSet()
     /// Totals over all replicas.
     package let census = SlotCensus()
@@ -136,16 +136,21 @@ package final class Replicator {
         for part in parts { part.attach(to: self) }
     }
 
-    package func replica(_ shard: ShardID) -> Replica {
-        if let known = replicasByShard[shard.index] { return known }
-        let new = Replica(shard: shard, node: census)
-        replicasByShard[shard.index] = new
-        shardsWithReplicas.insert(shard)
+    package func replica(_ shard: ShardID) -> Replica { replica(shard.firstSlot) }
+
+    /// The replica that has the slot's records.
+    package func replica(_ slot: Slot) -> Replica {
+        if let known = replicasBySlot[slot.index] { return known }
+        let new = Replica(shard: ShardID(startingAt: slot), node: census)
+        replicasBySlot[slot.index] = new
+        shardsWithReplicas.insert(new.shard)
         return new
     }
 
-    /// The replica that has the slot's records.
-    package func replica(_ slot: Slot) -> Replica { replica(slot.shard) }
+    /// The shard that has the slot, as far as this node knows.
+    @inline(__always)
+    package func shard(of slot: Slot) -> ShardID { configurations.shard(of: slot) }
+    package func tally(of slot: Slot) -> Tally { replica(slot).tally(of: slot) }
 
     /// All replicas that exist, in shard order.
     package var replicas: some Sequence<Replica> { shardsWithReplicas.lazy.map { [self] in replica($0) } }
@@ -157,7 +162,26 @@ package final class Replicator {
 
     package func configuration(of slot: Slot) -> Configuration? { replica(slot).configuration }
 
-    func setConfiguration(_ configuration: Configuration, of replica: Replica) { configurations.set(configuration, of: replica) }
+    func setConfiguration(_ configuration: Configuration, of replica: Replica) {
+        let isFirst: Bool = !isConfigured(replica.shard)
+        configurations.set(configuration, of: replica)
+        if isFirst, replica.isWide { claimSlots(for: replica) }
+    }
+
+    /// Replaces the replicas that were created before the shard's slots were known. They have no data, but requests may wait for them.
+    private func claimSlots(for replica: Replica) {
+        var replaced: [Replica] = []
+        for slot in replica.slots where slot != replica.firstSlot {
+            if let old = exchange(&replicasBySlot[slot.index], with: replica) { replaced.append(old) }
+        }
+        for old in replaced {
+            shardsWithReplicas.remove(old.shard)
+            census.settle(old.shard)
+            failover.stopAwaiting(old.shard)
+            delegate?.onNewEpoch(of: old)
+        }
+    }
+
     func noteReconfigured(_ replica: Replica) { configurations.noteChange(of: replica.shard) }
     func configurationDigests() -> [UInt64] { configurations.digests() }
     func interned(_ members: [Member]) -> [Member] { configurations.shared(members) }
@@ -275,7 +299,7 @@ package final class Replicator {
 
     package var isReader: Bool { settings.readerLagMax != nil }
 
-    package var ledSlots: SlotSet { configurations.led.shards(of: me).slots }
+    package var ledSlots: SlotSet { configurations.slots(of: configurations.led.shards(of: me)) }
 
     /// Traps if an invariant is broken. Only builds with mutants check, and only while no mutant is switched on.
     @inline(__always)

@@ -26,16 +26,16 @@ extension ShardService: ReplicationDelegate {
     package func onStepDown(from leadership: Leadership) {
         let replica: Replica = leadership.replica
         leadership.waiting.removeAll { responder.respond(.again, to: $0.number, at: $0.origin) }
-        longCommands.requeue(in: replica)
+        for command in longCommands.commands(in: replica) { longCommands.requeue(command, replica) }
         readPath.handBackReads(of: replica)
         lockTable.clear(replica)
     }
 
     /// The next leader would have to run a long command from the start.
     package func delaysTransfer(of replica: Replica) -> Bool {
-        guard let command = lockTable.longCommand(in: replica) else { return false }
-        command.delaysTransfer = true
-        return true
+        let commands: [LongCommand] = longCommands.commands(in: replica)
+        for command in commands { command.delaysTransfer = true }
+        return !commands.isEmpty
     }
 
     package func isIdle(_ replica: Replica) -> Bool { admission.isIdle(replica) }
@@ -48,12 +48,12 @@ extension ShardService: ReplicationDelegate {
         backupCuts.keepOriginals(changedBy: entry, after: previous, in: replica)
     }
 
-    package func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in replica: Replica) {
-        keyEvents.noteChange(of: name, by: version, in: replica)
+    package func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in slot: Slot) {
+        keyEvents.noteChange(of: name, by: version, in: slot)
     }
 
-    package func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in replica: Replica) {
-        keyEvents.noteChange(of: name, from: old, to: new, by: version, in: replica)
+    package func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in slot: Slot) {
+        keyEvents.noteChange(of: name, from: old, to: new, by: version, in: slot)
     }
 
     package func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot) {
@@ -66,8 +66,8 @@ extension ShardService: ReplicationDelegate {
         if tally.spaces.flushMarkers > 0 { keyspace.setFlushing(true, in: slot) }
     }
 
-    package func onSoonerExpiry(in replica: Replica) { expirer.noteUrgency(of: replica) }
-    package func onDrop(of replica: Replica) { accesses.forget(replica.slot) }
+    package func onSoonerExpiry(in slot: Slot) { expirer.noteUrgency(in: slot) }
+    package func onDrop(of replica: Replica) { replica.forEachSlot(accesses.forget) }
     package func onSessionOpened(with node: NodeID) { backupCuts.exchangeCuts(with: node) }
 
     package func onSessionClosed(with node: NodeID) {

@@ -12,6 +12,8 @@ package final class ShardService {
     package var parameters: Parameters = Parameters() {
         didSet { if parameters != oldValue { memory.onParametersChanged() } }
     }
+    /// True if all slots share a log. A node knows this before it has heard of any configuration.
+    package var isOneShard: Bool = false
     /// Why the ring cannot yet do what needs that level; nil if it can.
     package var obstacle: (FeatureLevel) -> String? = { _ in nil }
 
@@ -103,14 +105,16 @@ package final class ShardService {
 
     /// The fullest queue of each kind, and the cached values that disagree with a recount. The simulator checks them.
     package var bounds: [Bound] {
-        let miscounted: Int = replicator.configuredReplicas.count { replica in
-            replicator.census.expiries[replica.slot].map { $0 != keyQueries.countExpiries(in: replica.slot) } ?? false
+        let miscounted: Int = replicator.configurations.slots.count { slot in
+            replicator.census.expiries[slot].map { $0 != keyQueries.countExpiries(in: slot) } ?? false
         }
         return replicator.reporter.bounds + admission.bounds + [
             Bound(what: "slots with miscounted expiries", count: miscounted, max: 0),
             Bound(
                 what: "slots wrongly listed or not listed for housekeeping",
-                count: replicator.configuredReplicas.count { expirer.needingUpkeep.contains($0.slot) != $0.tally.needsUpkeep },
+                count: replicator.configurations.slots.count {
+                    expirer.needingUpkeep.contains($0) != replicator.tally(of: $0).needsUpkeep
+                },
                 max: 0),
         ]
     }

@@ -8,12 +8,15 @@ import TorcModel
 ///     disk 9f86d081884c7d65
 ///     ring 60303ae22b998861        (once known)
 ///     db0 single                   (in such a ring only)
+///     sharding never               (in such a ring only, which has format 12)
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
     static let format = 11
     /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
     static let singleFormat: Int = 10
+    /// Format 11 in a ring of one shard, whose configurations and log entries name slots. No earlier program may open that.
+    static let oneShardFormat: Int = 12
     /// Those from here on are read too (`DiskStore.format`).
     static let oldestFormat = 3
     static let bytesMax = 4_096
@@ -32,9 +35,13 @@ struct DataFolderRecord: Equatable, Sendable {
     }
 
     var bytes: [UInt8] {
-        var lines = ["format \(Self.format)", "node \(node)", "disk \(Hex.padded(disk.rawValue))"]
+        var lines = [
+            "format \(layout == .oneShard ? Self.oneShardFormat : Self.format)", "node \(node)",
+            "disk \(Hex.padded(disk.rawValue))",
+        ]
         if let ring { lines.append("ring \(Hex.padded(ring.rawValue))") }
         if layout == .single { lines.append("db0 single") }
+        if layout == .oneShard { lines.append("sharding never") }
         lines += ["incarnation \(incarnation)", "created-by \(createdBy)"]
         return Array(lines.map { $0 + "\n" }.joined().utf8)
     }
@@ -58,6 +65,10 @@ struct DataFolderRecord: Equatable, Sendable {
         if format == Self.singleFormat || format > Self.singleFormat && values["db0"] != nil {
             guard try take("db0") == DatabaseLayout.single.rawValue else { throw .damaged("bad db0") }
             layout = .single
+        }
+        if format == Self.oneShardFormat {
+            guard try take("sharding") == "never", layout == .sharded else { throw .damaged("bad sharding") }
+            layout = .oneShard
         }
         guard let node = NodeID(try take("node")) else { throw .damaged("bad node") }
         guard let disk = UInt64(try take("disk"), radix: 16), disk != 0 else { throw .damaged("bad disk") }
@@ -92,7 +103,7 @@ struct DataFolderRecord: Equatable, Sendable {
 
     private static func check(format text: String?) throws(Problem) {
         guard let text, let number = Int(text), number >= 1 else { throw .damaged("no format") }
-        guard number <= format else { throw .newerFormat(number) }
+        guard number <= oneShardFormat else { throw .newerFormat(number) }
         guard number >= oldestFormat else { throw .olderFormat(number) }
     }
 }

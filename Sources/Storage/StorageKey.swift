@@ -153,9 +153,9 @@ enum StorageKey {
         case .ring:
             return rest.isEmpty ? .ring : nil
         case .slot:
-            return rest.count == 2 ? slot(of: rest).map { .shard($0.shard) } : nil
+            return rest.count == 2 ? slot(of: rest).map { .shard(ShardID(startingAt: $0)) } : nil
         case .progress:
-            return rest.count == 2 ? slot(of: rest).map { .progress($0.shard) } : nil
+            return rest.count == 2 ? slot(of: rest).map { .progress(ShardID(startingAt: $0)) } : nil
         case .request, .requests:
             return nil
         }

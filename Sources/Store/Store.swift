@@ -101,8 +101,8 @@ package protocol Store: AnyObject {
     /// Fetches the cold ones among keys that are about to change. `append` does so by itself.
     func prepare(_ keys: [[UInt8]], in slot: Slot)
 
-    /// True while such a fetch runs for a key of the slot.
-    func isPreparing(_ slot: Slot) -> Bool
+    /// True while such a fetch runs for a key of a matching slot.
+    func isPreparing(where matches: (Slot) -> Bool) -> Bool
 
     /// Reads ahead for a scan that has reached `key`.
     /// - Returns: false while the next chunk is being read. A caller that can wait should ask again later.
@@ -189,7 +189,7 @@ extension Store {
 
     package func prepare(_ keys: [[UInt8]], in slot: Slot) {}
 
-    package func isPreparing(_ slot: Slot) -> Bool { false }
+    package func isPreparing(where matches: (Slot) -> Bool) -> Bool { false }
 
     package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { true }
 

@@ -23,6 +23,19 @@ package struct Tally: Equatable, Sendable {
         package fileprivate(set) var decisions: UInt16 = 0
         package fileprivate(set) var flushMarkers: UInt8 = 0
 
+        fileprivate mutating func replace(_ old: Spaces, by new: Spaces) {
+            keys &+= new.keys &- old.keys
+            expiring &+= new.expiring &- old.expiring
+            replies &+= new.replies &- old.replies
+            replyBytes &+= new.replyBytes &- old.replyBytes
+            pages &+= new.pages &- old.pages
+            garbage &+= new.garbage &- old.garbage
+            timers &+= new.timers &- old.timers
+            locks &+= new.locks &- old.locks
+            decisions &+= new.decisions &- old.decisions
+            flushMarkers &+= new.flushMarkers &- old.flushMarkers
+        }
+
         @inline(never)
         fileprivate mutating func count(_ sign: Int, in space: Space, valueBytes: Int, expires: Bool) {
             switch space {
@@ -51,7 +64,7 @@ package struct Tally: Equatable, Sendable {
     package private(set) var digest: UInt64 = 0
 
     package var spaces = Spaces()
-    private let slot: Slot
+    package let slot: Slot
 
     package init(of slot: Slot) { self.slot = slot }
 
@@ -109,6 +122,15 @@ package struct Tally: Equatable, Sendable {
         sum.spaces.locks &+= other.spaces.locks
         sum.spaces.decisions &+= other.spaces.decisions
         return sum
+    }
+
+    /// In a sum of tallies, one of them changes.
+    @inline(__always)
+    package mutating func replace(_ old: Tally, by new: Tally) {
+        keys &+= new.keys &- old.keys
+        bytes &+= new.bytes &- old.bytes
+        digest &+= new.digest &- old.digest
+        if new.spaces != old.spaces { spaces.replace(old.spaces, by: new.spaces) }
     }
 }
 

@@ -27,7 +27,7 @@ package struct Hello: Equatable, Sendable {
     package let start: NodeStart?
     /// The number of the ring's settings that it knows, behind `start`; 0: none, its `replicas` are those of its flag.
     package let settings: UInt64
-    /// The layout that the sender would found a ring with. It stands behind `settings`, and only if it is `single`.
+    /// The layout that the sender would found a ring with. It stands behind `settings`, and only if it is not `sharded`.
     package let layout: DatabaseLayout
 
     /// Stands in the features, whose highest bits older programs say nothing in, and ignore.
@@ -85,7 +85,7 @@ extension Hello: WireFormat {
         guard let start else { return }
         writer.write(start)
         writer.write(settings)
-        if layout == .single { writer.write(UInt8(1)) }
+        if layout != .sharded { writer.write(layout.code) }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let version = try reader.readUInt16()
@@ -107,7 +107,7 @@ extension Hello: WireFormat {
         self.init(
             features: features, ring: ring == 0 ? nil : RingID(rawValue: ring),
             replicas: replicas, record: record, dialled: dialled,
-            start: start, settings: settings, purpose: purpose, layout: layout == 1 ? .single : .sharded)
+            start: start, settings: settings, purpose: purpose, layout: DatabaseLayout(code: layout))
     }
 }
 

@@ -116,12 +116,12 @@ final class LogEntryTests: XCTestCase {
             if case .several(let several) = change { expected = several } else { expected = [.init(key: key, change: change)] }
             let entry = entry(change)
             var seen: [(key: [UInt8], entry: Entry?)] = []
-            entry.forEachChange { seen.append(($0, $1)) }
+            entry.forEachChange(in: Slot(key: [])) { seen.append(($0, $1)) }
             let changing = expected.filter { $0.change != .nothing }
             XCTAssertEqual(seen.map(\.key), changing.map(\.key))
             XCTAssertEqual(seen.map(\.entry), changing.map { made(by: $0.change) })
-            for item in expected { XCTAssertEqual(entry.entry(of: item.key), made(by: item.change)) }
-            XCTAssertNil(entry.entry(of: Array("another".utf8)))
+            for item in expected { XCTAssertEqual(entry.entry(of: item.key, in: Slot(key: [])), made(by: item.change)) }
+            XCTAssertNil(entry.entry(of: Array("another".utf8), in: Slot(key: [])))
         }
     }
 

@@ -32,7 +32,7 @@ final class Scenario {
     private var output: [String] = []
 
     init() {
-        for node in nodes { start(node).bootstrap.found([shard]) { _ in nodes.map(\.member) } }
+        for node in nodes { start(node).bootstrap.found([shard.firstSlot]) { _ in nodes.map(\.member) } }
         for node in nodes { connect(node) }
         run(milliseconds: 100)
     }
@@ -44,7 +44,7 @@ final class Scenario {
         switch words[0] {
         case "propose":
             turn(try node()) {
-                $0.propose(.set(value: Array(words[3].utf8), expiry: nil), key: Array(words[2].utf8), in: $0.replica(shard))
+                $0.propose(.set(value: Array(words[3].utf8), expiry: nil), key: Array(words[2].utf8), in: shard.firstSlot)
             }
         case "read":
             try node().readRound = node().replicator?.confirmations.nextRound
@@ -152,7 +152,9 @@ final class Scenario {
 
     private func status(of node: Node) -> String {
         guard let replica = node.replicator?.replica(shard) else { return "\(node.id): down" }
-        let table = node.store.table(of: shard.slot).map { String(decoding: $0.key + "=".utf8 + $0.value.value, as: UTF8.self) }
+        let table = node.store.table(of: shard.firstSlot).map {
+            String(decoding: $0.key + "=".utf8 + $0.value.value, as: UTF8.self)
+        }
         let role = replica.isSealed ? "sealed" : replica.leadership == nil ? "follower" : "leader"
         return "\(node.id): \(role), epoch \(replica.epoch), log \(replica.log.position), commit \(replica.log.commit), "
             + "table [\(table.sorted().joined(separator: " "))]"

@@ -74,7 +74,7 @@ final class ProtocolExamplesTests: XCTestCase {
         LogEntry(
             version: version, request: RequestID(origin: 1, number: sequence), timestamp: time, key: key,
             change: computation.change
-        ).forEachChange { entries[$0] = $1 }
+        ).forEachChange(in: Slot(key: [])) { entries[$0] = $1 }
         switch computation.answer {
         case .written(let result): return .written(version: version, timestamp: time, result: result)
         case .conflict(let present): return .conflict(present)

@@ -3,6 +3,7 @@ import Synchronization
 import TorcBase
 import TorcModel
 import TorcStore
+import TorcTestShards
 import XCTest
 
 @testable import TorcStorage

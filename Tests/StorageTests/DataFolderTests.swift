@@ -87,11 +87,11 @@ final class DataFolderTests: XCTestCase {
 
     func test_open_newerFormat_isRefusedWhateverElseItSays() throws {
         let base = try TemporaryFolder()
-        try "format 12\nnovelty x\nnode server1\n".write(
+        try "format 13\nnovelty x\nnode server1\n".write(
             toFile: base.file("torc"), atomically: true, encoding: .utf8)
         XCTAssertEqual(
             refusal(base.path),
-            "data folder \(base.path) has format 12; this torc-node reads 11: use a newer torc-node")
+            "data folder \(base.path) has format 13; this torc-node reads 12: use a newer torc-node")
     }
 
     func test_open_formats9And10_keepTheirLayout_andBecome11() throws {
@@ -107,6 +107,13 @@ final class DataFolderTests: XCTestCase {
         }
     }
 
+    func test_open_ringOfOneShard_hasFormat12() throws {
+        let base = try TemporaryFolder()
+        try open(base.path).remember(ring: RingID(rawValue: 77), layout: .oneShard, incarnation: 1)
+        XCTAssertTrue(try String(contentsOfFile: base.file("torc"), encoding: .utf8).hasPrefix("format 12\n"))
+        XCTAssertEqual(try open(base.path).layout, .oneShard)
+    }
+
     func test_open_olderFormat_isRefused() throws {
         let base = try TemporaryFolder()
         _ = try open(base.path)
@@ -115,7 +122,7 @@ final class DataFolderTests: XCTestCase {
             toFile: base.file("torc"), atomically: true, encoding: .utf8)
         XCTAssertEqual(
             refusal(base.path),
-            "data folder \(base.path) has format 1; this torc-node reads 11: "
+            "data folder \(base.path) has format 1; this torc-node reads 12: "
                 + "use the torc-node that made it, or give an empty -data")
     }
 

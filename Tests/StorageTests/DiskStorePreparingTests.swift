@@ -1,4 +1,5 @@
 import Synchronization
+import TorcTestShards
 import XCTest
 
 @testable import TorcStorage
@@ -60,7 +61,7 @@ final class DiskStorePreparingTests: XCTestCase {
             let ticket = store.commit(mustSync: false)
             waitUntil("several read at a time") { gate.reads.load(ordering: .relaxed) > 2 }
             XCTAssertEqual(store.durable, before)
-            XCTAssertEqual([place, slot(2)].map(store.isPreparing), [true, false])
+            XCTAssertEqual([place, slot(2)].map { slot in store.isPreparing { $0 == slot } }, [true, false])
             let wakes = gate.wakes.load(ordering: .relaxed)
             gate.open()
             waitUntil("the loop hears of it") { store.durable == ticket && gate.wakes.load(ordering: .relaxed) > wakes }
@@ -86,7 +87,7 @@ final class DiskStorePreparingTests: XCTestCase {
                 store.put(entry(3), key: key(300), in: place)
                 emptyTable(of: store)
                 gate.open()
-                waitUntil("all are found") { !store.isPreparing(place) }
+                waitUntil("all are found") { !store.isPreparing(where: { $0 == place }) }
                 for number in numbers {
                     XCTAssertEqual(try store.entry(in: place, key: key(number)), change == "put" ? entry(2) : nil, change)
                 }
@@ -100,7 +101,7 @@ final class DiskStorePreparingTests: XCTestCase {
         let bytes = 60_000
         try withStore(valueBytes: bytes) { store in
             store.prepare((0..<5).map(key), in: place)
-            waitUntil("all are read") { !store.isPreparing(place) }
+            waitUntil("all are read") { !store.isPreparing(where: { $0 == place }) }
             for number in 0..<5 { XCTAssertEqual(try store.entry(in: place, key: key(number)), entry(1, bytes: bytes)) }
             XCTAssertEqual(store.loopLookUps, 3)
         }

@@ -2,6 +2,7 @@ import Foundation
 import TorcBase
 import TorcModel
 import TorcStore
+import TorcTestShards
 import XCTest
 
 @testable import TorcStorage

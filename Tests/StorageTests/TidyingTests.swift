@@ -1,6 +1,7 @@
 import Glibc
 import TorcBase
 import TorcModel
+import TorcTestShards
 import XCTest
 
 @testable import TorcStorage

@@ -3,6 +3,7 @@ import TorcModel
 
 import TorcReplication
 import TorcStore
+import TorcTestShards
 
 /// A store that knows what a crash would leave: batches become durable in order some time after their
 /// commit; a crash keeps those and a random prefix of the rest.
@@ -91,7 +92,7 @@ package final class TestStore: Store {
     }
 
     package func prepare(_ keys: [[UInt8]], in slot: Slot) { prepared += keys }
-    package func isPreparing(_ slot: Slot) -> Bool { isSlowToRead }
+    package func isPreparing(where matches: (Slot) -> Bool) -> Bool { isSlowToRead }
     package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { !isSlowToRead }
 
     package func expiries(in slot: Slot, from: Timestamp, countMax: Int) -> [Expiry] {
@@ -156,8 +157,8 @@ package final class TestStore: Store {
     }
 
     package func remove(key: [UInt8], in slot: Slot) { change(.remove(slot, key)) }
-    package func append(_ entry: LogEntry, to shard: ShardID) { change(.append(shard.slot, entry)) }
-    package func removeLogEntry(_ version: Version, of shard: ShardID) { change(.removeLogEntry(shard.slot, version)) }
+    package func append(_ entry: LogEntry, to shard: ShardID) { change(.append(shard.firstSlot, entry)) }
+    package func removeLogEntry(_ version: Version, of shard: ShardID) { change(.removeLogEntry(shard.firstSlot, version)) }
     package func removeAll(in slot: Slot) { change(.removeAll(slot)) }
     package func setMeta(_ key: MetaKey, to value: [UInt8]?) { change(.setMeta(key, value)) }
 

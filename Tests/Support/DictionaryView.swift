@@ -42,14 +42,19 @@ package final class DictionaryView: SlotView {
     package func noteOverrun() {}
     package var level = FeatureLevel.five
     package func obstacle(to wanted: FeatureLevel) -> String? { wanted > level ? "upgrade n3" : nil }
-    package func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage { NamePage(names: [], next: nil) }
-    package func mark(of name: [UInt8]) -> KeyMark? { nil }
-    package func resume(at mark: KeyMark) -> [UInt8]? { nil }
-    package func keyCount() -> Int { 0 }
-    package func randomName() -> [UInt8]? { nil }
+    package func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
+        NamePage(names: [], next: nil)
+    }
+    package func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { nil }
+    package func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { nil }
+    package func enter(_ database: Database) -> Bool { false }
+    package func slotWithKeys(from start: Int) -> Slot? { nil }
+    package func occupiedDatabases() -> Set<Database> { [] }
+    package func keyCount(of database: Database) -> Int { 0 }
+    package func randomName(of database: Database) -> [UInt8]? { nil }
     package var hasRoom: Bool { true }
     package func shortage(for write: Write) -> String? { nil }
-    package func duplicate(_ head: Content) -> Content? { nil }
+    package func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? { nil }
     package func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
     package func memoryRefusal(in database: Database) -> String? { nil }
     package func evictionPolicy(of database: Database) -> EvictionPolicy { .noEviction }

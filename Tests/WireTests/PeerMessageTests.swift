@@ -1,3 +1,4 @@
+import TorcTestShards
 import XCTest
 
 @testable import TorcBase

@@ -23,7 +23,9 @@ struct InitOptions: Equatable {
             program: "torc INIT", summary: "writes the files of a protected ring", operands: "HOST[:PORT]…",
             flags: [
                 .value("out", "FOLDER", \.folder, .text, "a new folder for the files; with -add, the ring's folder"),
-                .value(Parameter.layout.text, "sharded|single", \.layout, .name, "where the ring keeps database 0"),
+                .value(
+                    Parameter.layout.text, "sharded|single", \.layout, .choice(of: DatabaseLayout.choices, named: \.rawValue),
+                    "where the ring keeps database 0"),
                 .value("sentinel-name", "NAME", \.masterName, .text, "the master that Sentinel clients ask for"),
                 .toggle("add", \.adds, "adds the machines to an existing ring"),
                 .value("ca-key", "FILE", \.authorityKey, .text, "the ring's ca.key, if it is no longer in the folder"),

@@ -98,7 +98,7 @@ extension RingNode {
     /// What it still waits for before it serves; nil if nothing.
     var gatewayUnreadiness: String? {
         guard ringID != nil else { return "word of the ring from one of its nodes" }
-        guard replicator.configurations.shards.count >= settings.slots?.count ?? Slot.count else {
+        guard replicator.configurations.slots.count >= settings.slots?.count ?? Slot.count else {
             return "the leaders of all slots"
         }
         return channels.isExpecting ? "the subscriptions at other nodes" : nil

@@ -15,7 +15,7 @@ struct ControlAdapter: SystemRecords, SlotDirectory {
         coordinator.ask(operation, of: name, completion)
     }
 
-    func isConfigured(_ slot: Slot) -> Bool { replicator.configurations.shards.contains(slot.shard) }
+    func isConfigured(_ slot: Slot) -> Bool { replicator.configurations.slots.contains(slot) }
     func leads(_ slot: Slot) -> Bool { replicator.replica(slot).leadership?.phase == .open }
     func localEntry(_ name: [UInt8], in slot: Slot) -> Entry? { try? store.entry(in: slot, key: name) }
     func verify(_ name: [UInt8], in slot: Slot) -> Bool { coordinator.service.keyspace.verifyRecord(name, in: slot) }

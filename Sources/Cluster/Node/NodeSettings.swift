@@ -30,7 +30,6 @@ package struct NodeSettings: Sendable {
     package var place = "memory"
     /// The slots that the ring has: fewer than all (nil) only where a test wants a small ring.
     package var slots: [Slot]?
-    var shards: [ShardID] { slots?.map(\.shard) ?? Array(ShardID.all) }
     /// False only in the simulator: the node then neither relays nor notices that it is cut off, like earlier releases.
     package var watchesReach: Bool = true
     package var replication = ReplicatorSettings()

@@ -19,11 +19,10 @@ extension RingNode {
         chooseFirstSettings()
         let epoch: FirstEpoch? = planFirstEpoch()
         foundingPlan = epoch?.plan
-        let shards: [ShardID] = slots.map(\.shard)
         if let epoch {
-            replicator.bootstrap.found(shards) { epoch.members(of: $0.slot) }
+            replicator.bootstrap.found(slots, asOneShard: layout == .oneShard, members: epoch.members(of:))
         } else {
-            replicator.bootstrap.found(shards)
+            replicator.bootstrap.found(slots, asOneShard: layout == .oneShard)
         }
         store.setMeta(.ring, to: RingMemory(replicas: replicas, records: foundingPlan?.records ?? [], history: nil).bytes)
         service.endTurn()
@@ -217,14 +216,14 @@ extension RingNode {
     /// Called on a restart. A crash may have come after the data folder named the ring and before the store had its settings. The
     /// founding ones stand in until a peer sends later ones.
     private func restoreSettings(from memory: RingMemory?) throws(StoreError) {
-        let founding: RingSettings = .foundingSingle(replicas: memory?.replicas ?? settings.replicas)
+        let founding: RingSettings? = .founding(replicas: memory?.replicas ?? settings.replicas, settings.storedLayout, .auto)
         replicatedSettings.reset(
-            to: memory?.settings ?? (settings.storedLayout == .single ? founding : nil), replicas: memory?.replicas)
+            to: memory?.settings ?? founding, replicas: memory?.replicas)
         if let obstacle = replicatedSettings.obstacle(to: layout) { throw StoreError(obstacle) }
     }
 
     private func noteIgnoredLayoutFlag() {
-        guard layout != settings.layout else { return }
-        host.note(.info("this ring was founded with -db0 \(layout.rawValue), so -db0 \(settings.layout.rawValue) does not apply"))
+        guard layout != settings.layout, layout != .oneShard || settings.layout != .sharded else { return }
+        host.note(.info("this ring was founded with \(layout.flags), so \(settings.layout.flags) does not apply"))
     }
 }

@@ -74,8 +74,8 @@ extension RingNode {
     }
 
     private var holdsItsTargets: Bool {
-        if let slots = settings.slots { return replicator.reporter.holdsItsTargets(of: slots.lazy.map(\.shard)) }
-        return replicator.reporter.holdsItsTargets(of: ShardID.all)
+        if let slots = settings.slots { return replicator.reporter.holdsItsTargets(of: slots) }
+        return replicator.reporter.holdsItsTargets(of: Slot.all)
     }
 
     /// Nodes that take part, this one included.

@@ -254,6 +254,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         (layout, placementRules) = (sharedSettings?.layout ?? .sharded, replicatedSettings.placementRules)
         replicator.confirmations.usesLeases =
             sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
+        service.isOneShard = layout == .oneShard
         service.parameters = sharedSettings?.parameters ?? Parameters()
         if settings.serving.alwaysAsync == nil {
             service.earlyAnswers.asyncDatabases = AsyncDatabases(service.parameters, in: layout)

@@ -53,6 +53,8 @@ package final class Context {
     package var leaveLoop: () -> Bool = { false }
     /// Gives the procedure up, since it names a key of another slot. Its coordinator then runs it as a cross-slot transaction.
     package var leaveSlot: () -> Void = {}
+    /// Gives the procedure up, since a long command holds a database that it needs. It runs again when that has ended.
+    package var yield: () -> Void = {}
     /// Steps between two looks at the clock.
     package var stepsPerLook: Int = 1_024 { didSet { stepsLeft = stepsPerLook } }
     private var stepsLeft: Int = 1_024
@@ -92,14 +94,25 @@ package final class Context {
     }
 
     private func entry(of key: Bytes, isRead: Bool) throws(RedisFault) -> DraftEntry {
+        try entry(of: key, in: database, isRead: isRead)
+    }
+
+    /// - Precondition: the procedure has entered the database.
+    @inline(__always)
+    func entry(of key: Bytes, in database: Database, isRead: Bool = true) throws(RedisFault) -> DraftEntry {
         if key.count > Limits.formerKeyBytesMax { try admit(longKey: key) }
         guard database != .zero else {
-            if Slot(key: key) != draft.slot { try admit(keyOfOtherSlot: key) }
-            return isRead ? draft.entry(key) : draft.unread(key)
+            var slot: Slot = Slot(key: key)
+            if !draft.holds(slot) {
+                try admit(keyOfOtherSlot: key)
+                slot = draft.slot
+            }
+            return isRead ? draft.entry(key, in: slot) : draft.unread(key, in: slot)
         }
+        let slot: Slot = draft.isWide ? database.slot ?? draft.slot : draft.slot
         return withUnsafeTemporaryAllocation(byteCount: Space.prefixBytes + key.count, alignment: 1) { name in
-            Space.database.writeName(of: key, in: draft.slot, to: name)
-            return isRead ? draft.entry(Bytes(name)) : draft.unread(Bytes(name))
+            Space.database.writeName(of: key, in: slot, to: name)
+            return isRead ? draft.entry(Bytes(name), in: slot) : draft.unread(Bytes(name), in: slot)
         }
     }
 
@@ -111,7 +124,7 @@ package final class Context {
     }
 
     /// False for a key that the trial of a blocked command leaves to its own slot.
-    func sees(_ key: Bytes) -> Bool { draft.scope != .slotAmongOthers || Slot(key: key) == draft.slot }
+    func sees(_ key: Bytes) -> Bool { draft.scope != .slotAmongOthers || draft.holds(Slot(key: key)) }
 
     /// The command's name in lower case, for errors.
     var name: String { String(decoding: words[0], as: UTF8.self).lowercased() }

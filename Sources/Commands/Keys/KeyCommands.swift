@@ -18,7 +18,7 @@ enum KeyCommands {
             context.reply.ok()
         },
         "renamenx": { context throws(RedisFault) in context.reply(flag: try rename(context, replaces: false)) },
-        "copy": copy, "move": relocate, "swapdb": relocate,
+        "copy": copy, "move": DatabaseCommands.move, "swapdb": DatabaseCommands.swap,
     ]
 
     private static func count(_ context: Context, _ each: (DraftEntry) -> Void) throws(RedisFault) {
@@ -32,13 +32,14 @@ enum KeyCommands {
         context.reply.integer(found)
     }
 
-    /// A collection's pages stay where they are; only its head moves.
+    /// Within a slot, a collection's pages stay where they are; only its head moves.
     private static func rename(_ context: Context, replaces: Bool) throws(RedisFault) -> Bool {
         let (source, target): (DraftEntry, DraftEntry) = try (context.key(1), context.key(2))
         guard let moved = context.draft.copy(of: source) else { throw .noSuchKey }
         guard source != target, replaces || !target.isThere else { return false }
         try context.willRewrite(source)
-        context.draft.put(moved.content, expiry: moved.expiry, at: target)
+        context.draft.put(
+            try context.content(moved.content, of: source, for: target, keepsSource: false), expiry: moved.expiry, at: target)
         context.draft.remove(source)
         context.draft.note(.new, of: target)
         context.draft.note(.renameFrom, of: source)
@@ -48,32 +49,24 @@ enum KeyCommands {
 
     private static func copy(_ context: Context) throws(RedisFault) {
         let options: CopyOptions = try CopyOptions(context.command)
-        guard (options.database ?? context.database).number == context.database.number else { throw .otherDatabase }
-        let (source, target): (DraftEntry, DraftEntry) = try (context.key(1), context.key(2))
+        let other: Database? = options.database.flatMap { $0.number == context.database.number ? nil : $0 }
+        if let other { try context.enter(other) }
+        let source: DraftEntry = try context.key(1)
+        let target: DraftEntry = if let other { try context.entry(of: context[2], in: other) } else { try context.key(2) }
         guard source != target else { throw .sameObject }
         guard let original = context.draft.copy(of: source), options.replaces || !target.isThere else {
             return context.reply.integer(0)
         }
-        try context.expect(bytes: Int(clamping: original.content.head?.pageBytes ?? 0))
-        guard let content = original.content.head?.id == nil ? original.content : context.view?.duplicate(original.content)
-        else { throw RedisFault(.procedureTooLarge) }
+        let content: Content = try context.content(original.content, of: source, for: target, keepsSource: true)
         context.draft.put(content, expiry: original.expiry, at: target)
         // Redis deletes what a copy replaces, so the key is always new.
         context.draft.note(.new, of: target)
         context.draft.note(.copyTo, of: target)
         context.reply.integer(1)
-        try context.spend(bytes: content.bytes.count + Int(clamping: source.head?.pageBytes ?? 0))
-    }
-
-    /// MOVE and SWAPDB come here only where they cannot become a `Relocation`: in a transaction or script, with a wrong argument,
-    /// or with nothing to do.
-    private static func relocate(_ context: Context) throws(RedisFault) {
-        guard try Relocation(context.command, in: context.database) == nil else { throw .otherDatabase }
-        guard context[0].means("swapdb") else { throw .sameObject }
-        context.reply.ok()
+        try context.spend(bytes: content.bytes.count)
     }
 }
 
 extension RedisFault {
-    fileprivate static let sameObject: RedisFault = RedisFault("ERR source and destination objects are the same")
+    static let sameObject: RedisFault = RedisFault("ERR source and destination objects are the same")
 }

@@ -16,7 +16,7 @@ extension Head {
     func page(_ number: Int, isRead: Bool = true) throws(RedisFault) -> DraftEntry {
         guard hasPages else { throw .damaged }
         try spend(8)
-        return withContext { $0.draft.page(UInt32(truncatingIfNeeded: number), of: id, isRead: isRead) }
+        return withContext { $0.draft.page(UInt32(truncatingIfNeeded: number), of: id, in: entry.slot, isRead: isRead) }
     }
 
     /// The first page moves the roots.
@@ -24,7 +24,7 @@ extension Head {
     func addPage(_ bytes: Bytes) throws(RedisFault) -> (number: Int, entry: DraftEntry) {
         if !hasPages {
             guard var common = entry.head else { throw .damaged }
-            common.id = context.draft.newCollectionID()
+            common.id = context.draft.newCollectionID(in: entry.slot)
             let start = resize(at: 0, from: 1, to: Self.pagedBytes)
             common.write(to: start)
             (start + Self.drawnOffset).setNumber(0, UInt64.self)
@@ -56,7 +56,7 @@ extension Head {
     @inline(__always)
     func releaseIfPageless() {
         guard hasPages, pageBytes == 0 else { return }
-        context.draft.release(id)
+        context.draft.release(id, in: entry.slot)
         let first = entry.bytes[0] & 0x7F
         resize(at: 0, from: Self.pagedBytes, to: 1).storeBytes(of: first, as: UInt8.self)
     }

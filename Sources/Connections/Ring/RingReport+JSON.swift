@@ -64,7 +64,7 @@ extension RingSettings {
     fileprivate func writeParameters(to object: inout JSONObject) {
         for parameter in parameters.listing where parameter.key.database == nil {
             // Released programs have the layout at this position.
-            if parameter.key.name == .maxmemory { object.add("db0", layout.rawValue) }
+            if parameter.key.name == .maxmemory { object.add("db0", layout.choice.rawValue) }
             object.add(parameter)
         }
         object.addObjects("databases", parameters.configuredDatabases) { number, object in
@@ -74,6 +74,7 @@ extension RingSettings {
                 object.add(Parameter(key, parameters[key] ?? key.defaultValue))
             }
         }
+        if layout == .oneShard { object.add("sharding", "never") }
     }
 }
 

@@ -59,7 +59,7 @@ package final class DryRun {
         for item in directory.configurations {
             let members = item.configuration.members
             if let node = members.first(where: { surveys.canAsk($0.node) })?.node {
-                slots[node, default: []].append(item.shard.slot)
+                slots[node, default: []].append(item.shard.firstSlot)
             } else {
                 unasked.formUnion(members.map(\.node))
             }

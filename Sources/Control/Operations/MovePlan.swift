@@ -63,15 +63,15 @@ package struct MovePlan: Equatable, Sendable {
         var known = [SlotSize?](repeating: nil, count: Slot.count)
         for size in sizes { known[size.slot.index] = size }
         for item in configurations {
-            if known[item.shard.slot.index] == nil { unknownSlots += 1 }
-            let size = known[item.shard.slot.index] ?? SlotSize(slot: item.shard.slot, keys: 0, bytes: 0)
-            let (present, wanted) = (item.configuration.members, targets[item.shard.slot])
+            if known[item.shard.firstSlot.index] == nil { unknownSlots += 1 }
+            let size = known[item.shard.firstSlot.index] ?? SlotSize(slot: item.shard.firstSlot, keys: 0, bytes: 0)
+            let (present, wanted) = (item.configuration.members, targets[item.shard.firstSlot])
             count(present, size, \.now)
             // Without an active node nothing moves.
             count(wanted.isEmpty ? present : wanted, size, \.then)
             guard let leader = wanted.first else { continue }
             move(size, from: present, to: wanted)
-            if leader != present[0] { transferLeadership(item.shard.slot, from: present[0].node, to: leader.node) }
+            if leader != present[0] { transferLeadership(item.shard.firstSlot, from: present[0].node, to: leader.node) }
         }
         moves.sort { ($0.from?.text ?? "", $0.to?.text ?? "") < ($1.from?.text ?? "", $1.to?.text ?? "") }
         leads.sort { ($0.from, $0.to) < ($1.from, $1.to) }

@@ -110,6 +110,8 @@ package final class SettingsEditor {
     private func write(_ pin: RingSettings.Pin, into history: inout RingHistory) throws(RefusedChange) {
         func refusal(_ reason: String) -> RefusedChange { RefusedChange(reason: "\(reason); nothing was changed") }
         guard let settings = history.state.settings else { throw refusal("the ring has only just begun: try again in a second") }
+        // The slots of a ring of one shard move together, so the pin of its first slot stands for all.
+        let pin: RingSettings.Pin = settings.layout == .oneShard ? RingSettings.Pin(slot: Slot(key: []), nodes: pin.nodes) : pin
         let known = settings.pins.first { $0.slot == pin.slot }
         guard known != nil || !pin.nodes.isEmpty else { throw refusal("slot \(pin.slot) is where the rules say") }
         guard known != pin else { return }

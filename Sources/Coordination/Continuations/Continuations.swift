@@ -73,14 +73,10 @@ final class Continuations: CoordinatorPart {
     private func begin(_ item: Continuation, _ next: ProcedureReply.Sequel, _ outcome: Outcome, _ positions: [Slot: Version]) {
         items[item.token] = item
         guard case .wait(let wait) = next else { return }
-        if item.procedure.spansSlots {
-            for slot in Set(wait.lines.map { Slot(key: $0.name) }).sorted() {
-                addWaiter(to: item, in: slot, since: positions[slot] ?? .zero)
-            }
-        } else if case .written(let version, _, _) = outcome {
-            addWaiter(to: item, in: item.slot, since: version)
-        } else {
-            addWaiter(to: item, in: item.slot, since: .zero)
+        var since: Version = .zero
+        if case .written(let version, _, _) = outcome, positions.isEmpty { since = version }
+        for slot in Set(wait.lines.map { item.procedure.database.slot(of: $0.name) }).sorted() {
+            addWaiter(to: item, in: slot, since: positions[slot] ?? since)
         }
         item.isCancelled = abandoned[item.token] != nil
         guard wait.milliseconds > 0 else { return }
@@ -197,7 +193,9 @@ final class Continuations: CoordinatorPart {
             return item.cutOffSince = nil
         }
         mayBeMisplaced = true
-        for waiter in item.waiters where waiter.registration == nil { replicator.failover.awaitLeader(of: waiter.slot.shard) }
+        for waiter in item.waiters where waiter.registration == nil {
+            replicator.failover.awaitLeader(of: replicator.shard(of: waiter.slot))
+        }
         let since = item.cutOffSince ?? replicator.now
         item.cutOffSince = since
         // The attempt will fail, and so give the client the reason.

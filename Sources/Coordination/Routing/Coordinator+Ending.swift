@@ -17,7 +17,7 @@ extension Coordinator {
             return request.target == primary.node && !replicator.isAlive(primary)
         }
         for number in numbers {
-            if let slot = inFlight[number]?.slot { replicator.failover.awaitLeader(of: slot.shard) }
+            if let slot = inFlight[number]?.slot { replicator.failover.awaitLeader(of: replicator.shard(of: slot)) }
         }
     }
 
@@ -31,12 +31,14 @@ extension Coordinator {
         {
             reason = "the disk of \(replicator.me.node) did not sync in \(seconds) s"
         }
-        if let silence = replicator.reporter.silentLeaderReason(in: request.slot.shard) { reason = "\(silence) in \(seconds) s" }
-        if let absence = replicator.reporter.absence(in: request.slot.shard) {
+        if let silence = replicator.reporter.silentLeaderReason(in: replicator.shard(of: request.slot)) {
+            reason = "\(silence) in \(seconds) s"
+        }
+        if let absence = replicator.reporter.absence(in: replicator.shard(of: request.slot)) {
             reason = isHopeless(request) ? absence : "\(reason): \(absence)"
         }
         if let cutOff = cutOffReason(for: request.slot, needsMajority: request.isInOrder) { reason = cutOff }
-        if request.consistency == .one, let lag = replicator.readReplicas.lagReason(in: request.slot.shard) {
+        if request.consistency == .one, let lag = replicator.readReplicas.lagReason(in: replicator.shard(of: request.slot)) {
             reason += "; \(lag)"
         }
         let mayBeDone = request.isWrite && request.firstEpoch != nil

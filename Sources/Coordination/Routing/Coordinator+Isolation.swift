@@ -6,7 +6,7 @@ extension Coordinator {
     func cutOffReason(for slot: Slot, needsMajority: Bool) -> String? {
         guard let isolation, needsMajority, replicator.configuration(of: slot).map(isolation.leavesMajority) != true
         else { return nil }
-        guard let absence = replicator.reporter.absence(in: slot.shard) else { return isolation.reason }
+        guard let absence = replicator.reporter.absence(in: replicator.shard(of: slot)) else { return isolation.reason }
         return "\(Outcome.cutOff): no majority of slot \(slot) is in its reach: \(absence)"
     }
 

@@ -8,7 +8,7 @@ import TorcWire
 ///
 /// Invariant: a write keeps its request id through all retries, so it takes effect at most once. During a failover, clients see a delay.
 ///
-/// Invariant: a slot's requests, except reads at `one`, reach each leader in the order of submission. So a pipeline reads its own writes.
+/// Invariant: a shard's requests, except reads at `one`, reach each leader in the order of submission. So a pipeline reads its own writes.
 ///
 /// After a long pause the node reads old requests, which their clients may have retried elsewhere, and whose ids may be forgotten. So for a
 /// moment every write with a client's id counts as a retry.
@@ -41,8 +41,8 @@ package final class Coordinator: LocalCoordinator {
     let lockRecovery: LockRecovery
     /// The request timeout, in microseconds.
     private let patience: UInt64
-    /// The unsent requests of each slot, which later ones must not overtake.
-    private(set) var stalled: [Slot: Set<UInt64>] = [:]
+    /// The unsent requests of each shard, which later ones must not overtake.
+    private(set) var stalled: [ShardID: Set<UInt64>] = [:]
     /// Requests that were handed back and are tried again soon.
     private var retryAt: [UInt64: Instant] = [:]
     var calls = SampledTimes<UInt64>()
@@ -106,7 +106,7 @@ package final class Coordinator: LocalCoordinator {
             let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
-        if spansSlots(operation, in: slot) {
+        if spansShards(operation, in: slot) {
             let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
             return crossSlot.begin(operation, in: slot, consistency, token: token, as: name)
         }
@@ -156,7 +156,8 @@ package final class Coordinator: LocalCoordinator {
     }
 
     func hasWaiting(in slot: Slot, before token: UInt64) -> Bool {
-        replicator.isReconfigured(slot.shard) || (!stalled.isEmpty && stalled[slot] != nil)
+        let shard: ShardID = replicator.shard(of: slot)
+        return replicator.isReconfigured(shard) || (!stalled.isEmpty && stalled[shard] != nil)
             || service.parking.isBehindParked(Lane(ofToken: token), of: .coordinator, in: slot)
     }
 
@@ -169,7 +170,9 @@ package final class Coordinator: LocalCoordinator {
 
     /// Sends the slot's stalled requests, up to the first that still has to wait.
     private func resumeStalled(in slot: Slot) {
-        guard !stalled.isEmpty, let waiting = stalled[slot], !replicator.isReconfigured(slot.shard) else { return }
+        guard !stalled.isEmpty, case let shard = replicator.shard(of: slot), let waiting = stalled[shard],
+            !replicator.isReconfigured(shard)
+        else { return }
         for next in waiting.sorted() {
             guard retryAt[next] == nil, inFlight[next].map({ send(next, $0) }) ?? true else { return }
         }
@@ -178,19 +181,25 @@ package final class Coordinator: LocalCoordinator {
     /// True if an earlier request of the slot is stalled, or will be resent to a new leader at the end of this turn.
     private func isBehindAnother(_ number: UInt64, _ request: RequestInFlight) -> Bool {
         guard request.isInOrder, !replicator.has(.sendInAnyOrder) else { return false }
-        if replicator.isReconfigured(request.slot.shard) { return true }
+        let shard: ShardID = replicator.shard(of: request.slot)
+        if replicator.isReconfigured(shard) { return true }
         guard !stalled.isEmpty else { return false }
-        return stalled[request.slot]?.contains { $0 < number } ?? false
+        return stalled[shard]?.contains { $0 < number } ?? false
     }
 
     private func stall(_ number: UInt64, _ request: RequestInFlight) {
         request.target = nil
-        if request.isInOrder { stalled[request.slot, default: []].insert(number) }
+        guard request.isInOrder, case let shard = replicator.shard(of: request.slot), request.stalledIn != shard else { return }
+        // This node may have learned since that the slot is in another shard.
+        endStall(number, request)
+        stalled[shard, default: []].insert(number)
+        request.stalledIn = shard
     }
 
-    private func endStall(_ number: UInt64, _ slot: Slot) {
-        guard !stalled.isEmpty, stalled[slot]?.remove(number) != nil else { return }
-        if stalled[slot]?.isEmpty == true { stalled[slot] = nil }
+    private func endStall(_ number: UInt64, _ request: RequestInFlight) {
+        guard let shard = request.stalledIn.take() else { return }
+        stalled[shard]?.remove(number)
+        if stalled[shard]?.isEmpty == true { stalled[shard] = nil }
     }
 
     /// Sends the request by the latest known configuration, or stalls it if that node is unreachable.
@@ -198,10 +207,10 @@ package final class Coordinator: LocalCoordinator {
         let replica = replicator.replica(request.slot)
         guard let server = server(for: request, replica) else {
             stall(number, request)
-            replicator.failover.awaitLeader(of: request.slot.shard)
+            replicator.failover.awaitLeader(of: replica.shard)
             return false
         }
-        endStall(number, request.slot)
+        endStall(number, request)
         let epoch = replica.epoch
         let message = ForwardedRequest(
             number: number, request: request.request, slot: request.slot, epoch: epoch,
@@ -298,7 +307,7 @@ package final class Coordinator: LocalCoordinator {
 
     func forget(_ number: UInt64, _ request: RequestInFlight) {
         endRetry(number)
-        endStall(number, request.slot)
+        endStall(number, request)
     }
 
     /// Retries at once if a later configuration is known, and otherwise after a moment.
@@ -320,7 +329,7 @@ package final class Coordinator: LocalCoordinator {
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         guard replicator.isAnyReconfigured else { return }
-        let changed: SlotSet = replicator.takeReconfigured().slots
+        let changed: SlotSet = replicator.configurations.slots(of: replicator.takeReconfigured())
         routes.remove(changed)
         continuations.onRoutesChanged()
         resend(inFlight.numbers { changed.contains($0.slot) })

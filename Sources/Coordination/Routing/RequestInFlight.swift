@@ -27,6 +27,8 @@ final class RequestInFlight {
     var sentEpoch: Epoch = 0
     /// Where it was last sent, or nil while it is stalled.
     var target: NodeID?
+    /// The shard whose later requests wait behind it.
+    var stalledIn: ShardID?
     /// Gets the outcome of a request that has no client.
     var onEnd: ((Outcome) -> Void)?
 
@@ -89,7 +91,7 @@ final class RequestInFlight {
     var key: [UInt8] {
         switch contents {
         case .submitted(let key, _): key
-        case .set(let entry): entry.key
+        case .set(let entry): entry.withSmallValue { key, _ in Array(key) } ?? entry.key
         case .sent(let sent, let place): sent.run.at(place) { request, _ in Array(request.key) } ?? []
         }
     }

@@ -3,8 +3,10 @@ import TorcModel
 
 extension Coordinator {
     /// True for a procedure or batch of database 0 that names keys of several slots, and for MOVE and COPY to another database.
-    func spansSlots(_ operation: Operation, in slot: Slot) -> Bool {
-        switch operation {
+    /// A shard of several slots runs all of these by itself.
+    func spansShards(_ operation: Operation, in slot: Slot) -> Bool {
+        guard !service.isOneShard else { return false }
+        return switch operation {
         case .procedure(let procedure): procedure.spansSlots
         case .batch(let items): !operation.isOf(slot) && items.allSatisfy { Database(of: $0.key, in: slot) == .zero }
         case .relocation(.whole(.move)), .relocation(.whole(.copy)): true

@@ -99,18 +99,18 @@ package final class CrossSlotView: SlotView {
         return names
     }
 
-    package func duplicate(_ head: Content) -> Content? {
+    package func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? {
         guard let id = head.head?.id else { return head }
         var batch: Batch = Batch(draft: draft)
-        batch.names = { _ in self.pageNames(of: id) }
+        batch.names = { _, _ in self.pageNames(of: id) }
         batch.bytesMax = Limits.effectBytesMax
-        return batch.withOwnPages(head)
+        return batch.withOwnPages(head, from: source, to: target)
     }
 
     // MARK: Listing keys
 
     /// All keys come in one page, whatever `countMax` is. Unless the prefix has a hash tag, that takes every slot.
-    package func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage {
+    package func names(withPrefix prefix: [UInt8], in _: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
         let slots: [Slot] = Slot(ofKeysWithPrefix: prefix).map { [$0] } ?? Array(Slot.all)
         guard let listing = fetched.listings[prefix], listing.completeSlots.count == slots.count else {
             for slot in slots where fetched.listings[prefix]?.completeSlots.contains(slot) != true {
@@ -120,7 +120,7 @@ package final class CrossSlotView: SlotView {
         }
         readSlots.formUnion(slots)
         var names: [[UInt8]] = listing.keys.filter {
-            $0.withUnsafeBytes(draft.existingEntry)?.cell.pointee.state.isChanged != true
+            $0.withUnsafeBytes { draft.existingEntry($0, in: draft.slot) }?.cell.pointee.state.isChanged != true
         }
         draft.forEachChanged { entry in
             guard entry.isThere, entry.name.starts(with: prefix), Space(of: entry.name, in: draft.slot) == nil else { return }
@@ -130,13 +130,17 @@ package final class CrossSlotView: SlotView {
         return NamePage(names: names.sorted { $0.lexicographicallyPrecedes($1) }, next: nil)
     }
 
-    private var allKeys: [[UInt8]] { names(withPrefix: [], after: nil, countMax: .max).names }
+    private var allKeys: [[UInt8]] { names(withPrefix: [], in: draft.slot, after: nil, countMax: .max).names }
 
-    package func keyCount() -> Int { allKeys.count }
-    package func mark(of name: [UInt8]) -> KeyMark? { nil }
-    package func resume(at mark: KeyMark) -> [UInt8]? { nil }
+    /// Its draft has one slot, and so one database.
+    package func enter(_ database: Database) -> Bool { false }
+    package func slotWithKeys(from start: Int) -> Slot? { nil }
+    package func occupiedDatabases() -> Set<Database> { [.zero] }
+    package func keyCount(of database: Database) -> Int { allKeys.count }
+    package func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { nil }
+    package func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { nil }
 
-    package func randomName() -> [UInt8]? {
+    package func randomName(of database: Database) -> [UInt8]? {
         let keys: [[UInt8]] = allKeys
         return keys.isEmpty ? nil : keys[Int(draw() >> 16) % keys.count]
     }

@@ -28,7 +28,7 @@ struct KeyTransfer {
         let (source, target): (DraftEntry, DraftEntry) = (draft.entry(Self.sourceKey), draft.entry(Self.targetKey))
         guard let original = draft.copy(of: source), replaces || !target.isThere else { return .conflict(.nothing) }
         guard original.content.head?.pageBytes ?? 0 <= Limits.piecePayloadMax,
-            let content = keepsSource ? view.duplicate(original.content) : original.content
+            let content = keepsSource ? view.duplicate(original.content, from: source.slot, to: target.slot) : original.content
         else { return .refused(.relocationTooLarge) }
         draft.put(content, expiry: original.expiry, at: target)
         if !keepsSource {

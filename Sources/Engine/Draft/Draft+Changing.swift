@@ -42,7 +42,7 @@ extension Draft {
 
     /// Makes a change that was computed elsewhere. Nothing is read.
     package func make(_ item: LogEntry.KeyedChange) {
-        let entry: DraftEntry = item.key.withUnsafeBytes(unread)
+        let entry: DraftEntry = item.key.withUnsafeBytes { unread($0, in: item.slot ?? slot(of: $0)) }
         if case .set(let content, let expiry) = item.change { put(content, expiry: expiry, at: entry) } else { remove(entry) }
     }
 
@@ -58,7 +58,7 @@ extension Draft {
         guard events != nil else { return }
         // The new key replaces an expired one, which the expirer will never find.
         if kind == .new, exchange(&entry.cell.pointee.owesExpiredEvent, with: false) { note(.expired, of: entry) }
-        events?.append(NameEvent(kind: kind, name: Array(entry.name)))
+        events?.append(NameEvent(kind: kind, name: Array(entry.name), slot: isWide ? entry.slot : nil))
     }
 
     // MARK: Quiet changes
@@ -69,8 +69,8 @@ extension Draft {
     package func endQuietChanges() { isQuiet = false }
 
     /// The keys that have changed only quietly, each with the version that it had before.
-    package func forEachQuietChange(_ body: (_ name: UnsafeRawBufferPointer, _ before: Version) -> Void) {
-        forEachChanged { if $0.cell.pointee.state.isQuiet, $0.kind == .collection { body($0.name, $0.cell.pointee.version) } }
+    package func forEachQuietChange(_ body: (DraftEntry, _ before: Version) -> Void) {
+        forEachChanged { if $0.cell.pointee.state.isQuiet, $0.kind == .collection { body($0, $0.cell.pointee.version) } }
     }
 
     /// The version at which a collection was watched, if it has a later one now. Its leader knows if the writes were quiet.
@@ -85,21 +85,20 @@ extension Draft {
     package struct Mark {
         fileprivate let saved: UnsafeMutablePointer<Journal.Item>?
         fileprivate let place: Arena.Place
-        fileprivate let flushVersion: Version
-        fileprivate let number, events, ids, changedBytes: Int
+        fileprivate let flushes, number, events, ids, changedBytes: Int
     }
 
     package func mark() -> Mark {
         journal.marks += 1
         return Mark(
-            saved: journal.latest, place: journal.memory.place, flushVersion: flushVersion, number: journal.marks,
+            saved: journal.latest, place: journal.memory.place, flushes: flushes.count, number: journal.marks,
             events: events?.count ?? 0, ids: ids.count, changedBytes: changedBytes)
     }
 
     /// Nothing of what was changed since has happened. Entries are to be asked for anew.
     package func undo(to mark: Mark) {
         journal.restore(to: mark.saved)
-        if flushVersion != mark.flushVersion { undoFlush(to: mark.flushVersion) }
+        if flushes.count > mark.flushes { undoFlushes(from: mark.flushes) }
         events?.removeSubrange(mark.events...)
         ids.removeSubrange(mark.ids...)
         changedBytes = mark.changedBytes
@@ -124,7 +123,8 @@ extension Draft {
 
     package func change(of entry: DraftEntry) -> LogEntry.KeyedChange {
         LogEntry.KeyedChange(
-            key: Array(entry.name), change: entry.isThere ? .set(content(of: entry), expiry: entry.expiry) : .delete)
+            key: Array(entry.name), change: entry.isThere ? .set(content(of: entry), expiry: entry.expiry) : .delete,
+            slot: isWide ? entry.slot : nil)
     }
 
     /// True if it changes more than one entry.

@@ -5,24 +5,31 @@ import TorcModel
 /// Invariant of a slot after every write: the id of each page stands in exactly one head, expired ones included, or else in an entry of
 /// `Space.garbage`.
 extension Draft {
-    package func newCollectionID() -> CollectionID {
-        let id = CollectionID(version: version, number: UInt32(truncatingIfNeeded: ids.count))
-        ids.append((id, true))
+    /// Ids are unique only within a slot.
+    struct PageOwner: Hashable {
+        let id: CollectionID
+        let slot: Slot
+    }
+
+    package func newCollectionID(in slot: Slot) -> CollectionID {
+        let id = CollectionID(version: idVersion, number: UInt32(truncatingIfNeeded: ids.count))
+        adopt(id, in: slot)
         return id
     }
 
     /// As a new one: garbage, unless a head has it in the end.
-    package func adopt(_ id: CollectionID) { ids.append((id, true)) }
+    package func adopt(_ id: CollectionID, in slot: Slot) { ids.append((PageOwner(id: id, slot: slot), true)) }
 
     /// Its last page was removed, and no head has it any more: it leaves no garbage.
-    package func release(_ id: CollectionID) { ids.append((id, false)) }
+    package func release(_ id: CollectionID, in slot: Slot) { ids.append((PageOwner(id: id, slot: slot), false)) }
 
     /// - Parameter isRead: else it is only to be made, or removed, and no disk is asked for it.
-    package func page(_ number: UInt32, of id: CollectionID, isRead: Bool = true) -> DraftEntry {
+    package func page(_ number: UInt32, of id: CollectionID, in slot: Slot, isRead: Bool = true) -> DraftEntry {
         withUnsafeBytes(of: (id.version.rawValue.bigEndian, id.number.bigEndian, number.bigEndian)) { key in
-            withUnsafeTemporaryAllocation(byteCount: CollectionID.pageNameBytes, alignment: 1) { name in
-                Space.pages.writeName(of: key, in: slot, to: name)
-                return isRead ? entry(UnsafeRawBufferPointer(name)) : unread(UnsafeRawBufferPointer(name))
+            withUnsafeTemporaryAllocation(byteCount: CollectionID.pageNameBytes, alignment: 1) { buffer in
+                Space.pages.writeName(of: key, in: slot, to: buffer)
+                let name: UnsafeRawBufferPointer = UnsafeRawBufferPointer(buffer)
+                return isRead ? entry(name, in: slot) : unread(name, in: slot)
             }
         }
     }
@@ -35,19 +42,21 @@ extension Draft {
     }
 
     /// The last step of a write: names as garbage what has lost its head by it.
-    /// - Returns: whether there is any.
+    /// - Returns: the slots that have any.
     @discardableResult
-    package func noteGarbage() -> Bool {
-        var lost = ids.isEmpty ? [] : ids.filter(\.hasPages).map(\.id)
+    package func noteGarbage() -> [Slot] {
+        var lost: [PageOwner] = ids.isEmpty ? [] : ids.filter(\.hasPages).map(\.owner)
         forEachChanged { entry in
-            if let id = pagesBefore(entry), id != entry.head?.id { lost.append(id) }
+            if let id = pagesBefore(entry), id != entry.head?.id { lost.append(PageOwner(id: id, slot: entry.slot)) }
         }
-        guard !lost.isEmpty else { return false }
-        var settled = Set(ids.filter { !$0.hasPages }.map(\.id))
-        forEachChanged { if let id = $0.head?.id { settled.insert(id) } }
+        guard !lost.isEmpty else { return [] }
+        var settled: Set<PageOwner> = Set(ids.filter { !$0.hasPages }.map(\.owner))
+        forEachChanged { if let id = $0.head?.id { settled.insert(PageOwner(id: id, slot: $0.slot)) } }
         lost.removeAll(where: settled.contains)
-        for id in lost { put(.plain([]), expiry: nil, at: id.name(in: .garbage, of: slot).withUnsafeBytes(unread)) }
-        return !lost.isEmpty
+        for owner in lost {
+            put(.plain([]), expiry: nil, at: unread(owner.id.name(in: .garbage, of: owner.slot), in: owner.slot))
+        }
+        return lost.map(\.slot)
     }
 
     private func pagesBefore(_ entry: DraftEntry) -> CollectionID? {
@@ -58,7 +67,7 @@ extension Draft {
     /// Finds out what a key owned that was replaced unread.
     @inline(__always)
     func readReplaced(_ entry: DraftEntry) {
-        if !entry.cell.pointee.wasRead, Database(of: entry.name, in: slot) != nil {
+        if !entry.cell.pointee.wasRead, entry.database != nil {
             let state = entry.cell.pointee.state
             load(entry)
             entry.cell.pointee.state = state

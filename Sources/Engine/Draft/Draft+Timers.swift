@@ -17,7 +17,7 @@ extension Draft {
     @inline(never)
     private func updateTimer(of entry: DraftEntry) -> Bool {
         // A staged head is no key yet.
-        guard Database(of: entry.name, in: slot) != nil else { return false }
+        guard entry.database != nil else { return false }
         // A timer that is due may have gone before its key.
         if let time = entry.fieldExpiry, time.milliseconds == entry.cell.pointee.timerBefore, time > now { return false }
         setTimer(of: entry, to: entry.fieldExpiry)
@@ -26,7 +26,7 @@ extension Draft {
 
     /// - Parameter time: nil removes the timer.
     package func setTimer(of entry: DraftEntry, to time: Timestamp?) {
-        let timer: DraftEntry = FieldTimer.name(for: Array(entry.name), in: slot).withUnsafeBytes(unread)
+        let timer: DraftEntry = unread(FieldTimer.name(for: Array(entry.name), in: entry.slot), in: entry.slot)
         if let time { put(.plain([]), expiry: time, at: timer) } else { remove(timer) }
     }
 }

@@ -2,13 +2,14 @@ import CTorcXXHash
 import TorcBase
 import TorcModel
 
-/// One write of a slot while it is computed: the entries that it has looked at, as it has left them so far. Batches, transactions and
+/// One write of a shard while it is computed: the entries that it has looked at, as it has left them so far. Batches, transactions and
 /// procedures are computed in it. It is used again and again, and a usual write allocates nothing in it.
 ///
-/// Invariants: the slot does not change while it is in use; a name has one `DraftEntry`; nothing that the slot has is changed in place.
+/// Invariants: what it reads does not change while it is in use; a record has one `DraftEntry`; nothing that the shard has is changed in place.
 package final class Draft {
     /// Which keys of database 0 commands may name.
     package enum Scope: UInt8 {
+        /// Those of its shard.
         case slot
         /// A cross-slot transaction.
         case allSlots
@@ -20,7 +21,11 @@ package final class Draft {
 
     /// Tells it what the slot has under the entry's name, by `fill`, if anything.
     private let read: (DraftEntry, Draft) -> Void
+    /// The slot that routed the request.
     package private(set) var slot = Slot(key: [])
+    /// True in a shard of several slots, which are then `slots`. Otherwise every entry is in `slot`.
+    package private(set) var isWide: Bool = false
+    private var slots: SlotSet = SlotSet()
     package private(set) var version = Version.zero
     /// It stands still.
     package private(set) var now = Timestamp(milliseconds: 0)
@@ -38,13 +43,15 @@ package final class Draft {
     /// What its changes take in a frame, at the most.
     package internal(set) var changedBytes = 0
     /// Ids that it has given, and those of which no page is left.
-    var ids: [(id: CollectionID, hasPages: Bool)] = []
+    var ids: [(owner: PageOwner, hasPages: Bool)] = []
+    /// New collections get their ids from this version, which no other write of the shard may use for that.
+    package var idVersion: Version = .zero
     /// Built by the first walk over names.
     package var newNames: NewNames?
     /// Nil: nobody wants to know.
     package var events: [NameEvent]?
-    /// Keys of the slot's database with a lower version read as missing (`FlushMarker`).
-    package var flushVersion: Version = .zero
+    /// The flushes that hide keys from it, stored ones and its own. A database's last one counts.
+    var flushes: [Flush] = []
     /// Whether commands report the keys that they use (`SlotView.noteAccess`).
     package var notesAccesses: Bool = false
     package var scope: Scope = .slot
@@ -59,9 +66,29 @@ package final class Draft {
         end()
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
-        (flushVersion, scope, isGuess, mayHaveQuietChanges) = (.zero, .slot, false, false)
+        (idVersion, isWide, scope, isGuess, mayHaveQuietChanges) = (version, false, .slot, false, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
+    }
+
+    /// Call this right after `begin` in a shard of several slots.
+    package func widen(to slots: SlotSet) { (self.slots, isWide) = (slots, true) }
+
+    /// For a long command, while other writes of the shard have been appended.
+    package func advance(to version: Version) { self.version = max(self.version, version) }
+
+    package var shard: ShardID { ShardID(startingAt: isWide ? slots.first(from: 0) ?? slot : slot) }
+
+    @inline(__always)
+    package func holds(_ other: Slot) -> Bool { other == slot || isWide && slots.contains(other) }
+
+    /// Where a request's name lies: a key of the sharded database 0 in the slot that it hashes to, and anything else in `slot`.
+    @inline(__always)
+    package func slot(of name: UnsafeRawBufferPointer) -> Slot { isWide ? slotInWideShard(of: name) : slot }
+
+    @inline(never)
+    private func slotInWideShard(of name: UnsafeRawBufferPointer) -> Slot {
+        Database(of: name, in: slot) == .zero ? Slot(key: name) : slot
     }
 
     /// Gives back what a large write took.
@@ -71,6 +98,7 @@ package final class Draft {
         journal.removeAll()
         if !shared.isEmpty { shared.removeAll(keepingCapacity: shared.count < 1_024) }
         if !ids.isEmpty { ids = [] }
+        if !flushes.isEmpty { flushes = [] }
         if newNames != nil { newNames = nil }
         (places, first, last, count, changedBytes) = (UnsafeMutableBufferPointer(start: nil, count: 0), nil, nil, 0, 0)
     }
@@ -78,7 +106,7 @@ package final class Draft {
     /// The latest version among its own and those of the entries that it has read.
     package var latestVersion: Version { entries.reduce(version) { max($0, $1.cell.pointee.version) } }
 
-    package var hasPages: Bool { entries.contains { Space(of: $0.name, in: slot) == .pages } }
+    package var hasPages: Bool { entries.contains { Space(of: $0.name, in: $0.slot) == .pages } }
 
     var entries: some Sequence<DraftEntry> { sequence(state: first) { exchange(&$0, with: $0?.cell.pointee.next) } }
 
@@ -91,17 +119,19 @@ package final class Draft {
 
     // MARK: Finding
 
-    package func entry(_ name: UnsafeRawBufferPointer) -> DraftEntry {
-        let entry = unread(name)
+    package func entry(_ name: UnsafeRawBufferPointer) -> DraftEntry { entry(name, in: slot(of: name)) }
+    package func entry(_ name: [UInt8]) -> DraftEntry { name.withUnsafeBytes { entry($0) } }
+    package func entry(_ name: [UInt8], in slot: Slot) -> DraftEntry { name.withUnsafeBytes { entry($0, in: slot) } }
+
+    package func entry(_ name: UnsafeRawBufferPointer, in slot: Slot) -> DraftEntry {
+        let entry = unread(name, in: slot)
         if entry.kind == .unread { load(entry) }
         return entry
     }
 
-    package func entry(_ name: [UInt8]) -> DraftEntry { name.withUnsafeBytes { entry($0) } }
-
-    /// The entry of a name that was asked for before. Reads and adds nothing.
-    package func existingEntry(_ name: UnsafeRawBufferPointer) -> DraftEntry? {
-        let hash: UInt64 = XXH3_64bits_withSeed(name.baseAddress, name.count, seed)
+    /// The entry of a record that was asked for before. Reads and adds nothing.
+    package func existingEntry(_ name: UnsafeRawBufferPointer, in slot: Slot) -> DraftEntry? {
+        let hash: UInt64 = hash(of: name, in: slot)
         var place: Int = Int(truncatingIfNeeded: hash) & (places.count - 1)
         while let entry = places[place] {
             if entry.cell.pointee.hash == hash, entry.name.isSame(as: name) { return entry }
@@ -110,9 +140,18 @@ package final class Draft {
         return nil
     }
 
-    /// For who replaces it, whatever it is.
-    package func unread(_ name: UnsafeRawBufferPointer) -> DraftEntry {
-        let hash = XXH3_64bits_withSeed(name.baseAddress, name.count, seed)
+    /// The same name has another hash in each slot, so a lookup need not compare slots.
+    @inline(__always)
+    private func hash(of name: UnsafeRawBufferPointer, in slot: Slot) -> UInt64 {
+        XXH3_64bits_withSeed(name.baseAddress, name.count, seed) ^ UInt64(slot.rawValue)
+    }
+
+    package func unread(_ name: UnsafeRawBufferPointer) -> DraftEntry { unread(name, in: slot(of: name)) }
+    package func unread(_ name: [UInt8], in slot: Slot) -> DraftEntry { name.withUnsafeBytes { unread($0, in: slot) } }
+
+    /// For a caller that replaces the entry, whatever it is.
+    package func unread(_ name: UnsafeRawBufferPointer, in slot: Slot) -> DraftEntry {
+        let hash: UInt64 = hash(of: name, in: slot)
         let mask = places.count - 1
         var place = Int(truncatingIfNeeded: hash) & mask
         while let entry = places[place] {
@@ -121,7 +160,7 @@ package final class Draft {
         }
         let copy = scratch(name.count)
         copy.copyMemory(from: name)
-        let cell = DraftEntry.Cell(name: UnsafeRawBufferPointer(copy), hash: hash)
+        let cell = DraftEntry.Cell(name: UnsafeRawBufferPointer(copy), slot: slot, hash: hash)
         let entry = DraftEntry(
             cell: memory.take(MemoryLayout.size(ofValue: cell)).initializeMemory(as: DraftEntry.Cell.self, to: cell))
         places[place] = entry
@@ -183,9 +222,9 @@ package final class Draft {
         if let expiry = entry.expiry, expiry <= now {
             entry.cell.pointee.state = DraftEntry.State(kind: .nothing)
             // Flushed keys get no `expired` event. A cross-slot fetch marks them with version zero.
-            entry.cell.pointee.owesExpiredEvent = version != .zero && version >= flushVersion
+            entry.cell.pointee.owesExpiredEvent = version != .zero
         }
-        if version < flushVersion { hideIfKey(entry) }
+        if !flushes.isEmpty { hideIfFlushed(entry) }
     }
 
     /// The bytes stay where they are as long as the content is kept.

@@ -29,6 +29,7 @@ package struct DraftEntry: Equatable {
 
     @usableFromInline struct Cell {
         @usableFromInline let name: UnsafeRawBufferPointer
+        @usableFromInline let slot: Slot
         let hash: UInt64
         /// The one that was asked for next.
         var next: DraftEntry?
@@ -50,6 +51,7 @@ package struct DraftEntry: Equatable {
     @usableFromInline let cell: UnsafeMutablePointer<Cell>
 
     @inlinable package var name: UnsafeRawBufferPointer { cell.pointee.name }
+    @inlinable package var slot: Slot { cell.pointee.slot }
     @inlinable package var kind: Kind { cell.pointee.state.kind }
     @inlinable package var isThere: Bool { kind != .nothing }
     @inlinable package var expiry: Timestamp? { cell.pointee.state.expiry }
@@ -63,6 +65,9 @@ package struct DraftEntry: Equatable {
 
     /// When the first field of a hash expires; nil if none does.
     @inlinable package var fieldExpiry: Timestamp? { kind == .collection ? CollectionHead.fieldExpiry(in: bytes) : nil }
+
+    /// Nil unless it is a key.
+    package var database: Database? { Database(of: name, in: slot) }
 
     @inlinable package static func == (left: DraftEntry, right: DraftEntry) -> Bool { left.cell == right.cell }
 }

@@ -16,14 +16,20 @@ extension LogEntry {
 }
 
 extension Draft: ChangeViews {
-    package func forEachView(_ body: (ChangeView) -> Void) { forEachChanged { body($0.view) } }
+    package func forEachView(_ body: (ChangeView) -> Void) {
+        forEachChanged { entry in
+            var view: ChangeView = entry.view
+            if isWide { view.slot = entry.slot }
+            body(view)
+        }
+    }
 
     /// Makes `entry` what a pending write has left under its name.
     /// - Returns: false if the write does not change it.
     package func fill(_ entry: DraftEntry, from pending: LogEntry) -> Bool {
         var isFound: Bool = false
         let isShown: Bool = pending.forEachView { change in
-            guard change.key.isSame(as: entry.name) else { return true }
+            guard change.isOf(entry.name, in: entry.slot) else { return true }
             isFound = true
             if let value = change.value {
                 fill(
@@ -33,7 +39,9 @@ extension Draft: ChangeViews {
             return false
         }
         guard !isShown else { return isFound }
-        guard let found = pending.entry(of: entry.name) else { return pending.changes(entry.name) }
+        guard let found = pending.entry(of: entry.name, in: entry.slot) else {
+            return pending.changes(entry.name, in: entry.slot)
+        }
         fill(entry, with: found)
         return true
     }

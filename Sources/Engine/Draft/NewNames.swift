@@ -1,6 +1,7 @@
 import TorcBase
+import TorcModel
 
-/// A sorted index of the entries of a `Draft` that the slot's table may lack. A walk over names merges it with the table.
+/// A sorted index of the entries of a `Draft` that the tables may lack, by slot and name. A walk over names merges it with the table.
 ///
 /// Invariant: after `update`, every name that exists in the draft's view but not in the table is in the index. The index may also
 /// hold names that do not exist. An update looks only at entries that the draft has gained since the previous one.
@@ -22,19 +23,26 @@ package final class NewNames {
         insert(added)
     }
 
-    /// The entries after a name, in order. One may appear twice in a row.
-    package func entries(after name: [UInt8]) -> ArraySlice<DraftEntry> { sorted[name.withUnsafeBytes(index(after:))...] }
+    /// The slot's entries after a name, in order. One may appear twice in a row.
+    package func entries(after name: [UInt8], in slot: Slot) -> ArraySlice<DraftEntry> {
+        sorted[name.withUnsafeBytes { index(after: $0, in: slot) }..<sorted.indices.partition { sorted[$0].slot <= slot }]
+    }
+
+    /// The lowest slot with an entry, from that index on.
+    package func firstSlot(from start: Int) -> Slot? {
+        sorted[sorted.indices.partition { sorted[$0].slot.index < start }...].first?.slot
+    }
 
     private func insert(_ entries: [DraftEntry]) {
         // One insertion moves half of the index, at about a thousandth of the cost of comparing it.
         guard entries.count < 1_000 else {
             sorted += entries
-            return sorted.sort { $0.name.compared(to: $1.name) < 0 }
+            return sorted.sort { $0.slot == $1.slot ? $0.name.compared(to: $1.name) < 0 : $0.slot < $1.slot }
         }
-        for entry in entries { sorted.insert(entry, at: index(after: entry.name)) }
+        for entry in entries { sorted.insert(entry, at: index(after: entry.name, in: entry.slot)) }
     }
 
-    private func index(after name: UnsafeRawBufferPointer) -> Int {
-        sorted.indices.partition { sorted[$0].name.compared(to: name) <= 0 }
+    private func index(after name: UnsafeRawBufferPointer, in slot: Slot) -> Int {
+        sorted.indices.partition { sorted[$0].slot == slot ? sorted[$0].name.compared(to: name) <= 0 : sorted[$0].slot < slot }
     }
 }

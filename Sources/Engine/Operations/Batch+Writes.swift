@@ -21,7 +21,7 @@ extension Batch {
                 if write.lifetime == .kept { draft.setExpiry(expiry, of: entry) } else { draft.expire(entry, at: expiry) }
             case .set(let content) where draft.hasPassed(expiry):
                 // A restored collection may have expired on its way, and then its pages are garbage.
-                if let id = content.head?.id { draft.adopt(id) }
+                if let id = content.head?.id { draft.adopt(id, in: entry.slot) }
                 draft.delete(entry)
             case .set(.plain(let value)): draft.store(Content(digesting: value), at: entry, expiry: expiry)
             case .set(let content): draft.store(content, at: entry, expiry: expiry)
@@ -42,7 +42,7 @@ extension Batch {
         let result: WriteResult = try runner.edit(entry, in: draft, by: write.action)
         if let start {
             draft.undo(to: start)
-            draft.delete(draft.entry(entry.name))
+            draft.delete(draft.entry(entry.name, in: entry.slot))
         } else if write.lifetime != .kept {
             draft.setExpiry(expiry, of: entry)
         }

@@ -11,7 +11,7 @@ package struct Batch {
     /// Without one, writes that edit a string are refused.
     package var runner: (any ProcedureRunner)?
     /// The names with a prefix, or nil if there are too many.
-    package var names: (_ prefix: [UInt8]) -> [[UInt8]]? = { _ in nil }
+    package var names: (_ prefix: [UInt8], Slot) -> [[UInt8]]? = { _, _ in nil }
     /// Bytes written and answered so far.
     package var bytes: Int = 0
     package var bytesMax: Int = Limits.batchBytesMax
@@ -68,16 +68,16 @@ package struct Batch {
 
     /// Copies a collection's pages, so that the copy shares none with it. A string stays as it is.
     /// - Returns: nil if the collection is too large.
-    package mutating func withOwnPages(_ content: Content) -> Content? {
+    package mutating func withOwnPages(_ content: Content, from source: Slot, to target: Slot) -> Content? {
         guard let head = content.head, let old = head.id else { return content }
-        guard head.pageBytes <= bytesMax - bytes, let pages = names(old.name(in: .pages, of: draft.slot)) else {
+        guard head.pageBytes <= bytesMax - bytes, let pages = names(old.name(in: .pages, of: source), source) else {
             return nil
         }
         bytes += Int(head.pageBytes)
-        let id: CollectionID = draft.newCollectionID()
+        let id: CollectionID = draft.newCollectionID(in: target)
         for name in pages {
-            guard let page = draft.copy(of: draft.entry(name)) else { continue }
-            draft.put(page.content, expiry: nil, at: id.name(ofPage: name, in: draft.slot).withUnsafeBytes(draft.unread))
+            guard let page = draft.copy(of: draft.entry(name, in: source)) else { continue }
+            draft.put(page.content, expiry: nil, at: draft.unread(id.name(ofPage: name, in: target), in: target))
         }
         return content.renumbered(id)
     }

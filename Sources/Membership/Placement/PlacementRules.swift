@@ -6,13 +6,17 @@ package struct PlacementRules: Hashable, Sendable {
     package let replicas: Int
     package let pins: [RingSettings.Pin]
 
-    package init(replicas: Int, pins: [RingSettings.Pin] = []) {
+    /// If true, all slots get the nodes of the first.
+    package let isOneShard: Bool
+
+    package init(replicas: Int, pins: [RingSettings.Pin] = [], isOneShard: Bool = false) {
+        self.isOneShard = isOneShard
         self.replicas = replicas
         self.pins = pins
     }
 
     package init?(_ settings: RingSettings?) {
         guard let settings else { return nil }
-        self.init(replicas: settings.replicas, pins: settings.pins)
+        self.init(replicas: settings.replicas, pins: settings.pins, isOneShard: settings.layout == .oneShard)
     }
 }

@@ -62,6 +62,13 @@ package struct Targets: Equatable, Sendable {
             (slot: pin.slot.index, nodes: pin.nodes.compactMap { node in records.firstIndex { $0.node == node } })
         }
         let placement = Placement(nodes: nodes, circle: circle, slots: Slot.count, replicas: replicas, pins: pins)
+        guard !rules.isOneShard else {
+            let row: [Int32] = Array(placement.table.prefix(replicas))
+            (relaxed, table) = (Relaxed(), Array(repeatElement(row, count: Slot.count).joined()))
+            places = records.indices.map { row.contains(Int32($0)) ? Slot.count : 0 }
+            leaderships = records.indices.map { row[0] == $0 ? Slot.count : 0 }
+            return
+        }
         (relaxed, table) = (placement.relaxed, placement.table)
         (places, leaderships) = (placement.places, placement.leaderships)
     }

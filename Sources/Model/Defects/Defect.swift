@@ -148,10 +148,13 @@ package enum Defect: String, CaseIterable, Sendable {
     case keepCutsSecret = "keep-cuts-secret"
     case keepCutNumbersSecret = "keep-cut-numbers-secret"
     case forgetCutsAtRestart = "forget-cuts-at-restart"
+    case readShardsUnmarked = "read-shards-unmarked"
     case reopenForgottenCuts = "reopen-forgotten-cuts"
 
     // Long commands
     case servePastLongCommands = "serve-past-long-commands"
+    case passOwnLongCommands = "pass-own-long-commands"
+    case selectPastLocks = "select-past-locks"
     case applyUndecidedEffects = "apply-undecided-effects"
     case showHalfAppliedEffects = "show-half-applied-effects"
     case forgetStagedRequests = "forget-staged-requests"

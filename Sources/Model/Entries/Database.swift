@@ -11,6 +11,8 @@ package struct Database: Hashable, Sendable {
     package static var zeroInOneSlot: Database { Database(code: oneSlotBit) }
     /// The bit of `code` that marks `zeroInOneSlot`. It is on the wire: do not change it.
     package static var oneSlotBit: UInt16 { 0x8000 }
+    /// Those that live in one slot.
+    package static let allInOneSlot: [Database] = [.zeroInOneSlot] + others
     /// Databases 1 to 255.
     package static let others = (1...UInt8.max).map(Database.init(number:))
 
@@ -59,6 +61,9 @@ package struct Database: Hashable, Sendable {
     /// Nil: database 0, spread over all slots.
     @inline(__always)
     package var slot: Slot? { code == 0 ? nil : Self.slots[Int(number)] }
+
+    /// The slot of that shard which has the database's lock and flush marker.
+    package func home(in shard: ShardID) -> Slot { slot ?? shard.firstSlot }
 
     /// - Parameter key: or its name.
     package func slot(of key: [UInt8]) -> Slot { slot ?? Slot(key: key) }

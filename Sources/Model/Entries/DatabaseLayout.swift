@@ -1,4 +1,4 @@
-/// Where a ring keeps the keys of database 0. It is chosen when the ring is founded (`-db0`) and never changes.
+/// Where a ring keeps the keys of database 0. It is chosen when the ring is founded (`-db0`, `-sharding`) and never changes.
 ///
 /// Only the code that reads a client's request asks for the layout. It turns the number 0 into one of two `Database` values, and from
 /// there on the request itself says where its keys are.
@@ -7,6 +7,20 @@ package enum DatabaseLayout: String, CaseIterable, Sendable {
     case sharded
     /// All keys are in one slot, like those of any other database.
     case single
+    /// Each key is in the slot that it hashes to, and all slots are one shard.
+    case oneShard
+
+    /// The values of `-db0`.
+    package static let choices: [DatabaseLayout] = [.sharded, .single]
+
+    /// Its value of `-db0`.
+    package var choice: DatabaseLayout { self == .single ? .single : .sharded }
+    /// The flags that found such a ring.
+    package var flags: String { self == .oneShard ? "-sharding never" : "-db0 \(rawValue)" }
+
+    /// On the wire and on disk: do not change it.
+    package var code: UInt8 { self == .sharded ? 0 : self == .single ? 1 : 2 }
+    package init(code: UInt8) { self = code == 1 ? .single : code == 2 ? .oneShard : .sharded }
 
     /// Database 0 in this layout.
     package var zero: Database { self == .single ? .zeroInOneSlot : .zero }

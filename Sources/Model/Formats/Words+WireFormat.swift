@@ -36,11 +36,17 @@ extension Member: WireFormat {
 }
 
 extension Configuration: WireFormat {
+    /// The byte after the base says what follows.
+    private static let repairFollows: UInt8 = 1
+    private static let slotsFollow: UInt8 = 2
+
     package func write(to writer: inout ByteWriter) {
         writer.write(epoch)
         writer.write(members)
         writer.write(base)
-        writer.write(repair)
+        writer.write((repair == nil ? 0 : Self.repairFollows) | (slots == nil ? 0 : Self.slotsFollow))
+        if let repair { writer.write(repair) }
+        for word in slots?.words ?? [] { writer.write(word) }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let epoch = try reader.readUInt32()
@@ -51,9 +57,19 @@ extension Configuration: WireFormat {
         else { throw .invalid("members") }
         let base: Version = try reader.read()
         guard base.epoch < max(epoch, 1) else { throw .invalid("base") }
-        let repair: Repair? = try reader.readOptional()
+        let extras: UInt8 = try reader.readUInt8()
+        guard extras <= Self.repairFollows | Self.slotsFollow else { throw .invalid("configuration") }
+        let repair: Repair? = extras & Self.repairFollows == 0 ? nil : try reader.read()
         guard repair.map({ $0.after < epoch && base.epoch <= $0.after }) ?? true else { throw .invalid("repair") }
-        self.init(epoch: epoch, members: members, base: base, repair: repair)
+        let slots: SlotSet? = extras & Self.slotsFollow == 0 ? nil : try Self.readSlots(from: &reader)
+        self.init(epoch: epoch, members: members, base: base, repair: repair, slots: slots)
+    }
+
+    private static func readSlots(from reader: inout ByteReader) throws(DecodeError) -> SlotSet {
+        var words: [UInt64] = emptyIDSetWords
+        for index in words.indices { words[index] = try reader.readUInt64() }
+        guard let slots = SlotSet(words: words), slots.count > 1 else { throw .invalid("slots") }
+        return slots
     }
 }
 
@@ -249,12 +265,19 @@ extension LogEntry.Change: WireFormat {
 extension LogEntry.KeyedChange: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(key)
+        if let slot {
+            writer.write(PackedChanges.Kind.inSlot.rawValue)
+            writer.write(slot)
+        }
         writer.write(change)
     }
     /// No change of several keys within another.
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let key = try reader.readBytes(max: Limits.nameBytesMax)
-        self.init(key: key, change: try LogEntry.Change.single(try reader.readUInt8(), &reader))
+        var kind: UInt8 = try reader.readUInt8()
+        var slot: Slot?
+        if kind == PackedChanges.Kind.inSlot.rawValue { (slot, kind) = try (Slot(from: &reader), reader.readUInt8()) }
+        self.init(key: key, change: try LogEntry.Change.single(kind, &reader), slot: slot)
     }
 }
 

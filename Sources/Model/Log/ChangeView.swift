@@ -5,6 +5,8 @@ package struct ChangeView {
     package var value: UnsafeRawBufferPointer?
     package var expiry: Timestamp?
     package var isCollection: Bool = false
+    /// Nil in a shard of one slot.
+    package var slot: Slot?
     /// False if the key stays as it is.
     var isChange: Bool = true
 
@@ -17,6 +19,10 @@ package struct ChangeView {
 
     init(unchanged key: UnsafeRawBufferPointer) { (self.key, isChange) = (key, false) }
 
+    /// Whether it concerns that record.
+    @inline(__always)
+    package func isOf(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool { key.isSame(as: name) && self.slot ?? slot == slot }
+
     /// A copy.
     var change: LogEntry.Change {
         guard let value else { return isChange ? .delete : .nothing }
@@ -25,15 +31,23 @@ package struct ChangeView {
 
     // MARK: As `PackedChanges`, without the key
 
-    var packedBytes: Int { value.map { (expiry == nil ? 6 : 14) + $0.count } ?? 1 }
+    var packedBytes: Int { (value.map { (expiry == nil ? 6 : 14) + $0.count } ?? 1) + (slot == nil ? 0 : 3) }
 
     /// Writes `packedBytes` bytes, and moves `target` behind them.
     @inline(__always)
     func pack(into target: inout UnsafeMutableRawPointer) {
+        if let slot {
+            target.pack(PackedChanges.Kind.inSlot.rawValue)
+            target.pack(slot.rawValue)
+        }
         guard let value else { return target.pack((isChange ? PackedChanges.Kind.delete : .nothing).rawValue) }
         target.pack((isCollection ? PackedChanges.Kind.setCollection : .set).rawValue)
         target.pack(UInt8(expiry == nil ? 0 : 1))
         if let expiry { target.pack(expiry.milliseconds) }
         target.pack(field: value)
     }
+}
+
+extension ChangeView: ChangeViews {
+    package func forEachView(_ body: (ChangeView) -> Void) { body(self) }
 }

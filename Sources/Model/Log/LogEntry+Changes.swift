@@ -8,7 +8,7 @@ extension LogEntry {
         var changes: [KeyedChange] = []
         let isSeveral: Bool? = storage.withPacked { packed in
             packed.forEach {
-                changes.append(KeyedChange(key: packed.isSeveral ? Array($0.key) : [], change: $0.change))
+                changes.append(KeyedChange(key: packed.isSeveral ? Array($0.key) : [], change: $0.change, slot: $0.slot))
                 return true
             }
             return packed.isSeveral
@@ -20,8 +20,9 @@ extension LogEntry {
     package func withSmallValue<R>(_ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> R) -> R? {
         var result: R?
         storage.withPacked { packed in
-            guard !packed.isSeveral else { return }
+            guard packed.count == 1 else { return }
             packed.forEach {
+                guard !packed.isSeveral || $0.slot != nil else { return false }
                 if let value = $0.value, $0.expiry == nil, !$0.isCollection { result = body($0.key, value) }
                 return false
             }
@@ -43,55 +44,63 @@ extension LogEntry {
         return 1
     }
 
-    /// Shows the keys that it changes.
-    package func forEachKey(_ body: (UnsafeRawBufferPointer) -> Void) {
+    /// Shows the names of the records that it changes, each with its slot.
+    package func forEachKey(of shard: ShardID, _ body: (UnsafeRawBufferPointer, Slot) -> Void) {
         let isShown: Bool = forEachView {
-            body($0.key)
+            body($0.key, $0.slot ?? shard.firstSlot)
             return true
         }
-        if !isShown { forEachChange { key, _ in key.withUnsafeBytes(body) } }
+        if !isShown { forEachChange(of: shard) { key, slot, _ in key.withUnsafeBytes { body($0, slot) } } }
     }
 
-    /// Whether it sets or deletes `key`.
-    package func changes(_ key: UnsafeRawBufferPointer) -> Bool {
+    /// Whether it sets or deletes the record.
+    package func changes(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         var isFound: Bool = false
         let isShown: Bool = forEachView {
-            isFound = $0.key.isSame(as: key)
+            isFound = $0.isOf(key, in: slot)
             return !isFound
         }
-        return isShown ? isFound : sharedChange(of: Array(key)) != .nothing
+        return isShown ? isFound : sharedChange(of: Array(key), in: slot) != .nothing
     }
 
     /// The entry that it makes under `key`; nil: none.
-    package func entry(of key: [UInt8]) -> Entry? { key.withUnsafeBytes { entry(of: $0) } }
+    package func entry(of key: [UInt8], in slot: Slot) -> Entry? { key.withUnsafeBytes { entry(of: $0, in: slot) } }
 
-    package func entry(of key: UnsafeRawBufferPointer) -> Entry? {
+    package func entry(of key: UnsafeRawBufferPointer, in slot: Slot) -> Entry? {
         var found: Change = .nothing
         let isShown: Bool = forEachView {
-            guard $0.key.isSame(as: key) else { return true }
+            guard $0.isOf(key, in: slot) else { return true }
             found = $0.change
             return false
         }
-        return entry(by: isShown ? found : sharedChange(of: Array(key)))
+        return entry(by: isShown ? found : sharedChange(of: Array(key), in: slot))
     }
 
-    /// What it changes: for each key the entry that it makes there; nil: none.
-    package func forEachChange(_ body: (_ key: [UInt8], _ entry: Entry?) -> Void) {
+    /// What it changes: for each record the entry that it makes there; nil: none.
+    package func forEachChange(of shard: ShardID, _ body: (_ key: [UInt8], Slot, _ entry: Entry?) -> Void) {
         switch change {
         case .nothing: break
         case .several(let changes):
-            for item in changes where item.change != .nothing { body(item.key, entry(by: item.change)) }
-        case let change: body(key, entry(by: change))
+            for item in changes where item.change != .nothing {
+                body(item.key, item.slot ?? shard.firstSlot, entry(by: item.change))
+            }
+        case let change: body(key, shard.firstSlot, entry(by: change))
         }
     }
 
-    private func sharedChange(of key: [UInt8]) -> Change {
+    /// The same for one of its shard's slots.
+    package func forEachChange(in slot: Slot, _ body: (_ key: [UInt8], _ entry: Entry?) -> Void) {
+        forEachChange(of: ShardID(startingAt: slot)) { if $1 == slot { body($0, $2) } }
+    }
+
+    private func sharedChange(of key: [UInt8], in slot: Slot) -> Change {
         guard case .several(let changes) = change else { return key == self.key ? change : .nothing }
-        var range: Range<Int> = changes.indices
+        var candidates: ArraySlice<KeyedChange> = changes[...]
         if changes.count > Limits.batchWritesMax {
-            range = range[range.partition { changes[$0].key.lexicographicallyPrecedes(key) }...].prefix(1)
+            let start: Int = changes.indices.partition { changes[$0].key.lexicographicallyPrecedes(key) }
+            candidates = changes[start...].prefix { $0.key == key }
         }
-        return changes[range].first { $0.key == key }?.change ?? .nothing
+        return candidates.first { $0.key == key && $0.slot ?? slot == slot }?.change ?? .nothing
     }
 
     private func entry(by change: Change) -> Entry? {

@@ -1,6 +1,6 @@
 import TorcBase
 
-/// One write in a slot's log: what the primary computed, in the order it gave.
+/// One write in a shard's log: what the primary computed, in the order it gave.
 ///
 /// Logs, batches and messages hand it on many times and never change it: it is one reference, and unless it has large
 /// values all of it is one piece of memory (`PackedChanges`).
@@ -18,11 +18,10 @@ package struct LogEntry: Sendable {
     package struct KeyedChange: Equatable, Sendable {
         package let key: [UInt8]
         package let change: Change
+        /// Nil in a shard of one slot. In other shards every change names its slot, so entries there always have `several`.
+        package let slot: Slot?
 
-        package init(key: [UInt8], change: Change) {
-            self.key = key
-            self.change = change
-        }
+        package init(key: [UInt8], change: Change, slot: Slot? = nil) { (self.key, self.change, self.slot) = (key, change, slot) }
     }
 
     /// A larger value of a single key is not copied: its writer, the log and the table share it.
@@ -55,12 +54,21 @@ package struct LogEntry: Sendable {
     }
 
     /// One that gives `key` a small value for ever.
+    /// - Parameter slot: as that of a `KeyedChange`.
     /// - Precondition: it has no more than `smallValueBytesMax` bytes.
     package init(
         version: Version, request: RequestID, timestamp: Timestamp, key: UnsafeRawBufferPointer,
-        smallValue value: UnsafeRawBufferPointer, answer: BriefAnswer
+        smallValue value: UnsafeRawBufferPointer, in slot: Slot? = nil, answer: BriefAnswer
     ) {
-        let view: ChangeView = ChangeView(key: key, value: value)
+        var view: ChangeView = ChangeView(key: key, value: value)
+        view.slot = slot
+        if slot != nil,
+            let placed = LogEntry(
+                packing: view, version: version, request: request, timestamp: timestamp, key: [], answer: answer)
+        {
+            self = placed
+            return
+        }
         let head: LogEntryStorage.Head = .init(version: version, request: request, timestamp: timestamp, answer: answer)
         storage = .make(head, key: key, packedCount: view.packedBytes, changeSize: value.count) {
             var target: UnsafeMutableRawPointer = $0
@@ -91,6 +99,17 @@ extension LogEntry: Equatable {
 
 extension LogEntry.Change {
     package static func set(value: [UInt8], expiry: Timestamp?) -> Self { .set(.plain(value), expiry: expiry) }
+
+    /// The same change as a shard of several slots logs it. What names no slot yet is in `slot`.
+    /// - Parameter key: that of a single change.
+    package func placed(under key: [UInt8], in slot: Slot) -> Self {
+        switch self {
+        case .nothing: self
+        case .set, .delete: .several([LogEntry.KeyedChange(key: key, change: self, slot: slot)])
+        case .several(let changes):
+            .several(changes.map { LogEntry.KeyedChange(key: $0.key, change: $0.change, slot: $0.slot ?? slot) })
+        }
+    }
 
     /// What each of several changes counts beside its key and value.
     static let bytesPerKey: Int = 32

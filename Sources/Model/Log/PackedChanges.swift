@@ -15,6 +15,8 @@ struct PackedChanges {
         case several = 4
         case setDigested = 5
         case setCollection = 6
+        /// Among several changes: a slot (2 bytes) follows, and then the change in that slot.
+        case inSlot = 7
     }
 
     /// The key of the entry, which a single change applies to.
@@ -36,6 +38,20 @@ struct PackedChanges {
 
     @inline(__always)
     private func change(of key: Bytes, at offset: inout Int) -> ChangeView {
+        let slot: Slot? = bytes[offset] == Kind.inSlot.rawValue ? Self.slot(in: bytes, at: &offset) : nil
+        var view: ChangeView = unplacedChange(of: key, at: &offset)
+        view.slot = slot
+        return view
+    }
+
+    @inline(__always)
+    private static func slot(in bytes: Bytes, at offset: inout Int) -> Slot? {
+        offset += 3
+        return Slot(Int(bytes.loadUnaligned(fromByteOffset: offset - 2, as: UInt16.self).littleEndian))
+    }
+
+    @inline(__always)
+    private func unplacedChange(of key: Bytes, at offset: inout Int) -> ChangeView {
         let kind: UInt8 = bytes[offset]
         offset += 1
         guard kind == Kind.set.rawValue || kind == Kind.setCollection.rawValue else {
@@ -80,12 +96,17 @@ struct PackedChanges {
         var size: Int = 0
         offset = 5
         for _ in 0..<count {
-            guard let key = skipField(in: bytes, at: &offset, max: Limits.nameBytesMax),
+            guard let key = skipField(in: bytes, at: &offset, max: Limits.nameBytesMax), skipSlot(in: bytes, at: &offset),
                 let value = skipChange(in: bytes, at: &offset, valueMax: valueBytesMax)
             else { return nil }
             size += key + value + LogEntry.Change.bytesPerKey
         }
         return (offset, size)
+    }
+
+    private static func skipSlot(in bytes: Bytes, at offset: inout Int) -> Bool {
+        guard offset < bytes.count, bytes[offset] == Kind.inSlot.rawValue else { return true }
+        return bytes.count - offset >= 3 && slot(in: bytes, at: &offset) != nil
     }
 
     /// - Returns: the length of its value.
@@ -94,7 +115,7 @@ struct PackedChanges {
         offset += 1
         switch kind {
         case .delete, .nothing: return 0
-        case .several, .setDigested: return nil
+        case .several, .setDigested, .inSlot: return nil
         case .set, .setCollection:
             guard offset < bytes.count, bytes[offset] <= 1 else { return nil }
             offset += bytes[offset] == 0 ? 1 : 9

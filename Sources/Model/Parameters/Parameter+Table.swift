@@ -48,7 +48,7 @@ extension Parameter {
         "replicas", .integer(1...Int64(RingSettings.replicasMax)), 3, .founding, .two,
         "copies of each key in a new ring; torc REPLICAS changes it")
     package static let layout: Spec = Spec(
-        "db0", .choice(DatabaseLayout.allCases.map(\.rawValue)), 0, .founding, .four,
+        "db0", .choice(DatabaseLayout.choices.map(\.rawValue)), 0, .founding, .four,
         "where a new ring keeps database 0: spread over all nodes, or in one slot, as a single Redis")
 
     package enum Scope: Sendable {

@@ -16,10 +16,17 @@ package struct SeenVersions: Equatable, Sendable {
     private var unknownCount: UInt32 = 0
     private let countMax: Int
 
-    package init(countMax: Int = Self.textCountMax) { self.countMax = countMax }
+    /// True if all slots share a log, so that one version stands for them all.
+    private var isOneShard: Bool = false
+
+    package init(countMax: Int = Self.textCountMax, isOneShard: Bool = false) {
+        (self.countMax, self.isOneShard) = (countMax, isOneShard)
+    }
+
+    private func key(of slot: Slot) -> Slot { isOneShard ? Slot(key: []) : slot }
 
     /// How far a copy of the slot must have come to be shown to the client.
-    package func floor(of slot: Slot) -> Version { versions[slot] ?? others }
+    package func floor(of slot: Slot) -> Version { versions[key(of: slot)] ?? others }
 
     /// The client was shown this write, or has done it.
     package mutating func see(_ version: Version, in slot: Slot) {
@@ -49,6 +56,7 @@ package struct SeenVersions: Equatable, Sendable {
     }
 
     private mutating func note(_ version: Version, in slot: Slot) {
+        let slot: Slot = key(of: slot)
         if versions.count == countMax, versions[slot] == nil { seeUnknown() }
         versions[slot] = version
     }

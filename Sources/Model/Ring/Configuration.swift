@@ -1,4 +1,4 @@
-/// Who holds a slot, as a majority of the previous configuration's members decided it: a fact.
+/// Who holds a shard, as a majority of the previous configuration's members decided it: a fact.
 package struct Configuration: Hashable, Sendable {
     /// The most members that a configuration may have.
     package static let membersMax = 9
@@ -9,22 +9,24 @@ package struct Configuration: Hashable, Sendable {
     /// The position of the earlier epochs with which this one begins: all before it belongs to the slot
     /// for ever, all beyond it never happened.
     package let base: Version
-    private let origin: Origin
+    private let extras: Extras
 
-    /// Hardly any comes about by a repair: those that do not have no room for it.
-    private indirect enum Origin: Hashable {
-        case majority
-        case repair(Repair)
+    /// Most configurations have neither, and take no room for them.
+    private indirect enum Extras: Hashable {
+        case none
+        case some(Repair?, SlotSet?)
     }
 
     /// How it came about without a majority of the members before; nil: as always.
-    package var repair: Repair? { if case .repair(let repair) = origin { repair } else { nil } }
+    package var repair: Repair? { if case .some(let repair, _) = extras { repair } else { nil } }
+    /// The shard's slots, if it has several. Otherwise its `ShardID` names the only one.
+    package var slots: SlotSet? { if case .some(_, let slots) = extras { slots } else { nil } }
 
-    package init(epoch: Epoch, members: [Member], base: Version, repair: Repair? = nil) {
+    package init(epoch: Epoch, members: [Member], base: Version, repair: Repair? = nil, slots: SlotSet? = nil) {
         self.epoch = epoch
         self.members = members
         self.base = base
-        origin = repair.map(Origin.repair) ?? .majority
+        extras = repair == nil && slots == nil ? .none : .some(repair, slots)
     }
 
     /// The epoch that it follows.

@@ -8,12 +8,14 @@ package protocol SmallID: Sendable {
 package let emptyIDSetWords: [UInt64] = [UInt64](repeating: 0, count: Slot.count / 64)
 
 /// A bit set, iterated in ascending order.
-package struct IDSet<Element: SmallID>: Sendable {
+package struct IDSet<Element: SmallID>: Sendable, Hashable {
     /// A bit for each id, the first in the lowest.
     package private(set) var words = emptyIDSetWords
     package private(set) var count = 0
 
     package init() {}
+
+    package init(_ ids: some Sequence<Element>) { for id in ids { insert(id) } }
 
     /// Nil: these are not as many bits as there are ids.
     package init?(words: [UInt64]) {
@@ -50,6 +52,19 @@ package struct IDSet<Element: SmallID>: Sendable {
     package mutating func formUnion(_ other: IDSet) {
         for index in words.indices { words[index] |= other.words[index] }
         count = words.reduce(0) { $0 + $1.nonzeroBitCount }
+    }
+
+    /// The lowest id whose index is at least `start`.
+    package func first(from start: Int) -> Element? {
+        var index: Int = start >> 6
+        guard count > 0, index < words.count else { return nil }
+        var word: UInt64 = words[index] & (.max << UInt64(start & 63))
+        while word == 0 {
+            index += 1
+            guard index < words.count else { return nil }
+            word = words[index]
+        }
+        return Element(index << 6 | word.trailingZeroBitCount)
     }
 
     package mutating func removeFirst() -> Element? {

@@ -113,7 +113,8 @@ package struct RingHistory: Equatable, Sendable {
         let clusterCommands: ClusterCommands = later.parameters.clusterCommands
         let isFounding: Bool = items.isEmpty && later == .founding(replicas: later.replicas, later.layout, clusterCommands)
         let choices: String =
-            (later.layout == .single ? "database 0 is in one slot, " : "")
+            (later.layout == .single
+                ? "database 0 is in one slot, " : later.layout == .oneShard ? "all slots are one shard, " : "")
             + (clusterCommands == .auto ? "" : "cluster-commands is \(clusterCommands.rawValue), ")
         let words: String =
             isFounding

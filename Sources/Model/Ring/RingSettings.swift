@@ -41,9 +41,12 @@ package struct RingSettings: Equatable, Sendable {
 
     /// The first settings of a new ring. Nil if both choices are the defaults: that ring has none until its history begins.
     package static func founding(replicas: Int, _ layout: DatabaseLayout, _ clusterCommands: ClusterCommands) -> RingSettings? {
-        guard clusterCommands != .auto else { return layout == .single ? foundingSingle(replicas: replicas) : nil }
+        guard clusterCommands != .auto || layout == .oneShard else {
+            return layout == .single ? foundingSingle(replicas: replicas) : nil
+        }
         var settings: RingSettings = RingSettings(number: 1, replicas: replicas)
         (settings.level, settings.layout) = (.six, layout)
+        guard clusterCommands != .auto else { return settings }
         settings.parameters.set(Parameter(.init(.clusterCommands), clusterCommands.number))
         return settings
     }
@@ -70,7 +73,7 @@ package struct RingSettings: Equatable, Sendable {
             level = max(.two, FeatureLevel(rawValue: try reader.readUInt8()))
             readLeases = try reader.readUInt8() != 0 && level >= .three
         }
-        if level >= .four, !reader.isAtEnd { layout = try reader.readUInt8() != 0 ? .single : .sharded }
+        if level >= .four, !reader.isAtEnd { layout = DatabaseLayout(code: try reader.readUInt8()) }
         if level >= .five, !reader.isAtEnd { parameters = try reader.read() }
         parameters.set(Parameter(.init(.keyEvents), UInt64(keyEvents)))
         parameters.set(Parameter(.init(.readLeases), readLeases ? 1 : 0))
@@ -90,7 +93,7 @@ package struct RingSettings: Equatable, Sendable {
             writer.write(level.rawValue)
             writer.write(UInt8(clamping: parameters.value(of: .readLeases)))
         }
-        if level >= .four { writer.write(UInt8(layout == .single ? 1 : 0)) }
+        if level >= .four { writer.write(layout.code) }
         if level >= .five { writer.write(parameters) }
         return writer.bytes
     }

@@ -2,37 +2,31 @@ import TorcBase
 
 /// Names a replicated log, with its leader and members. A record is named by its slot and its name instead.
 ///
-/// Every shard has one slot, whose number it bears on disk and on the wire. The conversions in this file rely on that.
+/// A shard bears the number of its lowest slot, on disk and on the wire. Its `Configuration` says which other slots it has.
 package struct ShardID: SmallID, Hashable, Comparable, CustomStringConvertible {
     package static var count: Int { Slot.count }
-    package static var all: some Sequence<ShardID> { Slot.all.lazy.map { $0.shard } }
 
-    package let slot: Slot
+    package let firstSlot: Slot
 
-    init(of slot: Slot) { self.slot = slot }
+    package init(startingAt slot: Slot) { firstSlot = slot }
 
     package init?(_ index: Int) {
         guard let slot = Slot(index) else { return nil }
-        self.slot = slot
+        firstSlot = slot
     }
 
-    package var index: Int { slot.index }
-    package var rawValue: UInt16 { slot.rawValue }
-    package var description: String { slot.description }
+    package var index: Int { firstSlot.index }
+    package var rawValue: UInt16 { firstSlot.rawValue }
+    package var description: String { firstSlot.description }
 
-    package static func < (left: ShardID, right: ShardID) -> Bool { left.slot < right.slot }
+    package static func < (left: ShardID, right: ShardID) -> Bool { left.firstSlot < right.firstSlot }
 }
 
 extension ShardID: WireFormat {
-    package func write(to writer: inout ByteWriter) { slot.write(to: &writer) }
-    package init(from reader: inout ByteReader) throws(DecodeError) { slot = try Slot(from: &reader) }
-}
-
-extension Slot {
-    /// The shard whose log changes this slot.
-    package var shard: ShardID { ShardID(of: self) }
+    package func write(to writer: inout ByteWriter) { firstSlot.write(to: &writer) }
+    package init(from reader: inout ByteReader) throws(DecodeError) { firstSlot = try Slot(from: &reader) }
 }
 
 extension ShardSet {
-    package var slots: SlotSet { SlotSet(sameNumbersAs: self) }
+    package var firstSlots: SlotSet { SlotSet(sameNumbersAs: self) }
 }

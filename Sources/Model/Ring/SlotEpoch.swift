@@ -2,7 +2,7 @@
 package struct SlotEpoch: Hashable, Sendable {
     package let slot: Slot
     package let epoch: Epoch
-    package var shard: ShardID { slot.shard }
+    package var shard: ShardID { ShardID(startingAt: slot) }
 
     package init(slot: Slot, epoch: Epoch) {
         self.slot = slot

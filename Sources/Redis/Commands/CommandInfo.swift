@@ -202,3 +202,8 @@ extension CommandPage {
 extension CommandInfo: Equatable {
     package static func == (left: CommandInfo, right: CommandInfo) -> Bool { left === right }
 }
+
+extension CommandInfo {
+    /// True for the commands that only a ring of one shard can run inside a script or transaction.
+    package var usesOtherDatabases: Bool { if case .node(.flushAll) = kind { true } else { mayRelocate } }
+}

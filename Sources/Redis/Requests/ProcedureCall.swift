@@ -29,16 +29,22 @@ package struct ProcedureCall: Equatable, Sendable {
     /// does what that command does by itself.
     package private(set) var split: SplitCommand?
 
+    /// The indices of the SELECTs that were added where the database changes. The client gets no reply of theirs.
+    private var selections: [Int] = []
+    /// The database after the last command.
+    private var selected: Database?
+
     package func uses(_ source: ScriptCommand.Source) -> Bool { scripts.contains { $0?.source == source } }
 
     package init(_ command: RESPCommand, _ info: CommandInfo, in database: Database) throws(RedisFault) {
         try add(command, info, in: database)
     }
 
-    /// - Throws: if the keys are in several databases.
-    init(_ transaction: QueuedTransaction, watched: [RedisSession.Watched]) throws(RedisFault) {
+    /// - Throws: if the watched keys are in several databases. Without `maySelect`, if any keys are.
+    init(_ transaction: QueuedTransaction, watched: [RedisSession.Watched], maySelect: Bool = false) throws(RedisFault) {
         self.transaction = transaction
-        if watched.isEmpty, transaction.items.count(where: \.runsInSlot) == 1,
+        if maySelect, let first = watched.first { (database, selected) = (first.database, first.database) }
+        if watched.isEmpty, !maySelect, transaction.items.count(where: \.runsInSlot) == 1,
             let only = transaction.items.first(where: \.runsInSlot), only.database == .zero,
             let split = try? SplitCommand(only.command, only.info, in: .zero), split.spansSlots
         {
@@ -46,7 +52,10 @@ package struct ProcedureCall: Equatable, Sendable {
         }
         commands.reserveCapacity(transaction.items.count)
         scripts.reserveCapacity(transaction.items.count)
-        for item in transaction.items where item.runsInSlot { try add(item.command, item.info, in: item.database) }
+        for item in transaction.items where item.runsInSlot {
+            if maySelect { select(item.database) } else if case .node(.flushAll) = item.info.kind { throw .otherDatabase }
+            try add(item.command, item.info, in: item.database)
+        }
         guard let first = watched.first else { return }
         if commands.isEmpty {
             // A procedure without commands would be an inquiry.
@@ -58,11 +67,11 @@ package struct ProcedureCall: Equatable, Sendable {
     }
 
     private mutating func add(_ command: RESPCommand, _ info: CommandInfo, in database: Database) throws(RedisFault) {
-        if commands.isEmpty { self.database = database }
+        if selected == nil { (self.database, selected) = (database, database) }
         // A command with half a pair fails by itself, wherever it runs.
         let hasKeys: Bool = (try? info.checkPairs(of: command)) != nil
         let reach: CommandInfo.Reach? = hasKeys ? try info.reach(of: command, in: database) : nil
-        try use(reach?.slot ?? database.slot, in: database)
+        if database == self.database || selections.isEmpty { try use(reach?.slot ?? database.slot, in: database) }
         if reach?.spansSlots == true { spansSlots = true }
         if info.handsOver { handsOver = true }
         if info.hasHiddenKeys { hasHiddenKeys = true }
@@ -72,6 +81,14 @@ package struct ProcedureCall: Equatable, Sendable {
         isWrite = isWrite || info.isWrite
         addsData = addsData || info.addsData
         usesOnlyStrings = usesOnlyStrings && info.isOnStrings
+    }
+
+    private mutating func select(_ database: Database) {
+        guard let current = selected, current != database else { return }
+        selections.append(commands.count)
+        commands.append(RESPCommand([Array("select".utf8), Array(String(database.number).utf8)]))
+        scripts.append(nil)
+        selected = database
     }
 
     private mutating func use(_ slot: Slot?, in database: Database) throws(RedisFault) {
@@ -89,7 +106,15 @@ package struct ProcedureCall: Equatable, Sendable {
         guard var reply = outcome.procedureReply else { return writer.refuse(RedisFault(ofProcedure: outcome)) }
         writer.output.bytes.reserveCapacity(writer.output.bytes.count + min(reply.bytes.count, Limits.largeValueBytes) + 8)
         guard let transaction else { return Self.writeNext(of: &reply, to: &writer, serve) }
-        transaction.write(at: now, to: &writer, serve: serve) { Self.writeNext(of: &reply, to: &$0, serve) }
+        var (index, hidden): (Int, ArraySlice<Int>) = (0, selections[...])
+        transaction.write(at: now, to: &writer, serve: serve) { writer in
+            if hidden.first == index {
+                _ = reply.next { _ in }
+                (index, hidden) = (index + 1, hidden.dropFirst())
+            }
+            Self.writeNext(of: &reply, to: &writer, serve)
+            index += 1
+        }
     }
 
     private static func writeNext(

@@ -12,7 +12,7 @@ package struct QueuedTransaction: Equatable, Sendable {
         var runsInSlot: Bool {
             switch info.kind {
             case .data, .script: true
-            case .node(let kind): kind.isOfDatabase
+            case .node(let kind): kind.isOfDatabase || kind == .flushAll
             case .session: false
             }
         }

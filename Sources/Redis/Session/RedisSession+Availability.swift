@@ -23,7 +23,7 @@ extension RedisSession {
     func shed(_ info: CommandInfo) throws(RedisFault) {
         switch info.kind {
         case .data, .script: break
-        case .node(let kind) where kind.isOfDatabase: break
+        case .node(let kind) where kind.isOfDatabase || kind == .flushAll && hasOneLog: break
         case .node, .session: return
         }
         throw RedisFault(.unavailable("an earlier command of this pipeline timed out"))

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcProtocol
 
@@ -70,6 +71,10 @@ package struct RedisSession: ~Copyable {
     package internal(set) var isReadOnly = false
     /// Whether its node tells clients where to go, as Redis Cluster does: HELLO says so.
     package var isOfCluster = false
+    /// True if any command, transaction or script may be sent as it is, and keeps its place in the pipeline.
+    package var hasOneLog: Bool { layout == .oneShard && !isOfCluster }
+    /// The same for the commands of the selected database.
+    package var isInOneLog: Bool { database != .zero || hasOneLog }
     /// Why a transaction may not queue a command that adds data; nil if the database has room.
     package var memoryRefusal: String?
     /// True on the read-only port. Its `rights` refuse the writes.
@@ -185,7 +190,11 @@ package struct RedisSession: ~Copyable {
             case .data: return try take(data: command, info)
             case .script(let kind):
                 _ = try kind.keyCount(of: command)
-                return .script(info, try reach(of: command, info).flatMap { $0.spansSlots ? nil : $0.slot })
+                let reach: CommandInfo.Reach? = try reach(of: command, info)
+                return .script(info, hasOneLog ? reach?.slot ?? anySlot : reach.flatMap { $0.spansSlots ? nil : $0.slot })
+            case .node(let kind)
+            where hasOneLog && (kind == .flush || kind == .flushAll || kind.isOfDatabase && database == .zero):
+                return .procedure(try ProcedureCall(command, info, in: database))
             case .node(.databaseSize) where database != .zero, .node(.randomKey) where database != .zero:
                 return .procedure(try ProcedureCall(command, info, in: database))
             case .session(let kind): return try take(kind, command, at: now, &writer)
@@ -199,6 +208,10 @@ package struct RedisSession: ~Copyable {
     }
 
     private func take(data command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> Step {
+        if hasOneLog, info.mayRelocate || database == .zero && command.count <= Limits.atomicKeysMax {
+            try info.checkPairs(of: command)
+            return .data(info, try reach(of: command, info)?.slot ?? anySlot)
+        }
         if info.mayRelocate, let relocation = try? Relocation(command, in: database) {
             guard !isOfCluster else {
                 throw RedisFault("ERR \(info.name.uppercased()) to another database is not allowed in cluster mode")
@@ -210,6 +223,9 @@ package struct RedisSession: ~Copyable {
         guard let reach = try reach(of: command, info) else { return .data(info, Slot(key: [])) }
         return reach.spansSlots ? .crossSlot(info, reach.slot) : .data(info, reach.slot)
     }
+
+    /// Routes a command that names no key.
+    package var anySlot: Slot { database.slot(of: []) }
 
     /// Cluster clients expect CROSSSLOT.
     private func reach(of command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> CommandInfo.Reach? {

@@ -17,6 +17,7 @@ package struct TransactionQueue: Equatable {
     /// Bounds the memory of the queue, where each command counts `bytesPerCommand` beside its arguments.
     var bytesMax: Int = Limits.procedureBytesMax
     private static let bytesPerCommand: Int = 128
+    private static let notAllowed: RedisFault = RedisFault("ERR Command not allowed inside a transaction")
 
     init(in database: Database, layout: DatabaseLayout) { (self.database, self.layout) = (database, layout) }
 
@@ -34,8 +35,9 @@ package struct TransactionQueue: Equatable {
         case .session(.ping): guard command.count <= 2 else { throw .arity("ping") }
         case .session(.select): database = (try? layout.resolve(command.database(1))) ?? database
         case .session(.echo), .session(.time), .session(.unwatch), .session(.wait), .session(.command): break
+        case .node(.flushAll) where layout != .oneShard: throw Self.notAllowed
         case .node(let kind) where item.runsInSlot || kind.isKnownAtOnce(command): break
-        case .session, .node: throw RedisFault("ERR Command not allowed inside a transaction")
+        case .session, .node: throw Self.notAllowed
         }
         append(item)
     }

@@ -8,7 +8,7 @@ final class Barrier: RedisJob {
     func begin(_ conversation: RedisConversation) { conversation.end {} }
 }
 
-/// The order of a pipeline in the sharded database 0, where only commands of one slot keep their order by themselves.
+/// The order of a pipeline in database 0 of a ring with several shards, where only commands of one slot keep their order by themselves.
 ///
 /// Invariants:
 /// - What is known to use several slots runs alone: after all that was sent before it, and before all that is sent after it.
@@ -54,13 +54,13 @@ extension RedisConversation {
 
     /// A script shows only by running whether it keeps to its slot. It is trusted to once it has done so, until it does not.
     func mustRunAlone(_ prepared: PreparedProcedure, in slot: Slot) -> Bool {
-        guard prepared.procedure.database == .zero, !redis.redirects else { return false }
+        guard prepared.procedure.database == .zero, !redis.redirects, !session.hasOneLog else { return false }
         return prepared.call.spansSlots || prepared.call.hasHiddenKeys || prepared.hasUntriedScript
             || prepared.procedure.scripts.contains(where: maySpanSlots) || prepared.call.handsOver && hasOpenWrites(outside: slot)
     }
 
     func maySpanSlots(_ script: Script?) -> Bool {
-        session.database == .zero && script.map { redis.spanningScripts.contains($0.sha) } == true
+        !session.isInOneLog && script.map { redis.spanningScripts.contains($0.sha) } == true
     }
 
     /// Sends a command that hands work over or has hidden keys, if it has to wait for others.
@@ -86,7 +86,7 @@ extension RedisConversation {
 
     /// Whether a command may go with the series before it, which does not wait for other slots.
     func mayJoin(_ info: CommandInfo, in slot: Slot) -> Bool {
-        session.database != .zero || !info.hasHiddenKeys && !(info.handsOver && hasOpenWrites(outside: slot))
+        session.isInOneLog || !info.hasHiddenKeys && !(info.handsOver && hasOpenWrites(outside: slot))
     }
 
     private func hasOpenWrites(outside slot: Slot) -> Bool {

@@ -80,7 +80,9 @@ extension RedisConversation {
                 guard call.transaction != nil else { throw .noScript }
             }
             if redis.pause != nil, prepared.procedure.isWrite { return holdDuringPause(call) }
-            guard let slot = call.slot else { return schedule(ProbeJob(prepared)) }
+            guard let slot = call.slot ?? (session.hasOneLog ? call.database.slot(of: []) : nil) else {
+                return schedule(ProbeJob(prepared))
+            }
             if redis.redirects { try redis.redirect(slot, isRead: false, session) }
             submit(prepared, to: slot)
             paceScripts(

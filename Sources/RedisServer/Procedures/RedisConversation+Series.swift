@@ -18,7 +18,7 @@ extension RedisConversation {
         }
         if info.isOnStrings, sendBurst(from: command, info, to: slot) { return }
         let series = CommandSeries(command, info, script, in: slot, of: self)
-        if info.handsOver || info.hasHiddenKeys, session.database == .zero, sendInOrder(series, info) { return }
+        if info.handsOver || info.hasHiddenKeys, !session.isInOneLog, sendInOrder(series, info) { return }
         if !info.isOnStrings, mayGather, mayContinue(in: slot) {
             gather(into: series) { count, isAll in count >= Self.seriesCountMin || isAll }
         }
@@ -31,7 +31,7 @@ extension RedisConversation {
 
     /// False if a look shows that the next command is of another slot, as it mostly is in database 0.
     private func mayContinue(in slot: Slot) -> Bool {
-        guard session.database == .zero else { return true }
+        guard !session.isInOneLog else { return true }
         let isElsewhere: Bool = reader.showWords(behind: 0) { words, _ in
             guard let info = CommandTable.find(words[0]), info.accepts(count: words.count) else { return true }
             return info.evidentSlot(of: words, in: .zero).map { $0 != slot } ?? false
@@ -42,13 +42,13 @@ extension RedisConversation {
     /// Commands on strings need no series, and what follows a series has to wait for it. So they form one only as a burst: a whole
     /// pipeline for one slot, on a connection that has nothing else under way.
     private var mayBeBurst: Bool {
-        session.database != .zero && answers.isEmpty && session.consistency != .one && reader.pendingBytes < Self.seriesBytesMax
+        session.isInOneLog && answers.isEmpty && session.consistency != .one && reader.pendingBytes < Self.seriesBytesMax
     }
 
     /// Whether commands from the read buffer are better left to a series, in which they share one log entry.
     func areBetterAsSeries(_ requests: UnsafeBufferPointer<RequestView>, size: Int, isOnStrings: Bool) -> Bool {
-        guard requests.count > 1, requests[1].slot == requests[0].slot else { return false }
-        let count: Int = requests.prefix { $0.slot == requests[0].slot }.count
+        guard requests.count > 1, session.hasOneLog || requests[1].slot == requests[0].slot else { return false }
+        let count: Int = session.hasOneLog ? requests.count : requests.prefix { $0.slot == requests[0].slot }.count
         if isOnStrings { return count >= Self.seriesCountMin && mayBeBurst }
         return count >= Self.seriesCountMin || count == requests.count && size == reader.pendingBytes
     }
@@ -112,8 +112,7 @@ extension RedisConversation {
                 repeatedBytes < Self.scriptBytesUnderWayMax,
                 let info = CommandTable.find(command),
                 info.isForSeries, info.accepts(count: command.count), takesWrites || !info.isWrite,
-                let slot = try? info.slot(of: command, in: session.database),
-                procedure.spansSlots ? info.kind.isData && !info.mayWait : slot == series.slot && mayJoin(info, in: slot),
+                fits(command, info, in: series),
                 session.rights?.denial(of: command, at: info.place, in: session.database) == nil
             else { return false }
             var script: Script?
@@ -137,12 +136,19 @@ extension RedisConversation {
             return true
         }
         // In database 0 the next command is usually for another slot.
-        while reader.peek(behind: offset, countMax: places.count < 2 && session.database == .zero ? 2 : 16, take) {}
+        while reader.peek(behind: offset, countMax: places.count < 2 && !session.isInOneLog ? 2 : 16, take) {}
         guard let last = places.last, isWorthIt(places.count + 1, offset == reader.pendingBytes) else { return }
         (series.procedure, series.mayWait, series.isOnStrings) = (procedure, mayWait, isOnStrings)
         reader.skip(bytes: offset)
         session.note(last)
         for place in places { redis.counters.take(place, isRejected: false) }
+    }
+
+    /// Whether the command can run where the series does.
+    private func fits(_ command: RESPCommand, _ info: CommandInfo, in series: CommandSeries) -> Bool {
+        if session.hasOneLog, session.database == .zero { return true }
+        guard let slot = try? info.slot(of: command, in: session.database) else { return false }
+        return series.procedure.spansSlots ? info.kind.isData && !info.mayWait : slot == series.slot && mayJoin(info, in: slot)
     }
 
     func complete(_ sequence: UInt64, of series: CommandSeries, with outcome: Outcome) {

@@ -22,13 +22,15 @@ extension Copier {
         if after == nil { replica.pull?.isEmptyAhead = false }
         if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
         // Read ahead for the following chunks.
-        if let after { _ = store.prepareChunk(of: replica.slot, after: after) }
+        if let after { _ = replicator.prepareChunk(of: replica, after: after) }
         guard let (entries, range) = replicator.ownPiece(of: replica, KeyRange(after: after, through: nil)) else { return }
-        let tally = entries.reduce(into: Tally(of: replica.slot)) { $0.add($1.entry, key: $1.key) }
+        let tallies: [Tally] = replica.tallies(of: entries)
+        // A tally hashes names, which are paths only in a shard of one slot.
+        let digest: UInt64 = replica.isWide ? entries.digest : tallies.first?.digest ?? 0
         // The stream may still write to a held table.
         replica.pull?.isEmptyAhead = entries.isEmpty && !replica.isHeld
-        replica.pull?.compared = replica.isHeld ? nil : (range, tally)
-        fetch(entries.isEmpty ? .copy(after: after) : .compare(range, digest: tally.digest), of: replica, from: source)
+        replica.pull?.compared = replica.isHeld ? nil : (range, tallies)
+        fetch(entries.isEmpty ? .copy(after: after) : .compare(range, digest: digest), of: replica, from: source)
     }
 
     /// The source's digest of the chunk differs.
@@ -47,8 +49,10 @@ extension Copier {
         if piece.entries.isEmpty, piece.lacking?.isEmpty == true, let compared = pull.compared,
             compared.covered == KeyRange(after: after, through: piece.through)
         {
-            replica.tally = replica.tally + compared.tally
-            sync.counters.entriesKept += compared.tally.keys
+            for tally in compared.tallies {
+                replica.setTally(replica.tally(of: tally.slot) + tally)
+                sync.counters.entriesKept += tally.keys
+            }
             return
         }
         let sent = Set(piece.entries.map(\.key))
@@ -58,18 +62,20 @@ extension Copier {
         replicator.walk(replica, after: after, through: piece.through) { item in
             let goes = lacking?.contains(index) ?? true
             index += 1
+            guard let (slot, name) = replica.record(at: item.key) else { return }
             if sent.contains(item.key) {
                 replaced[item.key] = item.entry
             } else if goes, !mutantKeepsEntry(isListed: lacking != nil) {
-                replicator.change(item.key, from: item.entry, to: nil, in: replica)
+                replicator.change(name, from: item.entry, to: nil, in: slot)
             } else {
-                replica.tally.add(item.entry, key: item.key)
+                replica.changeTally(of: slot) { $0.add(item.entry, key: name) }
                 sync.counters.entriesKept += 1
             }
         }
         for item in piece.entries {
-            replicator.change(item.key, from: replaced[item.key], to: item.entry, in: replica)
-            replica.tally.add(item.entry, key: item.key)
+            guard let (slot, name) = replica.record(at: item.key) else { continue }
+            replicator.change(name, from: replaced[item.key], to: item.entry, in: slot)
+            replica.changeTally(of: slot) { $0.add(item.entry, key: name) }
             sync.counters.bytesTaken += UInt64(item.key.count + item.entry.value.count)
         }
         sync.counters.entriesTaken += UInt64(piece.entries.count)

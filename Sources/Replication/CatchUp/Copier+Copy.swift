@@ -100,9 +100,15 @@ extension Copier {
         }
         var reached = start
         for entry in entries where entry.version <= commit {
-            entry.forEachChange { key, new in
-                guard !after.lexicographicallyPrecedes(key), !has(.copyPastTheLog) else { return }
-                if let new { replicator.put(new, key: key, in: replica) } else { replicator.remove(key: key, in: replica) }
+            entry.forEachChange(of: replica.shard) { key, slot, new in
+                guard replica.holds(slot), !after.lexicographicallyPrecedes(replica.path(of: key, in: slot)),
+                    !has(.copyPastTheLog)
+                else { return }
+                if let new {
+                    replicator.put(new, key: key, in: slot, of: replica)
+                } else {
+                    replicator.remove(key: key, in: slot, of: replica)
+                }
             }
             reached = entry.version
         }
@@ -116,7 +122,18 @@ extension Copier {
 
     /// Appends entries whose keys come after all keys of the table.
     private func fill(_ replica: Replica, with run: EntryRun) {
-        var tally = replica.tally
+        guard replica.isWide else { return fill(replica.firstSlot, of: replica, with: run) }
+        var parts: [(slot: Slot, run: EntryRun)] = []
+        for item in run.entries {
+            guard let (slot, name) = replica.record(at: item.key) else { continue }
+            if parts.last?.slot != slot { parts.append((slot, EntryRun())) }
+            parts[parts.count - 1].run.append(KeyedEntry(key: name, entry: item.entry))
+        }
+        for part in parts { fill(part.slot, of: replica, with: part.run) }
+    }
+
+    private func fill(_ slot: Slot, of replica: Replica, with run: EntryRun) {
+        var tally: Tally = replica.tally(of: slot)
         var corrupt: [KeyedEntry] = []
         run.forEach { view in
             if let digest = view.digest {
@@ -127,11 +144,11 @@ extension Copier {
             } else {
                 tally.add(view)
             }
-            if let expiry = view.expiry { replicator.noteExpiry(from: nil, to: expiry, in: replica) }
+            if let expiry = view.expiry { replicator.noteExpiry(from: nil, to: expiry, in: slot) }
         }
-        replica.tally = tally
-        store.putAll(run, in: replica.slot)
-        for item in corrupt { store.put(item.entry, key: item.key, in: replica.slot) }
+        replica.setTally(tally)
+        store.putAll(run, in: slot)
+        for item in corrupt { store.put(item.entry, key: item.key, in: slot) }
         replicator.noteChange()
         sync.counters.entriesTaken += UInt64(run.count)
         sync.counters.bytesTaken += UInt64(run.payloadBytes)
@@ -144,7 +161,7 @@ extension Copier {
         }
         if replica.isHeld { replica.floor = max(replica.floor, replica.log.position) }
         replica.log = ShardLog(at: start)
-        replica.tally = Tally(of: replica.slot)
+        replica.resetTallies()
         integrity.forgetScrub(of: replica)
         replica.generation &+= 1
         replica.holding = .partial

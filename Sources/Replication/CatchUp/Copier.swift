@@ -78,7 +78,7 @@ package final class Copier: ReplicationPart {
             return replica.log.position < accept.value.base
         }
         if replica.hasGap { return true }
-        let isInvited = replica.invitedEpoch == replica.epoch && replicator.targets.wantCopy(of: replica.slot, at: me)
+        let isInvited = replica.invitedEpoch == replica.epoch && replicator.targets.wantCopy(of: replica.firstSlot, at: me)
         let isWanted = replica.isMember(me) || isInvited
         return isWanted && !replica.isHeld
     }
@@ -277,11 +277,13 @@ extension Copier {
     private func park(_ supply: Supply, for replica: Replica, _ pull: Pull) -> Bool {
         guard case .copying(let cursor?, _) = pull.phase, replica.holding == .partial else { return false }
         if case .log(_, let entries, let commit, _) = supply.content {
-            var keys: [[UInt8]] = []
+            var keys: [Slot: [[UInt8]]] = [:]
             for entry in entries where entry.version <= commit {
-                entry.forEachChange { key, _ in if !cursor.lexicographicallyPrecedes(key) { keys.append(key) } }
+                entry.forEachChange(of: replica.shard) { key, slot, _ in
+                    if !cursor.lexicographicallyPrecedes(replica.path(of: key, in: slot)) { keys[slot, default: []].append(key) }
+                }
             }
-            store.prepare(keys, in: replica.slot)
+            for (slot, keys) in keys.sorted(by: { $0.key < $1.key }) { store.prepare(keys, in: slot) }
         }
         guard waitsForStore(supply) else { return false }
         parked.append((supply, pull.source, now + parkingMax))
@@ -298,7 +300,7 @@ extension Copier {
 
     private func waitsForStore(_ supply: Supply) -> Bool {
         switch supply.content {
-        case .log: store.isPreparing(supply.shard.slot)
+        case .log: store.isPreparing(where: replica(supply.shard).holds)
         case .chunk: store.isBehind
         case .difference(let difference): !difference.entries.isEmpty && store.isBehind
         case .later, .refused, .copyNeeded, .differs: false

@@ -28,8 +28,8 @@ struct Pull {
     /// True if the table has nothing after the cursor, so the rest is a plain copy. Nothing else writes to a table that is not
     /// held, so this stays true until the copy ends.
     var isEmptyAhead = false
-    /// The range whose digest was last sent to the source, and its tally.
-    var compared: (covered: KeyRange, tally: Tally)?
+    /// The range whose digest was last sent to the source, and its tally in each slot.
+    var compared: (covered: KeyRange, tallies: [Tally])?
     /// The commit position at which entries were last named to the source.
     var namedAt: Version?
     var lastHeard: Instant

@@ -69,7 +69,9 @@ package final class Supplier: ReplicationPart {
     /// chunk is still being read from disk.
     private func priority(of waiting: WaitingFetch) -> Int? {
         guard replicator.unsentBytes(to: waiting.member.node) < settings.supplyUnsentBytesMax else { return nil }
-        if let key = waiting.fetch.want.cursor, !store.prepareChunk(of: waiting.fetch.shard.slot, after: key) { return nil }
+        if let key = waiting.fetch.want.cursor, !replicator.prepareChunk(of: replica(waiting.fetch.shard), after: key) {
+            return nil
+        }
         // Read replicas come last: no write depends on them.
         let isForReader = replicator.targets.readers.contains(waiting.member)
         return completeCopies(of: replica(waiting.fetch.shard)) + (isForReader ? Configuration.membersMax : 0)
@@ -137,7 +139,7 @@ package final class Supplier: ReplicationPart {
 
     private func chunk(of replica: Replica, after: [UInt8]?, for member: Member) -> Supply.Content {
         do {
-            let (run, isLast) = try store.run(of: replica.slot, after: after, bytesMax: settings.chunkBytesMax)
+            let (run, isLast) = try run(of: replica, after: after)
             pinLog(of: replica, for: member)
             let applied = replica.log.commit
             sync.counters.entriesSent += UInt64(run.count)
@@ -149,6 +151,12 @@ package final class Supplier: ReplicationPart {
             replicator.fail(error)
             return .refused
         }
+    }
+
+    private func run(of replica: Replica, after: [UInt8]?) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
+        guard replica.isWide else { return try store.run(of: replica.firstSlot, after: after, bytesMax: settings.chunkBytesMax) }
+        let chunk: StoreChunk = try replicator.chunk(of: replica, in: KeyRange(after: after, through: nil))
+        return (EntryRun(chunk.entries.lazy.map { KeyedEntry(key: $0.key, entry: $0.entry) }), chunk.isLast)
     }
 
     private func comparison(of replica: Replica, _ range: KeyRange, digest: UInt64, for member: Member) -> Supply.Content {

@@ -31,14 +31,14 @@ package final class SurplusCopies: ReplicationPart {
     func isSurplus(_ replica: Replica) -> Bool {
         replica.holding != .nothing && !replica.isMember(me) && !replicator.isReader
             && (replica.invitedEpoch != replica.epoch
-                || !replicator.targets.members.isEmpty && !replicator.targets[replica.slot].contains(me))
+                || !replicator.targets.members.isEmpty && !replicator.targets[replica.firstSlot].contains(me))
     }
 
     private func askToDrop(_ replica: Replica) {
         guard now >= replica.nextDropQueryAt, let leader = replica.configuration?.primary else { return }
         replica.nextDropQueryAt = now + settings.dropQueryInterval
         let isIntact = replica.isHeld && replica.pull == nil && !replica.isCorrupt
-        let item = SlotEpoch(slot: replica.slot, epoch: replica.epoch)
+        let item = SlotEpoch(slot: replica.firstSlot, epoch: replica.epoch)
         send(.dropQuery(DropQuery(item, copy: isIntact ? replica.digestReport : nil)), to: leader.node)
     }
 
@@ -109,7 +109,7 @@ package final class SurplusCopies: ReplicationPart {
             return (.changing, [me.node])
         }
         // A target that is out of space is not invited, but may have a good copy from earlier.
-        let isFutureMember = replicator.targets.wantCopy(of: replica.slot, at: member) && !capacity.hasSpace(member)
+        let isFutureMember = replicator.targets.wantCopy(of: replica.firstSlot, at: member) && !capacity.hasSpace(member)
         guard leadership.flow(to: member) == nil, !isFutureMember else { return (.wanted, [me.node]) }
         let members = leadership.flows.filter { configuration.members.contains($0.member) }
         let incomplete = members.filter { !$0.wasComplete }

@@ -10,13 +10,19 @@ package struct ConfigurationIndex {
     private var lists = MemberLists()
     /// The shards whose configuration is known. Soon after a start, that is all of them.
     package private(set) var shards = ShardSet()
+    /// The slots of those shards.
+    package private(set) var slots: SlotSet = SlotSet()
+    /// The slots of each shard that has several.
+    package private(set) var wideShards: [(shard: ShardID, slots: SlotSet)] = []
+    /// By slot; empty while every shard has one slot.
+    private var shardsBySlot: [ShardID] = []
     package private(set) var led = LeaderIndex()
     /// By shard. A walk over these touches far less memory than one over the replicas.
     private var epochs: [Epoch] = [Epoch](repeating: 0, count: ShardID.count)
     package private(set) var highestEpoch: Epoch = 0
     /// Nil if an epoch has changed since they were computed.
     private var knownDigests: [UInt64]?
-    /// The number of shards that have each list of members.
+    /// The number of slots that have each list of members.
     package private(set) var slotCounts: [[Member]: Int] = [:]
     /// The shards that were reconfigured in this turn, for the coordinator.
     private(set) var changed = ShardSet()
@@ -25,14 +31,30 @@ package struct ConfigurationIndex {
         let former = shards.contains(replica.shard) ? replica.primary : nil
         led.move(replica.shard, from: former, to: configuration.primary)
         if former != nil, let members = replica.configuration?.members, let count = slotCounts[members] {
-            slotCounts[members] = count > 1 ? count - 1 : nil
+            slotCounts[members] = count > replica.slotCount ? count - replica.slotCount : nil
         }
-        slotCounts[configuration.members, default: 0] += 1
+        slotCounts[configuration.members, default: 0] += configuration.slots?.count ?? 1
+        if former == nil { add(configuration.slots, of: replica.shard) }
         shards.insert(replica.shard)
         epochs[replica.shard.index] = configuration.epoch
         highestEpoch = max(highestEpoch, configuration.epoch)
         knownDigests = nil
         replica.configuration = lists.shared(configuration)
+    }
+
+    private mutating func add(_ several: SlotSet?, of shard: ShardID) {
+        guard let several else { return slots.insert(shard.firstSlot) }
+        slots.formUnion(several)
+        wideShards.append((shard, several))
+        if shardsBySlot.isEmpty { shardsBySlot = Slot.all.map(ShardID.init(startingAt:)) }
+        for slot in several { shardsBySlot[slot.index] = shard }
+    }
+
+    @inline(__always)
+    func shard(of slot: Slot) -> ShardID { shardsBySlot.isEmpty ? ShardID(startingAt: slot) : shardsBySlot[slot.index] }
+
+    package func slots(of shards: ShardSet) -> SlotSet {
+        wideShards.reduce(into: shards.firstSlots) { if shards.contains($1.shard) { $0.formUnion($1.slots) } }
     }
 
     /// A digest of the epochs of each group of `groupSize` shards. It is on the wire: do not change it.

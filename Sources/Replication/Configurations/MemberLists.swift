@@ -16,6 +16,7 @@ struct MemberLists {
     mutating func shared(_ configuration: Configuration) -> Configuration {
         Configuration(
             epoch: configuration.epoch, members: shared(configuration.members), base: configuration.base,
-            repair: configuration.repair)
+            repair: configuration.repair,
+            slots: configuration.slots)
     }
 }

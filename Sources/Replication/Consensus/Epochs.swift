@@ -12,7 +12,13 @@ package final class Epochs: ReplicationPart {
 
     /// `configuration` was decided. Decisions arrive in any order and any number of times.
     package func adopt(_ configuration: Configuration, of replica: Replica) {
+        // A redirect may come before this node knows that the slot is one of several.
+        let replica: Replica = configuration.slots?.first(from: 0).map(replicator.replica) ?? replica
         guard configuration.epoch > replica.epoch else { return }
+        guard replica.epoch == 0 ? isUnclaimed(configuration.slots) : configuration.slots == replica.wide?.slots else {
+            return notice(
+                .contradiction("a configuration of shard \(replica.shard) has other slots than the earlier ones; it is ignored"))
+        }
         guard !replicator.isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)
         bootstrap.startEmptyIfFirst(configuration, of: replica)
@@ -49,6 +55,10 @@ package final class Epochs: ReplicationPart {
         replicator.noteReconfigured(replica)
         delegate?.onNewEpoch(of: replica)
         attend(replica)
+    }
+
+    private func isUnclaimed(_ slots: SlotSet?) -> Bool {
+        slots?.contains(where: replicator.configurations.slots.contains) != true
     }
 
     /// Ends this node's leadership, proposal and pull of the old epoch.

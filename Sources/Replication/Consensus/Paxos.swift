@@ -67,7 +67,8 @@ package final class Paxos: ReplicationPart {
         leadership.hasProposed = true
         activeCount += 1
         watch(replica)
-        let value = Configuration(epoch: replica.epoch + 1, members: members, base: replica.log.position)
+        let value = Configuration(
+            epoch: replica.epoch + 1, members: members, base: replica.log.position, slots: replica.wide?.slots)
         let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byLeader: me, now: now)
         let accept = Accept(shard: replica.shard, epoch: replica.epoch, ballot: ballot, value: value, holder: me)
         onAccept(accept, from: me.node)
@@ -112,7 +113,8 @@ package final class Paxos: ReplicationPart {
             if repaired == nil { notice(.error("epoch \(configuration.epoch) is too high for another repair")) }
             return repaired
         }
-        return bound ?? Configuration(epoch: configuration.epoch + 1, members: proposal.members, base: base)
+        return bound
+            ?? Configuration(epoch: configuration.epoch + 1, members: proposal.members, base: base, slots: configuration.slots)
     }
 
     func onAccepted(_ accepted: Accepted, from member: Member) {

@@ -70,7 +70,7 @@ final class AntiEntropy: ReplicationPart {
     private func orderRepair(_ members: [Member], of replica: Replica) {
         for member in members where replica.votes?.told.contains(member) == false {
             replica.votes?.told.append(member)
-            send(.mend(SlotEpoch(slot: replica.slot, epoch: replica.epoch)), to: member.node)
+            send(.mend(SlotEpoch(slot: replica.firstSlot, epoch: replica.epoch)), to: member.node)
         }
     }
 

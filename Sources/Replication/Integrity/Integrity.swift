@@ -86,25 +86,62 @@ package final class Integrity: ReplicationPart {
         attend(replica)
     }
 
-    /// Accepts the table as correct: its tally, checksums and the digests of large values are computed from what is there.
+    /// Accepts the table as correct: its tallies, checksums and the digests of large values are computed from what is there.
     func acceptTable(_ replica: Replica) {
-        var tally = Tally(of: replica.slot)
-        var changed: [KeyedEntry] = []
+        replica.resetTallies()
+        var changed: [(name: [UInt8], slot: Slot, entry: Entry)] = []
         replicator.walk(replica, after: nil, through: nil, by: replicator.pieceAsKept) { item in
-            let entry = item.entry.recounted
-            tally.add(entry, key: item.key)
-            store.renewChecksum(of: item.key, in: replica.slot)
-            if entry.digest != item.entry.digest { changed.append(KeyedEntry(key: item.key, entry: entry)) }
+            guard let (slot, name) = replica.record(at: item.key) else { return }
+            let entry: Entry = item.entry.recounted
+            replica.changeTally(of: slot) { $0.add(entry, key: name) }
+            store.renewChecksum(of: name, in: slot)
+            if entry.digest != item.entry.digest { changed.append((name, slot, entry)) }
         }
-        for item in changed { store.put(item.entry, key: item.key, in: replica.slot) }
-        replica.tally = tally
+        for item in changed { store.put(item.entry, key: item.name, in: item.slot) }
     }
 
-    /// Recomputes the tally by reading every entry.
+    /// Recomputes the shard's tally by reading every entry.
     func counted(_ replica: Replica) -> Tally {
-        var tally = Tally(of: replica.slot)
-        replicator.walk(replica, after: nil, through: nil) { tally.add($0.entry, key: $0.key) }
+        var sum: Tally = Tally(of: replica.firstSlot)
+        replicator.walk(replica, after: nil, through: nil) { item in
+            for tally in replica.tallies(of: [item]) { sum = sum + tally }
+        }
+        return sum
+    }
+
+    /// At a start, counts each slot of a shard that has several. Their sum must be the stored one.
+    func countSlots(of replica: Replica) {
+        let stored: Tally = replica.tally
+        replica.forEachSlot { replica.setTally(count($0)) }
+        replica.addUpTallies()
+        guard case let found = replica.tally, found != stored else { return }
+        replica.restoreTally(stored)
+        onMiscount(of: replica, found: found.digest, expected: stored.digest)
+    }
+
+    private func count(_ slot: Slot) -> Tally {
+        var (tally, next): (Tally, [UInt8]?) = (Tally(of: slot), nil)
+        do throws(StoreError) {
+            repeat {
+                next = try store.forEach(in: slot, after: next, countMax: .max) { view in
+                    tally.add(view)
+                    return true
+                }
+            } while next != nil
+        } catch {
+            replicator.fail(error)
+        }
         return tally
+    }
+
+    /// The table has changed without a write.
+    func onMiscount(of replica: Replica, found: UInt64, expected: UInt64) {
+        let what: String = "holds what was not written so: its digest is \(found), it should be \(expected)"
+        guard replica.configuration?.members == [me] else { return markCorrupt(replica, what) }
+        notice(.contradiction("slot \(replica.shard) \(what); there is no other copy to mend it from, it stays as it is"))
+        acceptTable(replica)
+        replicator.noteChange()
+        replicator.markProgress(of: replica)
     }
 }
 
@@ -118,13 +155,13 @@ package final class Integrity: ReplicationPart {
 extension Integrity {
     /// Whether the table's entry under `name`, if any, may be used. A failure is only recorded here, because the caller may be in the
     /// middle of a walk or a script; `stopIfCorrupt` acts on it.
-    package func verify(_ name: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
-        guard store.isCorrupt(name, in: replica.slot) else { return true }
-        noteCorruptEntry(in: replica)
+    package func verify(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        guard store.isCorrupt(name, in: slot) else { return true }
+        noteCorruptEntry(in: replicator.replica(slot))
         return false
     }
 
-    package func verify(_ name: [UInt8], in replica: Replica) -> Bool { name.withUnsafeBytes { verify($0, in: replica) } }
+    package func verify(_ name: [UInt8], in slot: Slot) -> Bool { name.withUnsafeBytes { verify($0, in: slot) } }
 
     /// Whether writes verify the entries that they read.
     package func verifiesData(of replica: Replica) -> Bool { replica.memberCount > 1 && !has(.computeFromCorruptEntries) }

@@ -1,8 +1,9 @@
 import TorcBase
 import TorcModel
 import TorcStore
+import TorcWire
 
-/// A walk through a shard's table in key order that recomputes the tally from the stored entries. With a source it is a repair,
+/// A walk through a shard's slots, one after the other and in key order, that recomputes each tally from the stored entries. With a source it is a repair,
 /// and also makes each entry equal to the source's.
 ///
 ///     counting ──▶ the tallies match: intact
@@ -10,9 +11,9 @@ import TorcStore
 ///        ▼
 ///     repairing from another member ──▶ intact
 ///
-/// Invariant: `tally` is that of the entries up to `cursor`, as the table is now.
+/// Invariant: `tally` is that of its slot's entries up to `cursor`, as the table is now.
 struct Scrub {
-    /// The last key counted; nil at the start.
+    /// The last name counted; nil at the start of the slot.
     var cursor: [UInt8]?
     var tally: Tally
     /// The entry after the cursor, if it is too large to hash in one step.
@@ -48,10 +49,21 @@ struct Scrub {
     var followsWritesInPlace: Bool { source == nil && counting == nil }
 
     /// Its tally, if the walk has passed `key`.
-    func tally(ifCounted key: UnsafeRawBufferPointer) -> Tally? { cursor?.lexicographicallyPrecedes(key) == false ? tally : nil }
+    func tally(ifCounted key: UnsafeRawBufferPointer, in slot: Slot) -> Tally? {
+        slot == tally.slot && cursor?.lexicographicallyPrecedes(key) == false ? tally : nil
+    }
+
+    mutating func begin(_ slot: Slot) { (tally, cursor) = (Tally(of: slot), nil) }
+
+    /// The paths of the slot's records that are not counted yet.
+    func rest(in replica: Replica) -> KeyRange {
+        let (start, end): ([UInt8]?, [UInt8]?) = replica.bounds(of: tally.slot)
+        return KeyRange(after: cursor.map { replica.path(of: $0, in: tally.slot) } ?? start, through: end)
+    }
 
     /// The entry under `key` changes while the walk is under way.
-    mutating func replace(_ old: Entry?, by new: Entry?, key: [UInt8]) {
+    mutating func replace(_ old: Entry?, by new: Entry?, key: [UInt8], in slot: Slot) {
+        guard slot == tally.slot else { return }
         let isAhead = cursor.map { $0.lexicographicallyPrecedes(key) } ?? true
         if isAhead {
             // Everything before the large entry has been counted, and a newly written entry needs no check.

@@ -28,8 +28,10 @@ final class Scrubber: ReplicationPart {
         let earned: Int = Int(clamping: min(elapsed, Self.creditSpanMax).wholeMicroseconds) * settings.scrubBytesPerSecond
         credit = min(credit + earned / 1_000_000, settings.scrubBytesPerSecond / 10)
         while credit > 0, replicator.failure == nil, let shard = nextShard() {
-            if let key = replica(shard).scrub?.cursor, !store.prepareChunk(of: shard.slot, after: key) { return }
-            credit -= scrubChunk(of: replica(shard)) + Self.seekCost
+            if let scrub = replica(shard).scrub, let key = scrub.cursor, !store.prepareChunk(of: scrub.tally.slot, after: key) {
+                return
+            }
+            credit -= scrubChunk(of: replica(shard))
         }
     }
 
@@ -61,15 +63,16 @@ final class Scrubber: ReplicationPart {
         return replica.holding == .whole && replica.pull == nil && !replica.isCorrupt
     }
 
-    /// - Returns: how many bytes were read.
+    /// - Returns: its cost, in bytes read.
     private func scrubChunk(of replica: Replica) -> Int {
-        if let bytes = replica.scrub?.continueCounting() { return bytes }
-        var scrub = replica.scrub ?? Scrub(tally: Tally(of: replica.slot))
-        guard let (entries, covered) = replicator.pieceAsKept(of: replica, KeyRange(after: scrub.cursor, through: nil)) else {
+        if let bytes = replica.scrub?.continueCounting() { return bytes + Self.seekCost }
+        var scrub = replica.scrub ?? Scrub(tally: Tally(of: replica.firstSlot))
+        let chunk: StoreChunk
+        do { chunk = try store.chunk(of: scrub.tally.slot, after: scrub.cursor, bytesMax: settings.chunkBytesMax) } catch {
+            replicator.fail(error)
             return 0
         }
-        let bytes = entries.reduce(0) { $0 + $1.key.count + $1.entry.value.count }
-        for item in entries {
+        for item in chunk.entries {
             if item.entry.digest != nil {
                 scrub.counting = IncrementalDigest(item.key, item.entry)
                 break
@@ -77,29 +80,19 @@ final class Scrubber: ReplicationPart {
             scrub.tally.add(item.entry, key: item.key)
             scrub.cursor = item.key
         }
-        if scrub.counting != nil {
-            replica.scrub = scrub
-        } else if let through = covered.through {
-            scrub.cursor = through
-            replica.scrub = scrub
-        } else {
-            endScrub(of: replica, scrub.tally)
-        }
-        return bytes
+        replica.scrub = scrub
+        if scrub.counting == nil, chunk.isLast { endSlot(of: replica, scrub.tally) }
+        // A disputed shard waits for its scrub, which must not spend seconds on empty slots.
+        guard !chunk.entries.isEmpty || !replica.isWide else { return Self.seekCost / 32 }
+        return chunk.entries.reduce(Self.seekCost) { $0 + $1.key.count + $1.entry.value.count }
     }
 
-    private func endScrub(of replica: Replica, _ tally: Tally) {
+    private func endSlot(of replica: Replica, _ tally: Tally) {
+        let kept: Tally = replica.tally(of: tally.slot)
+        if tally == kept, let next = replica.nextSlot(after: tally.slot) { return replica.scrub?.begin(next) ?? () }
         replica.scrub = nil
         if cursor == replica.shard.index, !urgent.contains(replica.shard) { cursor += 1 }
         urgent.remove(replica.shard)
-        guard tally != replica.tally else { return }
-        let what = "holds what was not written so: its digest is \(tally.digest), it should be \(replica.tally.digest)"
-        guard replica.configuration?.members != [me] else {
-            notice(.contradiction("slot \(replica.shard) \(what); there is no other copy to mend it from, it stays as it is"))
-            integrity.acceptTable(replica)
-            replicator.noteChange()
-            return replicator.markProgress(of: replica)
-        }
-        integrity.markCorrupt(replica, what)
+        if tally != kept { integrity.onMiscount(of: replica, found: tally.digest, expected: kept.digest) }
     }
 }

@@ -33,9 +33,11 @@ struct LatestPending: ~Copyable {
         let isNew = self.contents == nil
         defer { if isNew { contents.firstCount = contents.versions.count } }
         self.contents = contents
+        // The index ignores slots.
+        let anyShard: ShardID = ShardID(startingAt: Slot(key: []))
         for index in range {
             let entry: LogEntry = entries[index]
-            entry.forEachKey { contents.versions.set(entry.version, at: Self.hash($0)) }
+            entry.forEachKey(of: anyShard) { key, _ in contents.versions.set(entry.version, at: Self.hash(key)) }
             contents.covered = entry.version
         }
     }

@@ -25,10 +25,12 @@ extension Replicator {
     /// Proposes a change that no client has asked for.
     /// - Returns: its version; nil if this node cannot append.
     @discardableResult
-    package func propose(_ change: LogEntry.Change, key: [UInt8] = [], in replica: Replica) -> Version? {
+    package func propose(_ change: LogEntry.Change, key: [UInt8] = [], in slot: Slot) -> Version? {
+        let replica: Replica = replica(slot)
         guard failure == nil, let leadership = replica.leadership, let version = replica.nextVersion else { return nil }
         let entry: LogEntry = LogEntry(
-            version: version, request: RequestID(own: version), timestamp: wallTime, key: key, change: change)
+            version: version, request: RequestID(own: version), timestamp: wallTime, key: key,
+            change: replica.placed(change, under: key, in: slot))
         propose(entry, in: replica, leadership)
         return version
     }
@@ -38,7 +40,7 @@ extension Replicator {
 
     /// Whether the shard is below its limits on pending writes.
     package func hasRoom(_ replica: Replica) -> Bool {
-        replica.log.pendingCount < Limits.pendingWritesPerSlotMax && replica.log.pendingBytes < Limits.pendingBytesPerSlotMax
+        replica.log.pendingCount < replica.pendingWritesMax && replica.log.pendingBytes < Limits.pendingBytesPerSlotMax
     }
 
     /// They also leave with any batch that is synced anyway. So they are durable before a promise that names their position.

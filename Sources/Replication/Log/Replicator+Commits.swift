@@ -111,11 +111,11 @@ extension Replicator {
         if wasAssumed, state.position == flow.acknowledged { return }
         // This node may itself still be fetching up to the base, and the member reports its position only once.
         flow.acknowledged = min(state.position, max(replica.log.position, base))
-        // Resend from its position, since it may have dropped entries while incomplete. A member that lacks more than that sees a gap,
-        // and fetches the rest at its own pace.
-        let isNear: Bool =
-            replica.log.reaches(state.position) && !replica.log.exceeds(settings.catchUpBytesMax, after: state.position)
-        flow.sent = isNear ? state.position : replica.log.position
+        // Resend from its position, since it may have dropped entries while incomplete. A member that is far behind sees a gap in the
+        // next commit notice, and fetches the rest at its own pace. One that has all committed entries would get no such notice.
+        let isFar: Bool =
+            state.position < replica.log.commit && replica.log.exceeds(settings.catchUpBytesMax, after: state.position)
+        flow.sent = replica.log.reaches(state.position) && !isFar ? state.position : replica.log.position
         flow.knows(base: base, isAllForgotten: replica.log.isEmpty)
         streamAgenda.insert(replica.shard)
         epochs.openIfPossible(replica)

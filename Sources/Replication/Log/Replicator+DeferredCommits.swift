@@ -15,7 +15,7 @@ extension Replicator {
     @inline(never)
     private func mayDefer(_ committed: Version, of replica: Replica) -> Bool {
         guard committed > replica.log.durable, replica.log.pendingCount < Self.deferredWritesMax, !isReader, replica.isComplete,
-            store.isPreparing(replica.slot)
+            store.isPreparing(where: replica.holds)
         else { return false }
         if replica.leadership == nil { deferredCommits[replica.shard] = committed }
         return true

@@ -129,17 +129,18 @@ extension Replicator {
         if entry.keyCount > 1 { prefetchKeys(of: entry, in: replica.shard) }
         let (version, timestamp): (Version, Timestamp) = (entry.version, entry.timestamp)
         return entry.forEachView { change in
+            let slot: Slot = change.slot ?? replica.firstSlot
+            guard change.slot == nil || isInShard(slot, replica) else { return true }
             if let value = change.value {
                 var plain: PlainEntry = PlainEntry(value: value, version: version, timestamp: timestamp)
                 (plain.expiry, plain.isCollection) = (change.expiry, change.isCollection)
-                if !putInPlace(plain, key: change.key, in: replica) {
+                if !putInPlace(plain, key: change.key, in: slot, of: replica) {
                     let content: Content = change.isCollection ? .collection(Array(value)) : .plain(Array(value))
-                    replace(
-                        Array(change.key), by: Entry(content, version: version, timestamp: timestamp, expiry: change.expiry),
-                        in: replica)
+                    let new: Entry = Entry(content, version: version, timestamp: timestamp, expiry: change.expiry)
+                    replace(Array(change.key), by: new, in: slot, of: replica)
                 }
             } else {
-                remove(key: Array(change.key), in: replica, by: version)
+                remove(key: Array(change.key), in: slot, of: replica, by: version)
             }
             return !has(.applyHalfABatch)
         }
@@ -147,43 +148,55 @@ extension Replicator {
 
     private func applyChanges(of entry: LogEntry, to replica: Replica) {
         var isFirst = true
-        entry.forEachChange { key, new in
+        entry.forEachChange(of: replica.shard) { key, slot, new in
             defer { isFirst = false }
-            if !isFirst, has(.applyHalfABatch) { return }
-            if let new { put(new, key: key, in: replica) } else { remove(key: key, in: replica, by: entry.version) }
+            if !isFirst && has(.applyHalfABatch) || !isInShard(slot, replica) { return }
+            if let new {
+                put(new, key: key, in: slot, of: replica)
+            } else {
+                remove(key: key, in: slot, of: replica, by: entry.version)
+            }
         }
     }
 
-    func put(_ entry: Entry, key: [UInt8], in replica: Replica) {
-        if !putInPlace(entry, key: key, in: replica) { replace(key, by: entry, in: replica) }
+    /// An entry changes only slots of its own shard, whatever a peer has sent.
+    private func isInShard(_ slot: Slot, _ replica: Replica) -> Bool {
+        if replica.holds(slot) { return true }
+        notice(.contradiction("an entry of shard \(replica.shard) changes slot \(slot), which is not in that shard"))
+        return false
+    }
+
+    func put(_ entry: Entry, key: [UInt8], in slot: Slot, of replica: Replica) {
+        let isPut: Bool = entry.withPlain {
+            var plain = $0
+            (plain.expiry, plain.isCollection) = (entry.expiry, entry.isCollection)
+            return key.withUnsafeBytes { putInPlace(plain, key: $0, in: slot, of: replica) }
+        }
+        if !isPut { replace(key, by: entry, in: slot, of: replica) }
     }
 
     /// Reads the old record first, from the disk if necessary.
-    private func replace(_ key: [UInt8], by entry: Entry, in replica: Replica) {
-        let old = tableEntry(key, of: replica)
-        if let old { replica.tally.remove(old, key: key) }
-        replica.tally.add(entry, key: key)
-        replica.scrub?.replace(old, by: entry, key: key)
-        change(key, from: old, to: entry, in: replica)
-    }
-
-    private func putInPlace(_ entry: Entry, key: [UInt8], in replica: Replica) -> Bool {
-        entry.withPlain {
-            var plain = $0
-            (plain.expiry, plain.isCollection) = (entry.expiry, entry.isCollection)
-            return key.withUnsafeBytes { putInPlace(plain, key: $0, in: replica) }
+    private func replace(_ key: [UInt8], by entry: Entry, in slot: Slot, of replica: Replica) {
+        let old = tableEntry(key, in: slot)
+        replica.changeTally(of: slot) { tally in
+            if let old { tally.remove(old, key: key) }
+            tally.add(entry, key: key)
         }
+        replica.scrub?.replace(old, by: entry, key: key, in: slot)
+        change(key, from: old, to: entry, in: slot)
     }
 
     /// Stores a record and updates the tally.
     /// - Returns: false, having done nothing, if the old record must be read first.
-    private func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
+    private func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica) -> Bool {
         var expiry: Timestamp?
         guard replica.integrityWork?.scrub?.followsWritesInPlace != false else { return false }
         // A scrub takes minutes in a large shard: what it has counted already must follow the write.
-        var (tally, counted): (Tally, Tally?) = (replica.tally, replica.integrityWork?.scrub?.tally(ifCounted: key))
+        var (tally, counted): (Tally, Tally?) = (
+            replica.tally(of: slot), replica.integrityWork?.scrub?.tally(ifCounted: key, in: slot)
+        )
         let isPut: Bool = store.exchange(
-            entry, key: key, in: replica.slot,
+            entry, key: key, in: slot,
             before: { old in
                 tally.remove(old)
                 counted?.remove(old)
@@ -194,42 +207,30 @@ extension Replicator {
                 counted?.add(new, hash: hash)
             })
         guard isPut else { return false }
-        replica.tally = tally
+        replica.setTally(tally)
         if let counted { replica.integrityWork?.scrub?.tally = counted }
-        if reportsChanges { delegate?.onPut(key, by: entry.version, in: replica) }
-        noteExpiry(from: expiry, to: entry.expiry, in: replica)
+        if reportsChanges { delegate?.onPut(key, by: entry.version, in: slot) }
+        noteExpiry(from: expiry, to: entry.expiry, in: slot)
         batch.noteChange()
         return true
     }
 
-    func remove(key: [UInt8], in replica: Replica) { remove(key: key, in: replica, by: .zero) }
-
     /// - Parameter version: of the write that removes it.
-    private func remove(key: [UInt8], in replica: Replica, by version: Version) {
-        guard let old = tableEntry(key, of: replica) else { return }
-        if !has(.digestWithoutDeletions) { replica.tally.remove(old, key: key) }
-        replica.scrub?.replace(old, by: nil, key: key)
-        delegate?.willRemove(key, old, in: replica.slot)
-        change(key, from: old, to: nil, in: replica, by: version)
+    func remove(key: [UInt8], in slot: Slot, of replica: Replica, by version: Version = .zero) {
+        guard let old = tableEntry(key, in: slot) else { return }
+        if !has(.digestWithoutDeletions) { replica.changeTally(of: slot) { $0.remove(old, key: key) } }
+        replica.scrub?.replace(old, by: nil, key: key, in: slot)
+        delegate?.willRemove(key, old, in: slot)
+        change(key, from: old, to: nil, in: slot, by: version)
     }
 
     /// Changes the table without updating the tally.
-    func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in replica: Replica) {
-        change(key, from: old, to: new, in: replica, by: .zero)
-    }
-
-    private func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in replica: Replica, by version: Version) {
-        noteExpiry(from: old?.expiry, to: new?.expiry, in: replica)
-        if let new {
-            store.put(new, key: key, in: replica.slot)
-        } else {
-            store.remove(key: key, in: replica.slot)
-        }
-        if reportsChanges { delegate?.onChange(of: key, from: old, to: new, by: version, in: replica) }
+    func change(_ key: [UInt8], from old: Entry?, to new: Entry?, in slot: Slot, by version: Version = .zero) {
+        noteExpiry(from: old?.expiry, to: new?.expiry, in: slot)
+        if let new { store.put(new, key: key, in: slot) } else { store.remove(key: key, in: slot) }
+        if reportsChanges { delegate?.onChange(of: key, from: old, to: new, by: version, in: slot) }
         batch.noteChange()
     }
-
-    func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry? { tableEntry(key, in: replica.slot) }
 
     package func tableEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
         do {
@@ -265,7 +266,11 @@ extension Replicator {
         replica.hasGap = false
         copier.endPull(of: replica)
         replica.suspendedCopy = nil
-        store.removeAll(in: replica.slot)
+        replica.forEachSlot { slot in
+            store.removeAll(in: slot)
+            census.setSoonestExpiry(Timestamp(milliseconds: 0), in: slot)
+            census.expiries[slot] = nil
+        }
         for request in replica.requests?.kept ?? [] {
             store.setMeta(.request(replica.shard, request.version), to: nil)
         }
@@ -274,9 +279,7 @@ extension Replicator {
         replica.heldEpoch = 0
         replica.log = ShardLog()
         replica.requests = nil
-        replica.tally = Tally(of: replica.slot)
-        replica.soonestExpiry = Timestamp(milliseconds: 0)
-        census.expiries[replica.slot] = nil
+        replica.resetTallies()
         delegate?.onDrop(of: replica)
         integrity.forgetScrub(of: replica)
         replica.generation &+= 1
@@ -285,12 +288,12 @@ extension Replicator {
 
     /// The expiry of a record changes.
     @inline(__always)
-    func noteExpiry(from old: Timestamp?, to new: Timestamp?, in replica: Replica) {
+    func noteExpiry(from old: Timestamp?, to new: Timestamp?, in slot: Slot) {
         guard old != new else { return }
-        census.expiries.change(replica.slot, by: (new == nil ? 0 : 1) - (old == nil ? 0 : 1))
-        guard let new, new < replica.soonestExpiry else { return }
-        replica.soonestExpiry = new
-        delegate?.onSoonerExpiry(in: replica)
+        census.expiries.change(slot, by: (new == nil ? 0 : 1) - (old == nil ? 0 : 1))
+        guard let new, new < census.expiries.soonest(in: slot) else { return }
+        census.setSoonestExpiry(new, in: slot)
+        delegate?.onSoonerExpiry(in: slot)
     }
 }
 

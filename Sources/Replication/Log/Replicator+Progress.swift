@@ -7,8 +7,8 @@ extension Replicator {
     /// Up to release 0.2.0, a lone node stored its progress a second or two after the write. If it crashed in between, the table is ahead
     /// of the progress, and the highest version in the table is the last write. Call this at startup, before the log is loaded.
     func recount(_ replica: Replica) {
-        guard let configuration = replica.configuration, configuration.members == [me], replica.isHeld,
-            let latest = store.latestVersion(in: replica.slot), latest > replica.log.commit,
+        guard let configuration = replica.configuration, configuration.members == [me], replica.isHeld, !replica.isWide,
+            let latest = store.latestVersion(in: replica.firstSlot), latest > replica.log.commit,
             latest.epoch <= configuration.epoch
         else { return }
         replica.log = ShardLog(at: latest)

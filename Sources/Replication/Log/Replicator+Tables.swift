@@ -2,7 +2,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Reads a shard's table in chunks, for copies, comparisons and the scrub.
+/// Reads a shard's table in chunks, for copies, comparisons and the scrub. Keys are paths here (`Replica+Slots`).
 extension Replicator {
     /// Calls `each` with the entries here beyond `after`, up to and with `through`.
     func walk(
@@ -33,7 +33,7 @@ extension Replicator {
     /// The same with the digests that were kept.
     func pieceAsKept(of replica: Replica, _ range: KeyRange) -> (entries: KeyedEntries, covered: KeyRange)? {
         do {
-            let chunk = try store.chunk(of: replica.slot, after: range.after, bytesMax: settings.chunkBytesMax)
+            let chunk = try chunk(of: replica, in: range)
             let inside = chunk.entries.prefix { item in
                 range.through.map { !$0.lexicographicallyPrecedes(item.key) } ?? true
             }
@@ -47,8 +47,49 @@ extension Replicator {
     }
 }
 
+extension Replicator {
+    /// The first chunk of `range`. It may reach beyond the range's end.
+    func chunk(of replica: Replica, in range: KeyRange) throws(StoreError) -> StoreChunk {
+        guard replica.isWide else {
+            return try store.chunk(of: replica.firstSlot, after: range.after, bytesMax: settings.chunkBytesMax)
+        }
+        let last: Slot? = range.through.flatMap(replica.position(after:))?.slot
+        var (entries, left): ([(key: [UInt8], entry: Entry)], Int) = ([], settings.chunkBytesMax)
+        var next: (slot: Slot, after: [UInt8]?)? = replica.position(after: range.after)
+        while let (slot, after) = next, slot <= last ?? slot {
+            guard left > 0 else { return StoreChunk(entries: entries, isLast: false) }
+            let part: StoreChunk = try store.chunk(of: slot, after: after, bytesMax: left)
+            for item in part.entries {
+                entries.append((replica.path(of: item.key, in: slot), item.entry))
+                left -= item.key.count + item.entry.value.count + Int(Tally.bytesPerKey) / 2
+            }
+            guard part.isLast else { return StoreChunk(entries: entries, isLast: false) }
+            next = replica.nextSlot(after: slot).map { ($0, nil) }
+        }
+        return StoreChunk(entries: entries, isLast: true)
+    }
+
+    /// Like `Store.prepareChunk`.
+    func prepareChunk(of replica: Replica, after path: [UInt8]) -> Bool {
+        replica.position(after: path).map { store.prepareChunk(of: $0.slot, after: $0.after ?? []) } ?? true
+    }
+}
+
 typealias KeyedEntries = ArraySlice<(key: [UInt8], entry: Entry)>
 
 extension KeyedEntries {
     var digest: UInt64 { reduce(0) { $0 &+ EntryHash.sum(of: $1.entry, key: $1.key) } }
+}
+
+extension Replica {
+    /// The tally of each slot that has some of these records, which are in order.
+    func tallies(of entries: KeyedEntries) -> [Tally] {
+        var tallies: [Tally] = []
+        for item in entries {
+            guard let (slot, name) = record(at: item.key) else { continue }
+            if tallies.last?.slot != slot { tallies.append(Tally(of: slot)) }
+            tallies[tallies.count - 1].add(item.entry, key: name)
+        }
+        return tallies
+    }
 }

@@ -92,13 +92,7 @@ package struct ShardLog: ~Copyable {
         return found > 0 && entries[found - 1].version == version
     }
 
-    /// The last pending entry that changes what is under `key`, if there is one.
-    package mutating func lastPending(of key: [UInt8]) -> LogEntry? { key.withUnsafeBytes { lastPending(of: $0) } }
-
-    package mutating func lastPending(of key: UnsafeRawBufferPointer) -> LogEntry? {
-        lastPending(of: key) { $0.changes(key) }
-    }
-
+    /// The last pending entry that changes a record of that name, if there is one.
     /// - Parameter changesKey: tests the candidates, the latest first.
     @inline(__always)
     package mutating func lastPending(of key: UnsafeRawBufferPointer, where changesKey: (LogEntry) -> Bool) -> LogEntry? {
@@ -184,17 +178,17 @@ package struct ShardLog: ~Copyable {
     }
 
     @inline(__always)
-    var nextCommitKey: UnsafeRawBufferPointer? { pending < entries.count ? firstKey(ofEntry: pending) : nil }
+    var nextCommit: ChangeView? { pending < entries.count ? firstChange(ofEntry: pending) : nil }
 
     /// Valid until the log changes; nil if there is none at hand.
     @inline(__always)
-    func firstKey(ofEntry index: Int) -> UnsafeRawBufferPointer? {
-        var key: UnsafeRawBufferPointer?
+    func firstChange(ofEntry index: Int) -> ChangeView? {
+        var first: ChangeView?
         _ = entries[index].forEachView {
-            key = $0.key
+            first = $0
             return false
         }
-        return key
+        return first
     }
 
     /// The index of the first entry beyond `version`.

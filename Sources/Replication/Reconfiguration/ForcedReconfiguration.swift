@@ -40,7 +40,7 @@ package final class ForcedReconfiguration: ReplicationPart {
             return nil
         }
         return SlotCopy(
-            SlotEpoch(slot: replica.slot, epoch: replica.epoch), trouble, state(of: replica),
+            SlotEpoch(slot: replica.firstSlot, epoch: replica.epoch), trouble, state(of: replica),
             position: replica.log.durable, floor: replica.floor, keys: replica.tally.keys,
             digest: replica.tally.digest)
     }

@@ -9,7 +9,9 @@ import TorcModel
 extension Reconfigurer {
     private static let largeChunksMin = 64
 
-    private func isLarge(_ replica: Replica) -> Bool { replica.bytes >= Self.largeChunksMin * settings.chunkBytesMax }
+    private func isLarge(_ replica: Replica) -> Bool {
+        replica.isWide || replica.bytes >= Self.largeChunksMin * settings.chunkBytesMax
+    }
 
     /// False during a dispute or after the operator has chosen a copy, since the other members are no better off then.
     func yieldsLeadership(in replica: Replica) -> Bool {
@@ -20,14 +22,14 @@ extension Reconfigurer {
     /// Whether `member` has to show its digest before it may lead. A learner's was proven with its copy.
     func awaitsDigest(of member: Member, in replica: Replica) -> Bool {
         guard isLarge(replica), !replicator.isStopping, !replica.isCorrupt, replica.isMember(member),
-            replicator.targets[replica.slot].contains(me)
+            replicator.targets[replica.firstSlot].contains(me)
         else { return false }
         return replica.votes.map { $0.digest(of: member) != $0.digest } ?? true
     }
 
     /// Brings the next comparison of digests forward if the preferred leader is waiting for it.
     func hurryDigestCheck(of replica: Replica, _ leadership: Leadership) {
-        guard isLarge(replica), let first = replicator.targets[replica.slot].first, leadership.isDeclared(first),
+        guard isLarge(replica), let first = replicator.targets[replica.firstSlot].first, leadership.isDeclared(first),
             awaitsDigest(of: first, in: replica)
         else { return }
         replica.nextDigestCheckAt = min(replica.nextDigestCheckAt, replica.votes.map { $0.since + settings.pullTimeout } ?? now)

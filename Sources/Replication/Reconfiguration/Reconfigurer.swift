@@ -81,7 +81,7 @@ package final class Reconfigurer: ReplicationPart {
     // MARK: Learners
 
     private func inviteLearners(for replica: Replica, _ leadership: Leadership) {
-        let wanted = replicator.targets[replica.slot] + replicator.targets.readers
+        let wanted = replicator.targets[replica.firstSlot] + replicator.targets.readers
         leadership.flows.removeAll { flow in
             !flow.isMember
                 && !(wanted.contains(flow.member) && capacity.hasSpace(flow.member)
@@ -125,7 +125,8 @@ package final class Reconfigurer: ReplicationPart {
 
     private func planner(for replica: Replica) -> Planner {
         Planner(
-            me: me, isStopping: replicator.isStopping || yieldsLeadership(in: replica), wanted: replicator.targets[replica.slot])
+            me: me, isStopping: replicator.isStopping || yieldsLeadership(in: replica),
+            wanted: replicator.targets[replica.firstSlot])
     }
 
     private func standing(of member: Member, in replica: Replica, _ leadership: Leadership) -> Planner.Standing {

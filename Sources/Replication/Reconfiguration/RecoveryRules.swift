@@ -64,7 +64,8 @@ struct RecoveryRules {
         let epoch = Self.epoch(after: configuration.epoch, decidedBy: members)
         guard epoch < Version.epochMax else { return nil }
         return Configuration(
-            epoch: epoch, members: members, base: base, repair: Repair(after: configuration.epoch, lost: lost, source: source))
+            epoch: epoch, members: members, base: base, repair: Repair(after: configuration.epoch, lost: lost, source: source),
+            slots: configuration.slots)
     }
 
     /// The epoch depends on the members. If operators on both sides of a partition give up each other's nodes, they create two

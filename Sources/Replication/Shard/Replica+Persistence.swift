@@ -85,11 +85,12 @@ extension Replica {
     func restoreProgress(_ bytes: [UInt8]) throws(DecodeError) {
         var reader = ByteReader(bytes)
         log = ShardLog(at: try reader.read())
-        tally = try Tally(of: shard.slot, from: &reader)
+        var sum: Tally = try Tally(of: firstSlot, from: &reader)
         let forgotten: Version = try reader.read()
         // Records of earlier releases end here.
         forgetRequests(through: forgotten, unmarked: reader.isAtEnd ? nil : try reader.read())
-        if !reader.isAtEnd { tally.spaces = try reader.read() }
+        if !reader.isAtEnd { sum.spaces = try reader.read() }
+        restoreTally(sum)
     }
 
     /// Restores the stored log entries, in ascending order. Applied entries are kept for members that lag.

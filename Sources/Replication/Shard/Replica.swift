@@ -25,17 +25,19 @@ package final class Replica {
     /// The node's totals, which the observers below keep up to date.
     private let node: SlotCensus
     package internal(set) var log = ShardLog()
-    /// The table's counts and digest. If `holding` is whole, they reflect exactly the writes up to `log.commit`.
-    package internal(set) var tally: Tally {
-        didSet { node.note(oldValue, tally, of: shard.slot, isLed: leadership != nil) }
+    /// The counts and digest of all its slots. If `holding` is whole, they reflect exactly the writes up to `log.commit`.
+    package private(set) var tally: Tally {
+        didSet { node.note(oldValue, tally, isLed: leadership != nil) }
     }
+    /// Nil in a shard of one slot.
+    package private(set) var wide: SlotTallies?
     /// Set while this node leads `configuration`, and has done so since it was decided.
     package internal(set) var leadership: Leadership? {
         get { currentLeadership }
         set {
             let old = currentLeadership
             currentLeadership = newValue
-            node.note(old, newValue, keys: keys, bytes: bytes)
+            node.note(old, newValue, slots: slotCount, keys: keys, bytes: bytes)
             unsettle()
         }
     }
@@ -44,12 +46,10 @@ package final class Replica {
     package private(set) var epoch: Epoch = 0
     package internal(set) var heldEpoch: Epoch = 0 { didSet { unsettle() } }
     package let shard: ShardID
-    /// The slot in which its records lie.
-    package var slot: Slot { shard.slot }
     private var memberCountByte: UInt8 = 0
     package internal(set) var holding = Holding.nothing {
         didSet {
-            node.note(oldValue, holding)
+            node.note(oldValue, holding, slots: slotCount)
             unsettle()
         }
     }
@@ -64,7 +64,7 @@ package final class Replica {
     /// new epoch must be decided before it gives any.
     package internal(set) var mustReopen = false {
         didSet {
-            node.noteReopening(oldValue, mustReopen)
+            node.noteReopening(oldValue, mustReopen, slots: slotCount)
             unsettle()
         }
     }
@@ -84,6 +84,7 @@ package final class Replica {
         didSet {
             epoch = configuration?.epoch ?? 0
             memberCountByte = UInt8(clamping: configuration?.members.count ?? 0)
+            if !isWide, let slots = configuration?.slots { widen(to: slots) }
             unsettle()
         }
     }
@@ -99,8 +100,6 @@ package final class Replica {
 
     /// The epoch in which the leader invited this node as a learner.
     var invitedEpoch: Epoch = 0 { didSet { unsettle() } }
-    /// A lower bound of the expiry times in the table; zero while unknown.
-    package var soonestExpiry = Timestamp(milliseconds: 0) { didSet { node.expiries.setSoonest(soonestExpiry, in: shard.slot) } }
     /// When the leader compares its digest with those of the other members next.
     var nextDigestCheckAt = Instant.zero
     /// The members' answers in the latest comparison.
@@ -110,7 +109,55 @@ package final class Replica {
     init(shard: ShardID, node: SlotCensus = SlotCensus()) {
         self.shard = shard
         self.node = node
-        tally = Tally(of: shard.slot)
+        tally = Tally(of: shard.firstSlot)
+    }
+
+    private func widen(to slots: SlotSet) {
+        let before: SlotCensus.Counts = census
+        wide = SlotTallies(slots)
+        // The stored sum of a copy without a configuration has stood for its first slot.
+        if tally.needsUpkeep { node.delegate?.onUpkeepChange(in: firstSlot, tally(of: firstSlot)) }
+        node.replace(before, by: census)
+    }
+
+    // MARK: Tallies
+
+    @inline(__always)
+    package func tally(of slot: Slot) -> Tally { wide?[slot] ?? tally }
+
+    /// - Parameter new: of one of the shard's slots.
+    @inline(__always)
+    func setTally(_ new: Tally) {
+        let old: Tally = tally(of: new.slot)
+        if let wide {
+            wide[new.slot] = new
+            tally.replace(old, by: new)
+        } else {
+            tally = new
+        }
+        if new.differsInUpkeep(from: old) { node.delegate?.onUpkeepChange(in: new.slot, new) }
+    }
+
+    func changeTally(of slot: Slot, _ change: (inout Tally) -> Void) {
+        var new: Tally = tally(of: slot)
+        change(&new)
+        setTally(new)
+    }
+
+    func resetTallies() {
+        forEachSlot { setTally(Tally(of: $0)) }
+        addUpTallies()
+    }
+
+    /// The sum may have been stored for records that have rotted since.
+    func addUpTallies() {
+        if let wide { tally = wide.slots.reduce(Tally(of: firstSlot)) { $0 + wide[$1] } }
+    }
+
+    /// Restores the stored sum. In a shard of several slots, theirs stay as they are.
+    func restoreTally(_ sum: Tally) {
+        let old: Tally = exchange(&tally, with: sum)
+        if !isWide, sum.differsInUpkeep(from: old) { node.delegate?.onUpkeepChange(in: firstSlot, sum) }
     }
 
     /// Invalidates what the census has cached about this shard's state.
@@ -119,7 +166,7 @@ package final class Replica {
     }
 
     func phaseChanged(from old: Leadership.Phase, to new: Leadership.Phase) {
-        node.note(old, new)
+        node.note(old, new, slots: slotCount)
         unsettle()
     }
 
@@ -152,9 +199,18 @@ package final class Replica {
     package func isMember(_ member: Member) -> Bool { configuration?.members.contains(member) ?? false }
 
     /// The last uncommitted entry that changes the record, if there is one.
-    package func lastPending(of name: [UInt8]) -> LogEntry? { log.lastPending(of: name) }
-    package func lastPending(of name: UnsafeRawBufferPointer) -> LogEntry? { log.lastPending(of: name) }
+    package func lastPending(of name: [UInt8], in slot: Slot) -> LogEntry? {
+        name.withUnsafeBytes { lastPending(of: $0, in: slot) }
+    }
+
+    package func lastPending(of name: UnsafeRawBufferPointer, in slot: Slot) -> LogEntry? {
+        log.lastPending(of: name) { $0.changes(name, in: slot) }
+    }
+
     package func lastPending(of name: UnsafeRawBufferPointer, where changesName: (LogEntry) -> Bool) -> LogEntry? {
         log.lastPending(of: name, where: changesName)
     }
+
+    /// The most writes that may be pending. Further ones wait at the gate.
+    package var pendingWritesMax: Int { isWide ? Limits.pendingWritesPerShardMax : Limits.pendingWritesPerSlotMax }
 }

@@ -50,7 +50,7 @@ extension Replicator {
     ) where Messages.Element: ShardMessage {
         withUnsafeTemporaryAllocation(of: Unmanaged<Replica>.self, capacity: messages.count) { replicas in
             var count = 0
-            replicasByShard.withObjectPlaces { places in
+            replicasBySlot.withObjectPlaces { places in
                 for message in messages {
                     guard let replica = Self.prefetchReplica(of: message.shard, in: places, lines: Replica.linesOfMessages)
                     else { continue }
@@ -62,7 +62,7 @@ extension Replicator {
         }
     }
 
-    /// - Parameter places: the addresses in `replicasByShard`.
+    /// - Parameter places: the addresses in `replicasBySlot`.
     @inline(__always)
     private static func prefetchReplica(of shard: ShardID, in places: ObjectPlaces, lines: Int) -> UnsafeRawPointer? {
         guard let replica = places[shard.index] else { return nil }
@@ -72,7 +72,7 @@ extension Replicator {
 
     /// Prefetches only the log's positions.
     func prefetchLog(of shard: ShardID) {
-        replicasByShard.withObjectPlaces { _ = Self.prefetchReplica(of: shard, in: $0, lines: 1) }
+        replicasBySlot.withObjectPlaces { _ = Self.prefetchReplica(of: shard, in: $0, lines: 1) }
     }
 
     private func prefetchContents(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
@@ -91,7 +91,7 @@ extension Replicator {
         withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { names in
             var count: Int = 0
             _ = entry.forEachView { change in
-                names.initializeElement(at: count, to: (shard.slot, change.key))
+                names.initializeElement(at: count, to: (change.slot ?? shard.firstSlot, change.key))
                 count += 1
                 return count < names.count
             }
@@ -104,8 +104,8 @@ extension Replicator {
         withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { names in
             var count: Int = 0
             for index in indices {
-                guard let key = replica.log.firstKey(ofEntry: index) else { continue }
-                names.initializeElement(at: count, to: (replica.slot, key))
+                guard let change = replica.log.firstChange(ofEntry: index) else { continue }
+                names.initializeElement(at: count, to: (change.slot ?? replica.firstSlot, change.key))
                 count += 1
             }
             store.prefetch(UnsafeBufferPointer(rebasing: names[..<count]))
@@ -118,8 +118,8 @@ extension Replicator {
             var count = 0
             for replica in replicas {
                 replica._withUnsafeGuaranteedRef { replica in
-                    guard let key = replica.log.nextCommitKey else { return }
-                    names.initializeElement(at: count, to: (replica.slot, key))
+                    guard let change = replica.log.nextCommit else { return }
+                    names.initializeElement(at: count, to: (change.slot ?? replica.firstSlot, change.key))
                     count += 1
                 }
             }

@@ -10,12 +10,12 @@ import TorcStore
 /// - a shard in `steady` is led steadily (`Admission.isLedSteadily`).
 package final class SlotCensus {
     package struct Counts: Equatable, Sendable {
-        /// The shards with a whole or partial copy here.
+        /// The slots with a whole or partial copy here.
         package var held = 0
-        /// Shards that this node leads, and those of them that are open.
+        /// Slots that this node leads, and those of them that are open.
         package var led = 0
         package var open = 0
-        /// Shards that this node led before it started, not yet opened again.
+        /// Slots that this node led before it started, not yet opened again.
         package var toReopen = 0
         package var keys: UInt64 = 0
         package var keysLed: UInt64 = 0
@@ -58,8 +58,15 @@ package final class SlotCensus {
     func onNewTargets(for shards: ShardSet) { unsettled.formUnion(shards) }
     func settle(_ shard: ShardID) { unsettled.remove(shard) }
 
-    func note(_ old: Tally, _ new: Tally, of slot: Slot, isLed: Bool) {
-        if new.differsInUpkeep(from: old) { delegate?.onUpkeepChange(in: slot, new) }
+    /// A shard has gained slots.
+    func replace(_ old: Counts, by new: Counts) {
+        counts.held += new.held - old.held
+        counts.led += new.led - old.led
+        counts.open += new.open - old.open
+        counts.toReopen += new.toReopen - old.toReopen
+    }
+
+    func note(_ old: Tally, _ new: Tally, isLed: Bool) {
         let keys = new.keys &- old.keys
         counts.keys &+= keys
         let bytes: UInt64 = new.bytes &- old.bytes
@@ -67,42 +74,44 @@ package final class SlotCensus {
         if isLed { (counts.keysLed, counts.bytesLed) = (counts.keysLed &+ keys, counts.bytesLed &+ bytes) }
     }
 
-    func note(_ old: Replica.Holding, _ new: Replica.Holding) {
-        counts.held += (new == .nothing ? 0 : 1) - (old == .nothing ? 0 : 1)
+    func note(_ old: Replica.Holding, _ new: Replica.Holding, slots: Int) {
+        counts.held += (new == .nothing ? 0 : slots) - (old == .nothing ? 0 : slots)
     }
 
     /// `keys` and `bytes` are those of the shard.
-    func note(_ old: Leadership?, _ new: Leadership?, keys: UInt64, bytes: UInt64) {
+    func note(_ old: Leadership?, _ new: Leadership?, slots: Int, keys: UInt64, bytes: UInt64) {
         if old == nil, new != nil { bytesTakenOver &+= bytes &+ keys &* Tally.bytesPerKey }
         if let old {
-            counts.led -= 1
-            counts.open -= old.phase == .open ? 1 : 0
+            counts.led -= slots
+            counts.open -= old.phase == .open ? slots : 0
             counts.keysLed &-= keys
             counts.bytesLed &-= bytes
         }
         if let new {
-            counts.led += 1
-            counts.open += new.phase == .open ? 1 : 0
+            counts.led += slots
+            counts.open += new.phase == .open ? slots : 0
             counts.keysLed &+= keys
             counts.bytesLed &+= bytes
         }
     }
 
-    func noteReopening(_ old: Bool, _ new: Bool) { counts.toReopen += (new ? 1 : 0) - (old ? 1 : 0) }
+    func noteReopening(_ old: Bool, _ new: Bool, slots: Int) { counts.toReopen += (new ? slots : 0) - (old ? slots : 0) }
 
-    func note(_ old: Leadership.Phase, _ new: Leadership.Phase) {
-        counts.open += (new == .open ? 1 : 0) - (old == .open ? 1 : 0)
+    func note(_ old: Leadership.Phase, _ new: Leadership.Phase, slots: Int) {
+        counts.open += (new == .open ? slots : 0) - (old == .open ? slots : 0)
     }
 
     package func cacheExpiryCount(_ count: Int, of slot: Slot) { expiries[slot] = count }
+    package func setSoonestExpiry(_ time: Timestamp, in slot: Slot) { expiries.setSoonest(time, in: slot) }
 }
 
 extension Replica {
     /// This shard's contribution to the census.
     var census: SlotCensus.Counts {
         SlotCensus.Counts(
-            held: holding == .nothing ? 0 : 1, led: leadership == nil ? 0 : 1, open: leadership?.phase == .open ? 1 : 0,
-            toReopen: mustReopen ? 1 : 0, keys: keys, keysLed: leadership == nil ? 0 : keys, bytes: bytes,
+            held: holding == .nothing ? 0 : slotCount, led: leadership == nil ? 0 : slotCount,
+            open: leadership?.phase == .open ? slotCount : 0, toReopen: mustReopen ? slotCount : 0, keys: keys,
+            keysLed: leadership == nil ? 0 : keys, bytes: bytes,
             bytesLed: leadership == nil ? 0 : bytes)
     }
 }

@@ -13,6 +13,9 @@ package struct SlotExpiries {
     /// Sets a lower bound of the slot's expiry times.
     mutating func setSoonest(_ time: Timestamp, in slot: Slot) { soonest[slot.index] = time }
 
+    /// A lower bound of the slot's expiry times; zero while unknown.
+    package func soonest(in slot: Slot) -> Timestamp { soonest[slot.index] }
+
     package func mayHaveExpired(_ slot: Slot, at now: Timestamp) -> Bool { soonest[slot.index] <= now }
 
     /// The number of entries with a TTL; nil until they have been counted.

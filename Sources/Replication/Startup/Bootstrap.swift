@@ -6,10 +6,10 @@ import TorcWire
 /// Creates the shards of a new ring, or restores them from the store at a start.
 package final class Bootstrap: ReplicationPart {
     /// Makes this the first node of a new ring: it leads every shard, at epoch 1.
-    /// - Parameter shards: tests pass a subset to get a small ring.
-    package func found(_ shards: some Sequence<ShardID> = ShardID.all) {
-        let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero)
-        for replica in shards.map(replica) {
+    /// - Parameter slots: tests pass a subset to get a small ring.
+    package func found(_ slots: some Sequence<Slot> = Slot.all, asOneShard: Bool = false) {
+        for (replica, several) in shards(of: slots, asOne: asOneShard) {
+            let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero, slots: several)
             replicator.setConfiguration(configuration, of: replica)
             replica.bases.add(.zero, of: configuration.epoch, after: 0)
             replica.holding = .whole
@@ -22,10 +22,18 @@ package final class Bootstrap: ReplicationPart {
     }
 
     /// Gives each shard the first configuration of a ring that several nodes found together.
-    package func found(_ shards: some Sequence<ShardID>, members: (ShardID) -> [Member]) {
+    package func found(_ slots: some Sequence<Slot>, asOneShard: Bool = false, members: (Slot) -> [Member]) {
         // The others are only now joining: the time that they spent waiting is no reason for a failover.
         replicator.resetStartTime()
-        for shard in shards { epochs.adopt(Configuration(epoch: 1, members: members(shard), base: .zero), of: replica(shard)) }
+        for (replica, several) in shards(of: slots, asOne: asOneShard) {
+            epochs.adopt(Configuration(epoch: 1, members: members(replica.firstSlot), base: .zero, slots: several), of: replica)
+        }
+    }
+
+    private func shards(of slots: some Sequence<Slot>, asOne: Bool) -> [(replica: Replica, slots: SlotSet?)] {
+        let all: SlotSet = SlotSet(slots)
+        guard asOne, all.count > 1, let first = all.first(from: 0) else { return all.map { (replicator.replica($0), nil) } }
+        return [(replicator.replica(first), all)]
     }
 
     /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the shard has
@@ -58,8 +66,8 @@ package final class Bootstrap: ReplicationPart {
         }
         var logs: [[LogEntry]] = Array(repeating: [], count: ShardID.count)
         try store.loadLogs { (shard, entry) throws(StoreError) in logs[shard.index].append(entry) }
-        for shard in ShardID.all where replicator.replicasByShard[shard.index] != nil || !logs[shard.index].isEmpty {
-            restoreTail(of: replica(shard), log: logs[shard.index], requests: requests[shard.index])
+        for slot in Slot.all where replicator.replicasBySlot[slot.index]?.firstSlot == slot || !logs[slot.index].isEmpty {
+            restoreTail(of: replicator.replica(slot), log: logs[slot.index], requests: requests[slot.index])
         }
         replicator.boundBacklog()
     }
@@ -96,6 +104,7 @@ package final class Bootstrap: ReplicationPart {
         replica.mustReopen = configuration.primary == me
         if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
         applyRestartMutants(replica, configuration)
+        if replica.isWide, replica.holding == .whole { integrity.countSlots(of: replica) }
         recheckCorruption(replica)
         attend(replica)
         replicator.restoreBacklog(of: replica)

@@ -7,20 +7,25 @@ import TorcWire
 extension StatusReporter {
     /// The sizes of those `slots` of which this node has a trusted copy.
     package func sizes(of slots: [Slot]) -> [SlotSize] {
-        slots.map(replicator.replica).filter(\.isTrusted).map { SlotSize(slot: $0.slot, keys: $0.keys, bytes: $0.bytes) }
+        slots.filter(replicator.isTrusted).map(replicator.tally(of:)).map {
+            SlotSize(slot: $0.slot, keys: $0.keys, bytes: $0.bytes)
+        }
     }
 
-    /// All configurations that this node knows.
-    package var slotConfigurations: [ShardConfiguration] { replicator.configuredReplicas.compactMap(\.shardConfiguration) }
+    /// One item for each slot, as if it were a shard by itself.
+    package var slotConfigurations: [ShardConfiguration] {
+        replicator.configurations.slots.compactMap { slot in
+            replicator.configuration(of: slot).map { ShardConfiguration(shard: ShardID(startingAt: slot), configuration: $0) }
+        }
+    }
 
     /// The minimum time for a learner to start copies of `count` slots.
     package func learningTime(of count: Int) -> Duration { copier.learningTime(of: count) }
 
     /// The slots in which this node has data or is a member.
     package var copiedSlots: SlotSet {
-        replicator.configuredReplicas.reduce(into: SlotSet()) {
-            if $1.holding != .nothing || $1.isMember(me) { $0.insert($1.slot) }
-        }
+        let copied: [Replica] = replicator.configuredReplicas.filter { $0.holding != .nothing || $0.isMember(me) }
+        return replicator.configurations.slots(of: ShardSet(copied.map(\.shard)))
     }
 
     /// Groups the slots by their current members, the largest group first.
@@ -32,7 +37,7 @@ extension StatusReporter {
         let groups = Dictionary(grouping: slots) { slot in
             Fate(
                 members: (replicator.configuration(of: slot)?.members ?? []).sorted(),
-                isCompared: sync.provenDrops.contains(slot.shard)
+                isCompared: sync.provenDrops.contains(replicator.shard(of: slot))
             )
         }
         return groups.map { DepartureProof.Group(members: $0.members.map(\.node), slots: $1, isCompared: $0.isCompared) }
@@ -64,12 +69,12 @@ extension StatusReporter {
     }
 
     /// The first slot that `node` is known to lead.
-    package func slotLed(by node: NodeID) -> Slot? { slotOfEachLeader.first { replica($0.shard).primary?.node == node } }
+    package func slotLed(by node: NodeID) -> Slot? { slotOfEachLeader.first { replicator.replica($0).primary?.node == node } }
 
     /// The slots to ask, so that every leader known here answers once.
     package var slotOfEachLeader: [Slot] {
         replicator.configurations.led.leaders.compactMap {
-            replicator.configurations.led.shards(of: $0).slots.first { _ in true }
+            replicator.configurations.led.shards(of: $0).firstSlots.first { _ in true }
         }
     }
 }

@@ -14,7 +14,7 @@ extension StatusReporter {
         if surplusCopies.isSurplus(replica) { return ("drop", dropReason(replica, configuration)) }
         guard replica.isMember(me) else {
             guard !replicator.isReader || !replica.isComplete else { return nil }
-            return replicator.targets.wantCopy(of: replica.slot, at: me)
+            return replicator.targets.wantCopy(of: replica.firstSlot, at: me)
                 ? ("copy", "\(describeReachability(configuration.primary)) to start the copy") : nil
         }
         if forced.hasLostMajority(configuration) { return ("repair", repairReason(replica, configuration)) }
@@ -44,7 +44,7 @@ extension StatusReporter {
             return ("agreement", "an operator, or another copy to be repaired: \(antiEntropy.describeVotes(replica)); see REPAIR")
         }
         if leadership.heardSealed != nil { return ("new epoch", majorityReason(configuration)) }
-        let wanted = replicator.targets[replica.slot]
+        let wanted = replicator.targets[replica.firstSlot]
         let missing = wanted.filter { !replica.isMember($0) }
         if !missing.isEmpty {
             return ("growth", "\(missing.map(describeReachability).joined(separator: ", ")) to have a copy")

@@ -10,16 +10,16 @@ package final class StatusReporter: ReplicationPart {
         for leader in replicator.configurations.led.leaders where failover.suspects(leader) {
             restless.formUnion(replicator.configurations.led.shards(of: leader))
         }
-        return StatusWalk(restless.slots)
+        return StatusWalk(restless.firstSlots)
     }
 
     /// Examines up to `slotsMax` more slots.
     package func advance(_ walk: inout StatusWalk, slotsMax: Int) {
         for _ in 0..<slotsMax {
             guard let shard = walk.next() else { return }
-            let replica = replica(shard.shard)
+            let replica = replicator.replica(shard)
             noteRest(of: replica)
-            if let (what, why) = waiting(for: replica) { walk.note(shard, what, why) }
+            if let (what, why) = waiting(for: replica) { replica.forEachSlot { walk.note($0, what, why) } }
         }
     }
 
@@ -37,14 +37,14 @@ package final class StatusReporter: ReplicationPart {
         replicator.census.settle(replica.shard)
     }
 
-    /// Whether this node has complete copies of all its targets among `shards`, and so is ready.
-    package func holdsItsTargets(of shards: some Sequence<ShardID>) -> Bool {
-        shards.allSatisfy { shard in
+    /// Whether this node has complete copies of all its targets among `slots`, and so is ready.
+    package func holdsItsTargets(of slots: some Sequence<Slot>) -> Bool {
+        slots.lazy.map(replicator.shard(of:)).allSatisfy { shard in
             guard replicator.configurations.shards.contains(shard) else { return false }
             guard replicator.census.unsettled.contains(shard) else { return true }
             let replica = replica(shard)
             guard !replicator.isReader else { return replica.isComplete }
-            return !replicator.targets[replica.slot].contains(me) || (replica.isMember(me) && replica.isComplete)
+            return !replicator.targets[replica.firstSlot].contains(me) || (replica.isMember(me) && replica.isComplete)
         }
     }
 
@@ -58,13 +58,13 @@ package final class StatusReporter: ReplicationPart {
         }
     }
 
-    /// The number of shards with data here or, if there are none, with this node as a member. 0 once it has left.
+    /// The number of slots with data here or, if there are none, with this node as a member. 0 once it has left.
     package var slotsHeld: Int {
         replicator.census.counts.held > 0
-            ? replicator.census.counts.held : replicator.configuredReplicas.count { $0.isMember(me) }
+            ? replicator.census.counts.held : replicator.configuredReplicas.reduce(0) { $1.isMember(me) ? $0 + $1.slotCount : $0 }
     }
 
-    /// Shards that this node leads.
+    /// Slots that this node leads.
     package var slotsLed: Int { replicator.census.counts.led }
 
     /// Lists what is pending, grouped by step and reason.
@@ -74,7 +74,7 @@ package final class StatusReporter: ReplicationPart {
                 NodeStatus.Waiting(what: "\(what) of \(describe(slots))", waitingFor: why)
             }
         }
-        let unknown = ShardID.count - replicator.configurations.shards.count
+        let unknown = Slot.count - replicator.configurations.slots.count
         if unknown > 0 {
             waiting.append(.init(what: "configuration of \(unknown) slots", waitingFor: "word from a peer"))
         }
@@ -88,12 +88,12 @@ package final class StatusReporter: ReplicationPart {
         else { return false }
         guard replica.isMember(me) else {
             return replicator.isReader
-                ? replica.isComplete : replica.holding == .nothing && !replicator.targets.places(replica.slot, at: me.node)
+                ? replica.isComplete : replica.holding == .nothing && !replicator.targets.places(replica.firstSlot, at: me.node)
         }
-        guard replica.isComplete, !replica.isDisputed, replicator.targets.areMet(in: replica.slot, by: configuration.members)
+        guard replica.isComplete, !replica.isDisputed, replicator.targets.areMet(in: replica.firstSlot, by: configuration.members)
         else { return false }
         guard let leadership = replica.leadership else { return true }
-        return leadership.phase == .open && leadership.heardSealed == nil && replicator.targets.first(of: replica.slot) == me
+        return leadership.phase == .open && leadership.heardSealed == nil && replicator.targets.first(of: replica.firstSlot) == me
     }
 
     /// The number of slots, and the first few.
@@ -103,19 +103,19 @@ package final class StatusReporter: ReplicationPart {
         return "\(slots.count) slots (\(first)\(slots.count > 3 ? ", …" : ""))"
     }
 
-    /// The number of shards that have permanently lost their majority.
+    /// The number of slots that have permanently lost their majority.
     package var slotsWithoutMajority: Int {
         replicator.configurations.slotCounts.reduce(0) { $0 + (forced.rules.isNeeded(by: $1.key) ? $1.value : 0) }
     }
 
     package var itemsWithoutMajority: [SlotEpoch] {
         replicator.configuredReplicas.filter { $0.configuration.map(forced.hasLostMajority) ?? false }
-            .map { SlotEpoch(slot: $0.shard.slot, epoch: $0.epoch) }
+            .map { SlotEpoch(slot: $0.shard.firstSlot, epoch: $0.epoch) }
     }
 
     /// Why a majority of the shard does not answer; nil if this node knows no reason.
     package func absence(in shard: ShardID) -> String? {
-        guard let configuration = replicator.configuration(of: shard.slot) else {
+        guard let configuration = replicator.configuration(of: shard.firstSlot) else {
             return "who has slot \(shard) is not known here yet"
         }
         let needsAll = configuration.members.count == 2 ? " (of two both are needed)" : ""
@@ -142,7 +142,7 @@ package final class StatusReporter: ReplicationPart {
 
     /// A message if the shard's leader is silent although a majority of its members is alive; otherwise nil.
     package func silentLeaderReason(in shard: ShardID) -> String? {
-        guard let configuration = replicator.configuration(of: shard.slot), !isAlive(configuration.primary),
+        guard let configuration = replicator.configuration(of: shard.firstSlot), !isAlive(configuration.primary),
             configuration.members.count(where: isAlive) >= configuration.majority
         else { return nil }
         return "\(configuration.primary.node), the primary of slot \(shard), did not answer"

@@ -17,7 +17,7 @@ extension Deferred: ShardMessage {
     var shard: ShardID {
         switch self {
         case .position(let shard, _, _), .held(let shard, _, _), .accepted(let shard, _, _): shard
-        case .send: Slot(key: []).shard
+        case .send: ShardID(startingAt: Slot(key: []))
         }
     }
 }

@@ -103,7 +103,7 @@ extension Replicator {
         paxos.step(replica)
         forced.step(replica)
         if let leadership = replica.leadership { reconfigurer.step(replica, leadership) }
-        if has(.dropEarly), replica.leadership == nil, !targets[replica.slot].contains(me), replica.holding == .whole {
+        if has(.dropEarly), replica.leadership == nil, !targets[replica.firstSlot].contains(me), replica.holding == .whole {
             drop(replica)
         }
         surplusCopies.step(replica)

@@ -76,7 +76,7 @@ extension TorcNode: RingView {
 
     func configuration(of slot: Slot) -> Configuration? { ringNode.replicator.configuration(of: slot) }
 
-    func lag(of slot: Slot) -> Duration? { ringNode.replicator.readReplicas.lag(of: slot.shard) }
+    func lag(of slot: Slot) -> Duration? { ringNode.replicator.readReplicas.lag(of: ringNode.replicator.shard(of: slot)) }
 
     func averageTTL(of database: Database) -> UInt64 { ringNode.service.keyQueries.averageTTL(of: database) }
     func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }

@@ -117,7 +117,7 @@ final class TorcNode {
         if options.role == .reader { settings.becomeReader(lagMax: options.maxLag) }
         if options.role == .gateway { settings.becomeGateway() }
         settings.replicas = options.replicas
-        settings.layout = options.layout
+        settings.layout = options.foundingLayout
         settings.clusterCommands = options.clusterCommands
         settings.parameters = options.parameters
         settings.storedLayout = identity.folder?.layout ?? .sharded

@@ -9,13 +9,15 @@ struct DatabaseReport {
     let settings: Parameters.OfDatabase
     /// The bound of the databases that have none of their own.
     let ringMaxmemory: UInt64
-    /// Nil for a sharded database 0, which every node leads a part of.
+    /// Nil for a database 0 of which every node leads a part.
     let leader: NodeID?
 
     /// Database 0, and each other one that has keys or settings or has been read.
     static func all(
         from statuses: some Sequence<NodeStatus>, _ parameters: Parameters, _ layout: DatabaseLayout, leader: (Slot) -> NodeID?
     ) -> [DatabaseReport] {
+        /// Nil if the database has no single leader.
+        func anySlot(of database: Database) -> Slot? { layout == .oneShard ? database.slot(of: []) : database.slot }
         var sums: [UInt8: DatabaseFigures] = [:]
         for number in [0] + parameters.configuredDatabases { sums[number] = DatabaseFigures(number: number) }
         for part in statuses.flatMap(\.notes.figures).compactMap(DatabaseFigures.init) {
@@ -23,7 +25,7 @@ struct DatabaseReport {
             var sum: DatabaseFigures = known
             sum.add(part)
             // While its slot changes hands, the old leader and the new one may both report a database.
-            if layout.resolve(Database(number: part.number)).slot != nil {
+            if anySlot(of: layout.resolve(Database(number: part.number))) != nil {
                 (sum.keys, sum.bytes) = (max(known.keys, part.keys), max(known.bytes, part.bytes))
             }
             sums[part.number] = sum
@@ -32,7 +34,7 @@ struct DatabaseReport {
             let database: Database = layout.resolve(Database(number: figures.number))
             return DatabaseReport(
                 figures: figures, settings: parameters[database], ringMaxmemory: parameters.maxmemory,
-                leader: database.slot.flatMap(leader))
+                leader: anySlot(of: database).flatMap(leader))
         }
     }
 

@@ -38,6 +38,8 @@ package struct NodeOptions {
     package var replicas: Int = Int(Parameter.replicas.defaultValue)
     /// Where a new ring keeps database 0.
     package var layout: DatabaseLayout = .sharded
+    /// Whether a new ring divides its slots among logs.
+    package var sharding: Sharding = .always
     /// The setting `cluster-commands` of a new ring.
     package var clusterCommands: ClusterCommands = .auto
     /// Initial ring settings from flags of their own, which win over `ringSettings`. Each applies if the ring has no value for it.
@@ -106,4 +108,13 @@ package struct NodeOptions {
 
     /// Where the data is kept: one folder a node, also where several of one machine start in one place.
     package func dataPath(port: UInt16) -> String { data ?? "./data/\(id ?? "node-\(port)")" }
+}
+
+extension NodeOptions {
+    package enum Sharding: String, CaseIterable, Sendable {
+        case always, never
+    }
+
+    /// What the flags `-db0` and `-sharding` come to.
+    var foundingLayout: DatabaseLayout { sharding == .never ? .oneShard : layout }
 }

@@ -8,12 +8,20 @@ import TorcReplication
 /// calls `Replica.unsettle`, which drops it.
 extension Admission {
     /// Upkeep leaves most of a shard's capacity for pending writes to clients.
-    func admitsUpkeep(in replica: Replica) -> Bool {
-        replica.log.pendingCount < Limits.pendingWritesPerSlotMax / 4 && admitsEviction(in: replica)
+    func admitsUpkeep(of database: Database, in slot: Slot) -> Bool {
+        let replica: Replica = replica(slot)
+        return replica.log.pendingCount < replica.pendingWritesMax / 4 && admitsEviction(of: database, in: slot)
+    }
+
+    /// For upkeep of records that may belong to either of the slot's databases.
+    func admitsUpkeep(in slot: Slot) -> Bool {
+        admitsUpkeep(of: .zero, in: slot) && Database(in: slot).map { admitsUpkeep(of: $0, in: slot) } != false
     }
 
     /// Eviction has to keep up with the writes, however many are pending.
-    func admitsEviction(in replica: Replica) -> Bool { failure == nil && isClear(replica, .forUpkeep) }
+    func admitsEviction(of database: Database, in slot: Slot) -> Bool {
+        failure == nil && isClear(replica(slot), .forUpkeep, for: database)
+    }
 
     /// Whether a read at `one` may be answered from this node's copy.
     @inline(__always)
@@ -62,7 +70,7 @@ extension Admission {
     package func appendsAlone(in slot: Slot) -> Bool {
         let replica: Replica = replica(slot)
         return replica.memberCount == 1 && isClear(replica, .forWriteInPlace) && replicator.hasRoom(replica) && !isStuck(replica)
-            && !replica.keepsLog(at: now) && !backupCuts.hasSnapshot(of: slot)
+            && !replica.keepsLog(at: now) && !replica.isWide && !backupCuts.hasSnapshot(of: slot)
     }
 
     /// Whether every member has room for more data, and this node may write.

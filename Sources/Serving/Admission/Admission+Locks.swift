@@ -7,6 +7,29 @@ import TorcWire
 extension Admission {
     private static let warnedSlotsMax: Int = 3
 
+    /// The locks on the databases that the request names, and on `awaited`.
+    func locks(against request: ForwardedRequest, in replica: Replica, awaited: Database? = nil) -> Obstacles {
+        guard replica.isWide else { return lockTable.obstacles(in: replica) }
+        return homes(of: request, in: replica, awaited: awaited).reduce(Obstacles()) { $0 + lockTable.obstacles(at: $1, replica) }
+    }
+
+    func homes(of request: ForwardedRequest, in replica: Replica, awaited: Database?) -> [Slot] {
+        let slot: Slot = request.slot
+        let databases: [Database?] =
+            switch request.operation {
+            case .procedure(let procedure): [procedure.database]
+            case .get, .write: [Database(of: request.key, in: slot)]
+            case .batch(let items): Array(Set(items.map { Database(of: $0.key, in: slot) }))
+            case .query(.entries(let keys)), .query(.entriesSince(let keys, _)):
+                Array(Set(keys.map { Database(of: $0, in: slot) }))
+            case .query(.holders), .query(.openCut), .query(.closeCut): []
+            case .query(.keys), .query(.randomKey): [.zero]
+            case .query(.names): [Database(in: slot)]
+            case .query, .relocation, .crossSlot: [.zero, Database(in: slot)]
+            }
+        return (databases + [awaited]).compactMap { $0?.home(in: replica.shard) }.filter(replica.holds)
+    }
+
     /// Whether the request has to wait although the shard is serving.
     func isBlocked(_ request: ForwardedRequest, in replica: Replica, by found: Obstacles) -> Bool {
         if has(.servePastLongCommands), case .write = request.operation, !found.contains(.storedLock) { return false }
@@ -33,11 +56,14 @@ extension Admission {
 
     /// Whether the request passes both the lock and its waiters.
     func passesLock(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
+        guard !replica.isWide else { return false }
         if case .crossSlot(let step) = request.operation { return passesLock(step, replica) }
-        guard case .relocation(let step) = request.operation, lockTable.longCommand(in: replica) == nil else { return false }
+        guard case .relocation(let step) = request.operation, lockTable.longCommand(at: replica.onlySlot) == nil else {
+            return false
+        }
         guard case .lock(let relocation, let home) = step else { return true }
         // It counts as older than any transaction, which may be waiting for a slot that it has locked.
-        if lockTable.reservation(in: replica) != nil, !lockTable.hasStoredLock(replica) { return true }
+        if lockTable.reservation(in: replica) != nil, !lockTable.hasStoredLock(at: replica.onlySlot, replica) { return true }
         // Two slots are locked in order, but all slots in any order. So the holder of one of two must not wait for a relocation that wants
         // all.
         return replica.requests?.find(request.request) != nil
@@ -47,26 +73,28 @@ extension Admission {
     /// Whether the step goes ahead although the slot is locked.
     private func passesLock(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
         guard case .fetch(let fetch) = step, fetch.ticket == nil else {
-            return !step.isWrite || lockTable.longCommand(in: replica) == nil
+            return !step.isWrite || lockTable.longCommand(at: replica.onlySlot) == nil
         }
-        return !lockTable.hasStoredLock(replica) && lockTable.reservation(in: replica).map { fetch.owner <= $0.owner } == true
+        return !lockTable.hasStoredLock(at: replica.onlySlot, replica)
+            && lockTable.reservation(in: replica).map { fetch.owner <= $0.owner } == true
     }
 
     /// Nil if the slot has no lock.
     func lockReason(_ replica: Replica) -> String? {
+        guard !replica.isWide else { return isClear(replica, .locks) ? nil : "its database waits for a long command" }
         let lock: SlotLock? = slotLocks.lock(of: replica)
         if let held = lockTable.reservation(in: replica), !held.isPrepared {
-            return "slot \(replica.slot) waits for a cross-slot transaction of \(held.coordinator)"
+            return "slot \(replica.onlySlot) waits for a cross-slot transaction of \(held.coordinator)"
         }
         if let lock, lock.intent != nil {
-            return "slot \(replica.slot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
+            return "slot \(replica.onlySlot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
         }
         guard let lock, let relocation = lock.relocation else {
-            return lock == nil && lockTable.longCommand(in: replica) == nil
-                ? nil : "slot \(replica.slot) waits for a long command"
+            return lock == nil && lockTable.longCommand(at: replica.onlySlot) == nil
+                ? nil : "slot \(replica.onlySlot) waits for a long command"
         }
         let work = lock.state == .open && lock.home != lock.id ? ", which slot \(lock.home.slot) has to decide" : ""
-        return "slot \(replica.slot) waits for the end of a \(relocation.commandName) between databases\(work)"
+        return "slot \(replica.onlySlot) waits for the end of a \(relocation.commandName) between databases\(work)"
     }
 
     /// Says which requests wait for a transaction that has held its slot for more than a second.
@@ -81,4 +109,9 @@ extension Admission {
         }
         return Array(warnings.prefix(Self.warnedSlotsMax))
     }
+}
+
+extension Operation {
+    /// Whether the shard of `anchor` has all its keys, and can serve it.
+    func isOf(_ anchor: Slot, _ replica: Replica) -> Bool { replica.wide.map { isOf($0.slots, anchor: anchor) } ?? isOf(anchor) }
 }

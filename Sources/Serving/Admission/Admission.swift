@@ -5,7 +5,8 @@ import TorcWire
 
 /// The gate in front of every shard. It decides whether work runs now, waits or goes elsewhere, always from the shard's `Obstacles`.
 ///
-/// Invariants: a waiting request is passed by no later one from the same node, except for the steps that end a lock. It keeps its age
+/// Invariants: a waiting request is passed by no later one from the same connection, except for the steps that end a lock. Other
+/// connections of its node pass it only while a lock holds some databases of a shard, and not theirs. It keeps its age
 /// when its reason for waiting changes, and leaves the queue once its coordinator must have given it up.
 package final class Admission: ServingPart {
     private enum Decision {
@@ -56,7 +57,15 @@ package final class Admission: ServingPart {
     /// Whether the shard has none of these obstacles.
     func isClear(_ replica: Replica, _ relevant: Obstacles) -> Bool { !obstacles(in: replica).includeAny(relevant) }
 
-    private func decide(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Decision {
+    /// The same for work on one database, which the locks of others do not stop.
+    func isClear(_ replica: Replica, _ relevant: Obstacles, for database: Database) -> Bool {
+        let found: Obstacles = obstacles(in: replica)
+        guard replica.isWide, found.includeAny(.locks) else { return !found.includeAny(relevant) }
+        return !(found.subtracting(.locks) + lockTable.obstacles(at: database.home(in: replica.shard), replica)).includeAny(
+            relevant)
+    }
+
+    private func decide(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, awaited: Database?) -> Decision {
         guard failure == nil else { return .refuse(responder.failureReason) }
         let isWrite: Bool = request.operation.isWrite
         if request.consistency == .one, !isWrite, mayReadCopy(replica) { return .readCopy }
@@ -70,7 +79,15 @@ package final class Admission: ServingPart {
         if found.contains(.disputed), !found.includeAny(.corrupt + .sealed), let reason = integrity.stopReason(replica) {
             return .refuse(reason)
         }
-        if found.includeAny(isWrite ? .forWrite : .forRead) { return .waitForShard }
+        // A backup's first read of a shard with several slots appends a mark, which must not divide staged effects.
+        let marksCut: Bool = replica.isWide && backupCuts.mustMark(for: request, replica)
+        if found.includeAny(isWrite || marksCut ? .forWrite : .forRead) { return .waitForShard }
+        if marksCut, found.contains(.storedLock) || !replicator.hasRoom(replica) { return .waitForTurn }
+        if replica.isWide, found.includeAny(.locks) {
+            let own: Obstacles = found.subtracting(.locks) + locks(against: request, in: replica, awaited: awaited)
+            let isHeld: Bool = isBlocked(request, in: replica, by: own) || followsOwnRequest(request, from: origin, replica)
+            return isHeld ? .waitForTurn : .run(leadership)
+        }
         if found.contains(.waiters), !has(.readBeforeHeldWrites),
             queue[replica]?.contains(where: { $0.origin == origin }) == true,
             !passesLock(request, replica)
@@ -78,6 +95,15 @@ package final class Admission: ServingPart {
             return .waitForShard
         }
         return isBlocked(request, in: replica, by: found) ? .waitForTurn : .run(leadership)
+    }
+
+    /// Whether an earlier request of its connection is waiting, or running as a long command.
+    private func followsOwnRequest(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Bool {
+        guard !has(.passOwnLongCommands) else { return false }
+        return queue[replica]?.hasAny(in: request.lane, of: origin) == true
+            || longCommands.commands.contains {
+                $0.origin == origin && $0.request.lane == request.lane && replica.holds($0.request.slot)
+            }
     }
 
     /// True if writes wait and nothing is committed. Distant members and slow disks make every write wait, but commits go on then.
@@ -101,19 +127,28 @@ package final class Admission: ServingPart {
     /// - Parameters:
     ///   - since: when it began to wait, if it comes from the queue.
     ///   - isAttempt: do nothing if it needs a cold key, and leave that with `ColdReads`.
-    func dispatch(_ request: ForwardedRequest, from origin: Origin, since: Instant? = nil, isAttempt: Bool = false) {
+    func dispatch(
+        _ request: ForwardedRequest, from origin: Origin, since: Instant? = nil, awaited: Database? = nil, isAttempt: Bool = false
+    ) {
         let replica: Replica = replica(request.slot)
-        switch decide(request, from: origin, replica) {
-        case .run(let leadership) where request.operation.isWrite:
-            writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
-        case .run: readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
+        switch decide(request, from: origin, replica, awaited: awaited) {
+        case .run(let leadership):
+            if request.operation.isWrite {
+                writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
+            } else {
+                readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
+            }
+            // It has come upon another database that is locked, and has done nothing.
+            guard replica.isWide, let database = executor.takeAwaited() else { return }
+            noteBlocked(replica)
+            hold(request, from: origin, replica, since: since, awaited: database)
         case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
         case .waitForShard: hold(request, from: origin, replica, since: since)
         case .waitForTurn:
-            slotLocks.noticeLock(in: replica)
+            for slot in lockTable.lockedSlots(of: replica) { slotLocks.noticeLock(in: slot) }
             if lockTable.reservation(in: replica) != nil { reservations.noteWait(in: request.slot) }
             noteBlocked(replica)
-            hold(request, from: origin, replica, since: since)
+            hold(request, from: origin, replica, since: since, awaited: awaited)
         case .redirect: responder.respond(replica.configuration.map { .redirect($0) } ?? .again, to: request.number, at: origin)
         case .refuse(let reason): responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
         }
@@ -129,26 +164,30 @@ package final class Admission: ServingPart {
         isClear(replica, .waiters + .longCommand + .reservation)
     }
 
-    func hold(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil) {
+    func hold(
+        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil, awaited: Database? = nil
+    ) {
         guard queue[replica]?.requests.count ?? 0 < Limits.requestsInFlightMax else {
             let reason: String = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
             return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
         }
-        queue.append(HeldRequest(request: request, origin: origin, since: since ?? now), to: replica)
+        queue.append(HeldRequest(request: request, origin: origin, since: since ?? now, awaited: awaited), to: replica)
     }
 
     /// Takes back a request that was admitted and has had no effect. It goes ahead of those that came after it.
-    func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
-        let first: HeldRequest = HeldRequest(request: request, origin: origin, since: now)
+    func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, awaited: Database?) {
+        let first: HeldRequest = HeldRequest(request: request, origin: origin, since: now, awaited: awaited)
         for held in [first] + queue.takeAll(of: replica) { queue.append(held, to: replica) }
         blockedShards.insert(replica.shard)
     }
 
     /// The shard's state has changed: decides again on all that wait for it.
     func resume(_ replica: Replica) {
-        for item in queue.takeAll(of: replica) where !isAbandoned(item) {
-            dispatch(item.request, from: item.origin, since: item.since)
-        }
+        for item in queue.takeAll(of: replica) where !isAbandoned(item) { dispatch(item) }
+    }
+
+    private func dispatch(_ held: HeldRequest) {
+        dispatch(held.request, from: held.origin, since: held.since, awaited: held.awaited)
     }
 
     private func noteBlocked(_ replica: Replica) {
@@ -159,7 +198,7 @@ package final class Admission: ServingPart {
     /// Whether a full log is half empty again. Resuming walks the whole line, which pays only for many writes.
     var hasDrainedLog: Bool {
         fullShards.contains {
-            $0.log.pendingCount <= Limits.pendingWritesPerSlotMax / 2 && $0.log.pendingBytes <= Limits.pendingBytesPerSlotMax / 2
+            $0.log.pendingCount <= $0.pendingWritesMax / 2 && $0.log.pendingBytes <= Limits.pendingBytesPerSlotMax / 2
         }
     }
 
@@ -175,15 +214,12 @@ package final class Admission: ServingPart {
             var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
             while let item = held.first, !isBlocked(item.request, in: replica, by: obstacles(in: replica)) {
                 held.removeFirst()
-                dispatch(item.request, from: item.origin, since: item.since)
+                dispatch(item)
             }
             // A lock that was just taken may be one that some of them must not wait for.
+            let isPartlyLocked: Bool = replica.isWide && !isClear(replica, .locks)
             for item in held {
-                if passesLock(item.request, replica) {
-                    dispatch(item.request, from: item.origin, since: item.since)
-                } else {
-                    queue.append(item, to: replica)
-                }
+                if isPartlyLocked || passesLock(item.request, replica) { dispatch(item) } else { queue.append(item, to: replica) }
             }
             if !held.isEmpty { noteBlocked(replica) }
         }
@@ -258,14 +294,14 @@ package final class Admission: ServingPart {
         guard replica.leadership != nil else { return nil }
         if let reason = integrity.stopReason(replica) { return .unavailable(reason) }
         guard isBlocked else { return nil }
-        if !replicator.hasRoom(replica) { return .busy("too many writes of slot \(replica.slot) are under way") }
+        if !replicator.hasRoom(replica) { return .busy("too many writes of slot \(replica.shard) are under way") }
         return .busy(
             stuckReason(replica) ?? lockReason(replica)
                 ?? "slow scripts, or keys that change their database, keep \(me.node) busy")
     }
 
     private func stuckReason(_ replica: Replica) -> String? {
-        isStuck(replica) ? "writes of slot \(replica.slot) wait for their majority" : nil
+        isStuck(replica) ? "writes of slot \(replica.shard) wait for their majority" : nil
     }
 
     var bounds: [Bound] {

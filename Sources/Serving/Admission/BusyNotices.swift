@@ -22,24 +22,25 @@ package final class BusyNotices: ServingPart {
         for command in longCommands.commands where command.runsScript && command.runTime >= service.settings.busyAfter {
             refuseHeld(behind: command)
         }
-        guard now >= nextNoticeAt, !admission.blockedShards.isEmpty || !longCommands.shards.isEmpty else { return }
+        guard now >= nextNoticeAt, !admission.blockedShards.isEmpty || !longCommands.commands.isEmpty else { return }
         nextNoticeAt = now + settings.requestTimeout / 8
         var shards: ShardSet = admission.blockedShards
-        for shard in longCommands.shards { shards.insert(shard) }
+        for command in longCommands.commands { shards.insert(replicator.shard(of: command.request.slot)) }
         for replica in shards.map(replica) {
             guard replica.leadership != nil, isBusy(replica) else { continue }
-            if let command = lockTable.longCommand(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
+            for command in longCommands.commands(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
             admission.renewWaiting(in: replica) { tellToWait(for: $0.request, at: $0.origin) }
-            executor.snapshots.renew(in: replica.slot, now: now)
+            executor.snapshots.renew(in: replica, now: now)
         }
     }
 
     /// True if the shard works on a long command or transaction, its own or one that an earlier leader has left, and is getting on with it.
     private func isBusy(_ replica: Replica) -> Bool {
         guard
-            lockTable.longCommand(in: replica) != nil
+            !longCommands.commands(in: replica).isEmpty
                 || reservations.isReservedActively(replica) && lockTable.reservation(in: replica)?.isBrief == false
-                || slotLocks.lock(of: replica).map({ $0.isOfLongCommand || $0.intent != nil && $0.state != .open }) == true,
+                || lockTable.lockedSlots(of: replica).compactMap({ slotLocks.lock(at: $0) })
+                    .contains(where: { $0.isOfLongCommand || $0.intent != nil && $0.state != .open }),
             admission.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true
         else { return false }
         guard let oldest = replica.log.entries(after: replica.log.commit).first else { return true }
@@ -59,8 +60,11 @@ package final class BusyNotices: ServingPart {
 
     /// A second sending of the script's own request goes on waiting for its result.
     private func refuseHeld(behind script: LongCommand) {
-        admission.refuseWaiting(in: replica(script.request.slot)) {
-            $0.request.request == script.request.request ? nil : .busy(Outcome.busyScript)
+        let replica: Replica = replica(script.request.slot)
+        admission.refuseWaiting(in: replica) { held in
+            let homes: [Slot] = admission.homes(of: held.request, in: replica, awaited: held.awaited)
+            let isKeptOut: Bool = !replica.isWide || homes.contains(where: script.homes.contains)
+            return isKeptOut && held.request.request != script.request.request ? .busy(Outcome.busyScript) : nil
         }
     }
 }

@@ -7,7 +7,7 @@ import TorcWire
 /// The first stage of admission at a node that is beyond its memory. It parks a request in the `WaitQueue` while threads fetch its cold keys, and
 /// a write also while the node is overloaded.
 ///
-/// Invariant: requests of one connection and slot pass the gate in the order in which they came. Nothing has been done with a parked
+/// Invariant: requests of one connection and shard pass the gate in the order in which they came. Nothing has been done with a parked
 /// request, so to the rest of replication it is as if the network had delayed it.
 ///
 /// Writes wait before the log, not in it. There they could not be refused any more, and once the queue outgrew the request timeout
@@ -52,7 +52,8 @@ package final class Parking: ServingPart {
 
     @inline(never)
     private func line(_ lane: Lane, _ origin: Origin, _ slot: Slot) -> WaitQueue.Line? {
-        queue.parkedCount == 0 || has(.passParkedRequests) ? nil : queue[WaitQueue.Key(slot.shard, lane, of: origin)]
+        queue.parkedCount == 0 || has(.passParkedRequests)
+            ? nil : queue[WaitQueue.Key(replicator.shard(of: slot), lane, of: origin)]
     }
 
     @inline(never)
@@ -81,7 +82,7 @@ package final class Parking: ServingPart {
         guard request.operation.isWrite, !request.isResend, request.lane != .own,
             case let replica = replica(request.slot), replica.leadership != nil
         else { return false }
-        return lockTable.longCommand(in: replica) == nil
+        return !admission.locks(against: request, in: replica).includeAny(.longCommand)
     }
 
     /// - Returns: false if nothing was done, because the keys in `ColdReads.missedKeys` are cold.
@@ -103,18 +104,23 @@ package final class Parking: ServingPart {
     /// Fetches what the first request has missed. The first time it adds the declared keys, also of the requests behind it.
     /// - Returns: nil if the store cannot fetch. The request will read on the loop then.
     private func fetchMisses(of line: WaitQueue.Line) -> Obstacle? {
-        guard let slot = line.requests.first?.request.slot else { return nil }
-        var names: [[UInt8]] = cold.takeMissedKeys()
+        guard !line.requests.isEmpty else { return nil }
+        var records: [RecordKey] = cold.takeMissedKeys()
         if line.fetches.count == 0 {
             line.fetches.since = now
             for index in 0..<min(line.requests.count, Self.lookAheadMax) {
-                names += declaredNames(of: line.requests[index].request).filter { name in
-                    name.withUnsafeBytes { cold.isCold($0, in: slot) }
+                records += declaredRecords(of: line.requests[index].request).filter { record in
+                    record.name.withUnsafeBytes { cold.isCold($0, in: record.slot) }
                 }
             }
         }
-        var seen: Set<[UInt8]> = []
-        let fetch: UInt64? = replicator.coldStore?.fetch(names.filter { seen.insert($0).inserted }, in: slot)
+        var seen: Set<RecordKey> = []
+        let bySlot: [Slot: [RecordKey]] = Dictionary(grouping: records.filter { seen.insert($0).inserted }, by: \.slot)
+        // Fetches complete in the order of their numbers, so the last one stands for all.
+        var fetch: UInt64?
+        for (slot, records) in bySlot.sorted(by: { $0.key < $1.key }) {
+            fetch = replicator.coldStore?.fetch(records.map(\.name), in: slot)
+        }
         line.fetches.count = fetch == nil ? Self.roundsMax : line.fetches.count + 1
         return fetch.map(Obstacle.fetch)
     }
@@ -126,11 +132,15 @@ package final class Parking: ServingPart {
             || line.fetches.count < Self.roundsMax && now.since(line.fetches.since) < settings.requestTimeout / 4
     }
 
-    private func declaredNames(of request: ForwardedRequest) -> [[UInt8]] {
+    private func declaredRecords(of request: ForwardedRequest) -> [RecordKey] {
+        let replica: Replica = replica(request.slot)
         switch request.operation {
-        case .get, .write: [request.key]
-        case .procedure(let procedure): procedure.isOf(request.slot) ? executor.runner?.declaredNames(of: procedure) ?? [] : []
-        case .query, .batch, .relocation, .crossSlot: []
+        case .get, .write: return [RecordKey(slot: request.slot, name: request.key)]
+        case .procedure(let procedure) where request.operation.isOf(request.slot, replica):
+            return (executor.runner?.declaredNames(of: procedure) ?? []).map {
+                RecordKey(slot: replica.isWide ? procedure.database.slot(of: $0) : request.slot, name: $0)
+            }.filter { replica.holds($0.slot) }
+        case .procedure, .query, .batch, .relocation, .crossSlot: return []
         }
     }
 

@@ -8,6 +8,8 @@ struct HeldRequest {
     let request: ForwardedRequest
     let origin: Origin
     var since: Instant
+    /// A database that it has tried to use besides its own, and that a long command held.
+    var awaited: Database?
 }
 
 /// Every request that waits at this node's gate, in the order of arrival. Each shard has a line of requests that wait for the shard itself.
@@ -29,15 +31,31 @@ final class WaitQueue {
         var isParked: Bool { lane != nil }
     }
 
+    /// A client connection.
+    fileprivate struct Sender: Hashable {
+        let session: UInt64
+        let lane: Lane
+    }
+
     final class Line {
         let key: Key
         /// Orders the lines by their creation.
         fileprivate let number: UInt64
         fileprivate(set) var requests: Deque<HeldRequest> = Deque()
+        /// The number of requests of each sender, in a shard of several slots.
+        fileprivate var senders: [Sender: Int]?
         /// How many fetches the first request has waited for, and since when.
         var fetches: (count: Int, since: Instant) = (0, .zero)
 
         fileprivate init(_ key: Key, number: UInt64) { (self.key, self.number) = (key, number) }
+
+        func hasAny(in lane: Lane, of origin: Origin) -> Bool { senders?[Sender(session: origin.session, lane: lane)] != nil }
+
+        fileprivate func count(_ held: HeldRequest, by difference: Int) {
+            guard senders != nil, case let sender = Sender(session: held.origin.session, lane: held.request.lane) else { return }
+            let count: Int = (senders?[sender] ?? 0) + difference
+            senders?[sender] = count > 0 ? count : nil
+        }
 
         /// Searches from the end, where a sender's previous request usually is.
         func contains(where matches: (HeldRequest) -> Bool) -> Bool {
@@ -66,7 +84,9 @@ final class WaitQueue {
         let key: Key = isParked ? Key(replica.shard, held.request.lane, of: held.origin) : Key(replica.shard)
         let line: Line = lines[key] ?? Line(key, number: createdCount)
         if line.requests.isEmpty { (lines[key], createdCount) = (line, createdCount + 1) }
+        if replica.isWide, !isParked, line.senders == nil { line.senders = [:] }
         line.requests.append(held)
+        line.count(held, by: 1)
         if isParked {
             parkedCount += 1
         } else {
@@ -77,9 +97,9 @@ final class WaitQueue {
     }
 
     func removeFirst(of line: Line) {
-        guard line.requests.popFirst() != nil else { return }
+        guard let held = line.requests.popFirst() else { return }
         line.fetches.count = 0
-        noteRemoval(from: line)
+        noteRemoval(of: held, from: line)
     }
 
     func takeAll(of replica: Replica) -> [HeldRequest] {
@@ -100,12 +120,13 @@ final class WaitQueue {
                 line.requests.append(held)
             } else {
                 if index == 0 { line.fetches.count = 0 }
-                noteRemoval(from: line)
+                noteRemoval(of: held, from: line)
             }
         }
     }
 
-    private func noteRemoval(from line: Line) {
+    private func noteRemoval(of held: HeldRequest, from line: Line) {
+        line.count(held, by: -1)
         if line.key.isParked { parkedCount -= 1 }
         guard line.requests.isEmpty else { return }
         lines[line.key] = nil

@@ -104,77 +104,136 @@ final class BackupCuts: ServingPart {
         raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft)
     }
 
+    /// Whether the request reads a shard of several slots at a cut with which that is not marked yet.
+    func mustMark(for request: ForwardedRequest, _ replica: Replica) -> Bool {
+        guard replica.isWide, case .query(let query) = request.operation, let cut = query.cut, !cut.isClosed,
+            !has(.readShardsUnmarked), case let slot = replica.firstSlot
+        else { return false }
+        return keyspace.latestEntry(CutMark.name(in: slot), in: slot).flatMap { CutMark($0.value) }?.number ?? 0 < cut.number
+    }
+
+    /// Writes within a shard know of no cuts. So the backup reads all its slots as they are at this entry.
+    func mark(_ replica: Replica, at cut: Cut) {
+        guard cuts[cut.number]?.cut.isClosed == false, let version = replica.nextVersion else { return }
+        let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
+        raise(CutMark(number: cut.number), in: draft)
+        propose(draft, in: replica)
+    }
+
     /// Nil if the mark is corrupt.
     private func committedMark(of replica: Replica) -> UInt64? {
-        let name: [UInt8] = CutMark.name(in: replica.slot)
-        guard keyspace.isIntact(name, in: replica) else { return nil }
-        return keyspace.tableEntry(name, of: replica).flatMap { CutMark($0.value) }?.number ?? 0
+        let name: [UInt8] = CutMark.name(in: replica.firstSlot)
+        guard keyspace.isIntact(name, in: replica.firstSlot) else { return nil }
+        return keyspace.tableEntry(name, in: replica.firstSlot).flatMap { CutMark($0.value) }?.number ?? 0
     }
 }
 
 /// Keeps slots as they were at the open cuts.
 ///
-/// Invariant: once a slot is marked with a cut, reads at that cut use only a snapshot that began before the mark. Without one the
+/// Invariant: once a shard is marked with a cut, reads at that cut use only a snapshot that began before the mark. Without one the
 /// read is refused, and the backup restarts at a later cut. So a snapshot may be dropped at any time.
 extension BackupCuts {
     /// Every member does this before it applies an entry, so a backup survives a failover.
     /// - Parameter previous: the version that the table has.
     @inline(never)
     func keepOriginals(changedBy entry: LogEntry, after previous: Version, in replica: Replica) {
-        let slot: Slot = replica.slot
-        let mark: CutMark? = entry.keyCount > 1 ? entry.entry(of: CutMark.name(in: slot)).flatMap { CutMark($0.value) } : nil
-        for known in cuts.known where slot.index >= known.cut.slotsDone {
+        let slot: Slot = replica.firstSlot
+        let mayMark: Bool = entry.keyCount > 1 || replica.isWide
+        let mark: CutMark? = mayMark ? entry.entry(of: CutMark.name(in: slot), in: slot).flatMap { CutMark($0.value) } : nil
+        for known in cuts.known where replica.isWide ? !known.cut.isClosed : slot.index >= known.cut.slotsDone {
             if let mark, !mark.forbidsSnapshot, mark.number >= known.cut.number, replica.holding == .whole,
                 let old = committedMark(of: replica), old < known.cut.number
             {
-                known.snapshots[slot] = SlotSnapshot(at: previous, flush: keyspace.committedFlush(in: slot))
+                beginSnapshot(of: replica, at: previous, for: known)
             }
-            guard let snapshot = known.snapshots[slot] else { continue }
-            let bytesBefore: Int = snapshot.bytes
-            let isValid: Bool = snapshot.through == previous && keepOriginals(changedBy: entry, in: snapshot, replica)
-            cuts.bytes += snapshot.bytes - bytesBefore
-            guard !isValid || cuts.bytes > service.settings.snapshotBytesMax else { continue }
-            cuts.bytes -= snapshot.bytes
-            known.snapshots[slot] = nil
+            if replica.isWide {
+                keepShard(changedBy: entry, after: previous, replica, known)
+            } else if let snapshot = known.snapshots[slot] {
+                let isValid: Bool = snapshot.through == previous && keep(changedBy: entry, replica) { _ in snapshot }
+                snapshot.through = entry.version
+                if !isValid { cuts.bytes -= known.snapshots.removeValue(forKey: slot)?.bytes ?? 0 }
+            }
         }
     }
 
-    /// - Returns: false if the table is being repaired, or is ahead of its log.
-    private func keepOriginals(changedBy entry: LogEntry, in snapshot: SlotSnapshot, _ replica: Replica) -> Bool {
+    private func beginSnapshot(of replica: Replica, at version: Version, for known: Cuts.Known) {
+        func flush(in slot: Slot) -> FlushMarker? { keyspace.committedFlush(of: Database(in: slot), in: slot) }
+        let first: Slot = replica.firstSlot
+        guard replica.isWide else { return known.snapshots[first] = SlotSnapshot(at: version, flush: flush(in: first)) }
+        let flushes: [Slot: FlushMarker] = keyspace.flushing.filter(replica.holds).reduce(into: [:]) { $0[$1] = flush(in: $1) }
+        dropShard(replica, known)
+        known.shards[replica.shard] = ShardSnapshot(
+            version: version, through: version, flushOfZero: keyspace.committedFlush(of: .zero, in: first), flushes: flushes)
+    }
+
+    private func keepShard(changedBy entry: LogEntry, after previous: Version, _ replica: Replica, _ known: Cuts.Known) {
+        guard let whole = known.shards[replica.shard] else { return }
+        func snapshot(of slot: Slot) -> SlotSnapshot? {
+            guard slot.index >= known.cut.slotsDone else { return nil }
+            if known.snapshots[slot] == nil { known.snapshots[slot] = SlotSnapshot(at: whole.version, flush: nil) }
+            return known.snapshots[slot]
+        }
+        guard whole.through == previous, keep(changedBy: entry, replica, in: snapshot) else { return dropShard(replica, known) }
+        known.shards[replica.shard]?.through = entry.version
+    }
+
+    private func dropShard(_ replica: Replica, _ known: Cuts.Known) {
+        guard known.shards.removeValue(forKey: replica.shard) != nil else { return }
+        for slot in known.snapshots.keys where replica.holds(slot) {
+            cuts.bytes -= known.snapshots.removeValue(forKey: slot)?.bytes ?? 0
+        }
+    }
+
+    /// - Returns: false if the table is being repaired or is ahead of its log, or if the snapshots take too much memory.
+    private func keep(changedBy entry: LogEntry, _ replica: Replica, in snapshotOfSlot: (Slot) -> SlotSnapshot?) -> Bool {
         var isValid: Bool = !replica.isCorrupt
-        entry.forEachKey { key in
-            guard SlotPiece.carries(key, in: replica.slot), case let name = Array(key) else { return }
+        entry.forEachKey(of: replica.shard) { key, slot in
+            guard SlotPiece.carries(key, in: slot), let snapshot = snapshotOfSlot(slot), case let name = Array(key) else {
+                return
+            }
+            let bytesBefore: Int = snapshot.bytes
             snapshot.keep(name) {
-                let original: Entry? = keyspace.tableEntry(name, of: replica)
-                if original?.version ?? .zero > snapshot.version || store.isCorrupt(key, in: replica.slot) { isValid = false }
+                let original: Entry? = keyspace.tableEntry(name, in: slot)
+                if original?.version ?? .zero > snapshot.version || store.isCorrupt(key, in: slot) { isValid = false }
                 return original
             }
+            cuts.bytes += snapshot.bytes - bytesBefore
         }
-        snapshot.through = entry.version
-        return isValid
+        return isValid && cuts.bytes <= service.settings.snapshotBytesMax
     }
 
     /// Drops expired cuts and stale snapshots.
     func onTick() {
         guard !cuts.known.isEmpty else { return }
+        for known in cuts.known { known.shards = known.shards.filter { isCurrent(through: $1.through, of: replica($0)) } }
         var pruned: Cuts = cuts
-        pruned.prune(now: now) { slot, snapshot in isCurrent(snapshot, of: replica(slot)) }
+        pruned.prune(now: now) { known, slot, snapshot in
+            replica(slot).isWide
+                ? known.shards[replicator.shard(of: slot)] != nil : isCurrent(through: snapshot.through, of: replica(slot))
+        }
         cuts = pruned
     }
 
-    private func isCurrent(_ snapshot: SlotSnapshot, of replica: Replica) -> Bool {
-        snapshot.through == replica.log.commit && replica.holding == .whole && !replica.isCorrupt
+    private func isCurrent(through version: Version, of replica: Replica) -> Bool {
+        version == replica.log.commit && replica.holding == .whole && !replica.isCorrupt
     }
 
     /// Nil if the cut is not open, or if the slot has passed it and this node has no snapshot.
-    func state(of replica: Replica, at cut: Cut?) -> SlotState? {
-        let table: SlotState = SlotState(
-            version: replica.log.commit, flush: keyspace.committedFlush(in: replica.slot), snapshot: nil)
+    func state(of slot: Slot, at cut: Cut?) -> SlotState? {
+        let replica: Replica = replica(slot)
+        let table: SlotState = SlotState(version: replica.log.commit, flushes: keyspace.committedFlushes(in: slot), snapshot: nil)
         guard let cut else { return table }
-        guard cuts[cut.number]?.cut.isClosed == false, let mark = committedMark(of: replica) else { return nil }
-        guard mark >= cut.number else { return table }
-        if let snapshot = cuts[cut.number]?.snapshots[replica.slot], isCurrent(snapshot, of: replica) {
-            return SlotState(version: snapshot.version, flush: snapshot.flush, snapshot: snapshot)
+        guard let known = cuts[cut.number], !known.cut.isClosed, let mark = committedMark(of: replica) else { return nil }
+        guard mark >= cut.number else { return replica.isWide && !has(.readShardsUnmarked) ? nil : table }
+        if let whole = known.shards[replica.shard] {
+            // The originals of a slot that is done have been freed.
+            if isCurrent(through: whole.through, of: replica), slot.index >= known.cut.slotsDone {
+                return SlotState(
+                    version: whole.version, flushes: [whole.flushOfZero, whole.flushes[slot]].compactMap(\.self),
+                    snapshot: known.snapshots[slot] ?? SlotSnapshot(at: whole.version, flush: nil))
+            }
+        } else if !replica.isWide, let snapshot = known.snapshots[slot], isCurrent(through: snapshot.through, of: replica) {
+            return SlotState(version: snapshot.version, flushes: snapshot.flush.map { [$0] } ?? [], snapshot: snapshot)
         }
         // The backup's next cut has to be above the mark.
         raiseLatestCut(to: mark)

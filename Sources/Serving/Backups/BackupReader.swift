@@ -14,29 +14,30 @@ final class BackupReader: ServingPart {
     private static let stepBytes = 16
 
     /// - Returns: nil if the store failed.
-    func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, of replica: Replica, at cut: Cut?) -> SlotAnswer? {
-        guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
+    func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, in slot: Slot, at cut: Cut?) -> SlotAnswer? {
+        let replica: Replica = replica(slot)
+        guard let state = backupCuts.state(of: slot, at: cut) else { return .piece(nil) }
         let version = state.version
         let isIncremental = known.map { $0 <= version && replica.descends(from: $0) } ?? false
         if key == nil, isIncremental, known == version {
-            return .piece(SlotPiece(slot: replica.slot, kind: .same, isLast: true, version: version))
+            return .piece(SlotPiece(slot: slot, kind: .same, isLast: true, version: version))
         }
         // The backup began as an incremental one, but the slot has been rolled back since.
         if key != nil, known != nil, !isIncremental { return .piece(nil) }
         return readStore { () throws(StoreError) in
             var piece: SlotPiece
             if let known, isIncremental {
-                let page = try newer(than: known, after: key, of: replica, state)
+                let page = try newer(than: known, after: key, in: slot, state)
                 piece = SlotPiece(
-                    slot: replica.slot, kind: key == nil ? .firstNewer : .nextNewer, isLast: page.isLast, version: version,
+                    slot: slot, kind: key == nil ? .firstNewer : .nextNewer, isLast: page.isLast, version: version,
                     entries: page.entries, kept: page.kept)
             } else {
-                let (run, isLast) = try keys(after: key, of: replica, state)
+                let (run, isLast) = try keys(after: key, in: slot, state)
                 piece = SlotPiece(
-                    slot: replica.slot, kind: key == nil ? .first : .next, isLast: isLast, version: version, entries: run)
+                    slot: slot, kind: key == nil ? .first : .next, isLast: isLast, version: version, entries: run)
             }
             if !takesLarge, piece.entries.payloadBytes > Limits.piecePayloadMax {
-                piece = SlotPiece(slot: replica.slot, kind: .first, isLast: false, version: version)
+                piece = SlotPiece(slot: slot, kind: .first, isLast: false, version: version)
             }
             if key != nil || !piece.isLast { keepLog(of: replica) }
             return .piece(piece)
@@ -56,25 +57,24 @@ final class BackupReader: ServingPart {
     private func end(of run: EntryRun, in slot: Slot, _ state: SlotState) -> [UInt8]? {
         guard let name = run.lastKey, let space = Space(of: name, in: slot),
             space == .replies || space == .garbage || space == .timers
-                || space == .database && state.snapshot == nil && keyspace.unflushedKeys(of: replica(slot)) == 0
+                || space == .database && state.snapshot == nil && keyspace.unflushedKeys(of: Database(in: slot), in: slot) == 0
         else { return run.lastKey }
         return space.end(in: slot)
     }
 
     private func keys(
-        after key: [UInt8]?, of replica: Replica, _ state: SlotState
+        after key: [UInt8]?, in slot: Slot, _ state: SlotState
     ) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
-        let marker: FlushMarker? = state.flush
         var (after, flushedRuns): ([UInt8]?, Int) = (key, 0)
         while true {
-            let (run, isLast) = try run(after: after, in: replica.slot, state)
+            let (run, isLast) = try run(after: after, in: slot, state)
             var (keys, others) = (EntryRun(), 0)
-            run.forEach { if !carries($0, in: replica.slot, under: marker) { others += 1 } }
+            run.forEach { if !carries($0, in: slot, under: state.flushes) { others += 1 } }
             guard others > 0 else { return (run, isLast) }
-            run.forEach { if carries($0, in: replica.slot, under: marker) { keys.append($0) } }
+            run.forEach { if carries($0, in: slot, under: state.flushes) { keys.append($0) } }
             if isLast || !keys.isEmpty { return (keys, isLast) }
-            after = end(of: run, in: replica.slot, state)
-            guard let name = run.lastKey, after == name, Space(of: name, in: replica.slot) == .database else { continue }
+            after = end(of: run, in: slot, state)
+            guard let name = run.lastKey, after == name, Space(of: name, in: slot) == .database else { continue }
             flushedRuns += 1
             guard flushedRuns == Self.runsMax else { continue }
             // The next page starts after this page's last entry, so there must be one. Send a flushed key, marked as expired.
@@ -84,24 +84,24 @@ final class BackupReader: ServingPart {
         }
     }
 
-    private func carries(_ entry: EntryView, in slot: Slot, under marker: FlushMarker?) -> Bool {
-        SlotPiece.carries(entry.key, in: slot) && marker?.hides(entry.key, entry.version, in: slot) != true
+    private func carries(_ entry: EntryView, in slot: Slot, under markers: [FlushMarker]) -> Bool {
+        SlotPiece.carries(entry.key, in: slot) && !markers.contains { $0.hides(entry.key, entry.version, in: slot) }
     }
 
     /// The entries written since `known`, and a summary of the older ones that still exist.
     private func newer(
-        than known: Version, after key: [UInt8]?, of replica: Replica, _ state: SlotState
+        than known: Version, after key: [UInt8]?, in slot: Slot, _ state: SlotState
     ) throws(StoreError) -> (entries: EntryRun, kept: KeptEntries, isLast: Bool) {
         var entries = EntryRun()
         var kept = KeptEntries(through: key)
         var after = key
         for _ in 0..<Self.runsMax {
-            let (run, isLast) = try run(after: after, in: replica.slot, state)
+            let (run, isLast) = try run(after: after, in: slot, state)
             run.forEach { entry in
-                guard carries(entry, in: replica.slot, under: state.flush) else { return }
+                guard carries(entry, in: slot, under: state.flushes) else { return }
                 if entry.version <= known { kept.append(entry) } else { entries.append(entry) }
             }
-            after = end(of: run, in: replica.slot, state)
+            after = end(of: run, in: slot, state)
             kept.through = after ?? kept.through
             if isLast { return (entries, kept, true) }
             if entries.bytes.count >= settings.chunkBytesMax { break }
@@ -115,15 +115,16 @@ final class BackupReader: ServingPart {
 
     /// The current values of the keys written since `version`, as many as fit in a piece.
     /// - Returns: nil if the store failed.
-    func changes(since version: Version, of replica: Replica, at cut: Cut?) -> SlotAnswer? {
-        guard let state = backupCuts.state(of: replica, at: cut) else { return .piece(nil) }
+    func changes(since version: Version, in slot: Slot, at cut: Cut?) -> SlotAnswer? {
+        let replica: Replica = replica(slot)
+        guard let state = backupCuts.state(of: slot, at: cut) else { return .piece(nil) }
         // A snapshot may be older than the log.
         if version == state.version {
-            return .piece(SlotPiece(slot: replica.slot, kind: .changes, isLast: true, version: version))
+            return .piece(SlotPiece(slot: slot, kind: .changes, isLast: true, version: version))
         }
         guard version < state.version, replica.log.reaches(version) else { return .piece(nil) }
         // The log does not name the keys of a flush until they are removed.
-        guard state.flush?.version ?? .zero <= version else { return .piece(nil) }
+        guard state.flushes.allSatisfy({ $0.version <= version }) else { return .piece(nil) }
         var reached = version
         var keys = Set<[UInt8]>()
         var removed: [[UInt8]] = []
@@ -134,9 +135,9 @@ final class BackupReader: ServingPart {
             guard bytes < settings.chunkBytesMax else { break }
             let version = replica.log[index].version
             bytes += Self.stepBytes
-            replica.log[index].forEachChange { key, _ in
-                guard key.withUnsafeBytes({ SlotPiece.carries($0, in: replica.slot) }), !keys.contains(key) else { return }
-                let current: () -> Entry? = { self.keyspace.tableEntry(key, of: replica) }
+            replica.log[index].forEachChange(in: slot) { key, _ in
+                guard key.withUnsafeBytes({ SlotPiece.carries($0, in: slot) }), !keys.contains(key) else { return }
+                let current: () -> Entry? = { self.keyspace.tableEntry(key, in: slot) }
                 let entry: Entry? = if let snapshot = state.snapshot { snapshot.entry(key, orElse: current) } else { current() }
                 // A key that was overwritten is sent with the later write, so a piece exceeds its limit by about one write at
                 // most.
@@ -151,6 +152,6 @@ final class BackupReader: ServingPart {
         let isLast = reached == state.version
         if !isLast { keepLog(of: replica) }
         return .piece(
-            SlotPiece(slot: replica.slot, kind: .changes, isLast: isLast, version: reached, removed: removed, entries: entries))
+            SlotPiece(slot: slot, kind: .changes, isLast: isLast, version: reached, removed: removed, entries: entries))
     }
 }

@@ -1,9 +1,9 @@
 import TorcModel
 
-/// The state of a slot that a backup reads.
+/// What a backup reads of a slot: its table, or a snapshot of it.
 struct SlotState {
     let version: Version
-    let flush: FlushMarker?
-    /// Nil if the backup reads the current table.
+    /// The markers that hide some of its keys.
+    let flushes: [FlushMarker]
     let snapshot: SlotSnapshot?
 }

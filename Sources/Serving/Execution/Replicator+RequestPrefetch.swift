@@ -10,7 +10,7 @@ extension Replicator {
                 var (recordCount, hasWrite): (Int, Bool) = (0, false)
                 let isAlone: Bool = peers.isEmpty
                 for (index, request) in requests.enumerated() {
-                    shards.initializeElement(at: index, to: request.slot.shard)
+                    shards.initializeElement(at: index, to: shard(of: request.slot))
                     hasWrite = hasWrite || request.isWrite
                     // A SET touches its record only when it commits, which on a ring is in a later turn.
                     if case .set = request.kind, !isAlone { continue }

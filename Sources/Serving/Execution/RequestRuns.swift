@@ -47,7 +47,7 @@ package final class RequestRuns: ServingPart {
         _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, from peer: PeerConnection, _ origin: Origin,
         _ buffer: Responder.Buffer, _ reads: inout ReadGroup?
     ) -> Bool {
-        guard let replica = replicator.replicasByShard[request.slot.shard.index], replica.epoch == address.epoch,
+        guard let replica = replicator.replicasBySlot[request.slot.index], replica.epoch == address.epoch,
             replica.leadership != nil,
             !parking.isBehindParked(address.lane, of: origin, in: request.slot)
         else { return false }
@@ -93,7 +93,7 @@ package final class RequestRuns: ServingPart {
     private func answer(_ request: RequestView, number: UInt64, of replica: Replica, to buffer: Responder.Buffer) -> Bool {
         let isShown: Bool =
             if case .command(let command) = request.kind {
-                executor.show(command, of: replica) { responder.answer(.reply($0), number: number, to: buffer) }
+                executor.show(command, in: request.slot, of: replica) { responder.answer(.reply($0), number: number, to: buffer) }
             } else {
                 reader.show(request, of: replica) { responder.answer(.value($0), number: number, to: buffer) }
             }

@@ -17,22 +17,25 @@ extension Participant {
     }
 
     private func holds(_ ticket: Version, _ replica: Replica, unless defect: Defect) -> Bool {
-        reservations.reservation(ticket, of: replica) != nil || has(defect) && !lockTable.hasStoredLock(replica)
+        reservations.reservation(ticket, of: replica) != nil
+            || has(defect) && !lockTable.hasStoredLock(at: replica.onlySlot, replica)
     }
 
     /// - Precondition: the step is not stale.
     func compute(_ step: CrossSlotStep, as request: RequestID?, _ version: Version, _ replica: Replica) -> Computation {
-        let draft: Draft = writeSets.begin(version, of: replica).draft
+        let draft: Draft = writeSets.begin(version, in: replica.onlySlot, of: replica).draft
         defer { draft.end() }
         var answer: WriteAnswer = .refused(.interrupted)
         switch step {
         case .prepare(let ticket, let home, let effects):
-            if prepare(effects, under: SlotLock.ID(slot: replica.slot, version: ticket), home: home, replica, draft) {
+            if prepare(effects, under: SlotLock.ID(slot: replica.onlySlot, version: ticket), home: home, replica, draft) {
                 backupCuts.raise(CutMark(number: effects.cut), in: draft)
                 answer = .written()
             }
         case .decide(let ticket, let effects, let others, let reply):
-            guard decide(effects, under: SlotLock.ID(slot: replica.slot, version: ticket), others, replica, draft) else { break }
+            guard decide(effects, under: SlotLock.ID(slot: replica.onlySlot, version: ticket), others, replica, draft) else {
+                break
+            }
             backupCuts.raise(CutMark(number: effects.cut), in: draft)
             answer = .written(reply.map { .reply($0) } ?? .none)
             if let request, let reply { executor.keepIfLong(reply, to: request) }
@@ -83,12 +86,12 @@ extension Participant {
         if lock.state == .committed { draft.events? += lockTable.reservation(in: replica)?.events ?? [] }
         reservations.end(lock.id.version, of: replica)
         guard case .changes(let changes) = intent else {
-            draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
-            slotLocks.noteEnding(in: replica)
+            draft.put(SlotLock.name(in: replica.onlySlot)) { $0.write(lock) }
+            slotLocks.noteEnding(in: replica.onlySlot)
             return false
         }
         if lock.state == .committed { for change in changes { draft.make(change) } }
-        draft.make(LogEntry.KeyedChange(key: SlotLock.name(in: replica.slot), change: .delete))
+        draft.make(LogEntry.KeyedChange(key: SlotLock.name(in: replica.onlySlot), change: .delete))
         lockTable.noteUnlock(at: draft.version, in: replica)
         slotLocks.noteUnlocked(replica)
         return true

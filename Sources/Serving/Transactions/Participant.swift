@@ -36,7 +36,7 @@ final class Participant: ServingPart {
 
     /// - Returns: nil if an entry is cold, and nothing was done.
     private func fetch(_ fetch: SlotFetch, from origin: Origin, _ replica: Replica, isAttempt: Bool) -> Outcome? {
-        guard Operation.crossSlot(.fetch(fetch)).isOf(replica.slot) else { return .refused(.otherSlot) }
+        guard Operation.crossSlot(.fetch(fetch)).isOf(replica.onlySlot) else { return .refused(.otherSlot) }
         let known: Reservation? = fetch.ticket.flatMap { reservations.reservation($0, of: replica) }
         guard fetch.ticket == nil || known != nil else { return .refused(.interrupted) }
         guard var answer = cold.attempt(if: isAttempt, { read(fetch, of: replica) }) else { return nil }
@@ -55,7 +55,7 @@ final class Participant: ServingPart {
             answer.memoryRefusal = memory.refusal(in: .zero)
         }
         if !has(.ignoreCuts) { answer.cut = backupCuts.latestCut }
-        answer.isWatchBroken = fetch.watches.contains { watchHistory.wasThere($0.key, since: $0.position, in: replica) }
+        answer.isWatchBroken = fetch.watches.contains { watchHistory.wasThere($0.key, since: $0.position, in: replica.onlySlot) }
         var bytes: Int = 0
         for name in fetch.names {
             guard bytes < Limits.piecePayloadMax else { break }
@@ -72,15 +72,18 @@ final class Participant: ServingPart {
     }
 
     private func item(_ name: [UInt8], of replica: Replica, isWhole: Bool) -> FetchAnswer.Item {
-        var entry: Entry? = keyspace.verifiedEntryOrExpired(name, of: replica)
-        guard Database(of: name, in: replica.slot) != nil else { return FetchAnswer.Item(name: name, entry: entry) }
+        var entry: Entry? = keyspace.verifiedEntryOrExpired(name, in: replica.onlySlot)
+        guard Database(of: name, in: replica.onlySlot) != nil else { return FetchAnswer.Item(name: name, entry: entry) }
         // Send a flushed key as expired, since a write that replaces it must free its pages.
-        if let flushed = entry, keyspace.verifiedFlush(of: replica)?.hides(name, flushed, in: replica.slot) == true {
+        if let flushed = entry,
+            keyspace.verifiedFlush(of: Database(in: replica.onlySlot), in: replica.onlySlot)?.hides(
+                name, flushed, in: replica.onlySlot) == true
+        {
             let longAgo: Timestamp = Timestamp(milliseconds: 1)
             entry = Entry(flushed.content, version: .zero, timestamp: flushed.timestamp, expiry: longAgo)
         }
         let isLive: Bool = entry?.isExpired(at: wallTime) == false
-        _ = memory.noteRead(name, in: replica.slot, found: isLive ? entry : nil)
+        _ = memory.noteRead(name, in: replica.onlySlot, found: isLive ? entry : nil)
         guard let entry, !entry.isCollection, entry.value.count >= Self.elidedBytesMin, !isWhole || !isLive else {
             return FetchAnswer.Item(name: name, entry: entry)
         }
@@ -89,11 +92,11 @@ final class Participant: ServingPart {
     }
 
     private func addPages(of id: CollectionID, after: [UInt8]?, _ replica: Replica, to answer: inout FetchAnswer) {
-        let list: NamePage = names(withPrefix: id.name(in: .pages, of: replica.slot), after: after, of: replica)
+        let list: NamePage = names(withPrefix: id.name(in: .pages, of: replica.onlySlot), after: after, of: replica)
         var bytes: Int = 0
         for name in list.names {
             guard bytes < Limits.piecePayloadMax else { return answer.after = answer.walked.last?.name }
-            let page: Entry? = keyspace.verifiedEntryOrExpired(name, of: replica)
+            let page: Entry? = keyspace.verifiedEntryOrExpired(name, in: replica.onlySlot)
             answer.walked.append(FetchAnswer.Item(name: name, entry: page))
             bytes += page?.value.count ?? 0
         }
@@ -101,15 +104,14 @@ final class Participant: ServingPart {
     }
 
     private func addKeys(withPrefix prefix: [UInt8], after: [UInt8]?, _ replica: Replica, to answer: inout FetchAnswer) {
-        let (list, slot): (NamePage, Slot) = (names(withPrefix: prefix, after: after, of: replica), replica.slot)
+        let (list, slot): (NamePage, Slot) = (names(withPrefix: prefix, after: after, of: replica), replica.onlySlot)
         answer.walked = list.names.filter { Database(of: $0, in: slot) == .zero }.map { FetchAnswer.Item(name: $0, entry: nil) }
-        // Skip the rest of a namespace, which may hold a whole database.
-        answer.after = list.next.map { Space(of: $0, in: slot)?.end(in: slot) ?? $0 }
+        answer.after = list.next
     }
 
     private func names(withPrefix prefix: [UInt8], after: [UInt8]?, of replica: Replica) -> NamePage {
-        let view: ProcedureView = writeSets.begin(replica.log.position, of: replica)
+        let view: ProcedureView = writeSets.begin(replica.log.position, in: replica.onlySlot, of: replica)
         defer { view.draft.end() }
-        return view.names(withPrefix: prefix, after: after, countMax: Self.namesPerWalkMax)
+        return view.names(withPrefix: prefix, in: replica.onlySlot, after: after, countMax: Self.namesPerWalkMax)
     }
 }

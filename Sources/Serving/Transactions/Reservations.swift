@@ -33,12 +33,18 @@ package final class Reservations: ServingPart {
     /// Lets the simulator start where a node would be after months of load.
     package func skipTickets(_ count: UInt64) { ticketCount += count }
 
+    /// A version that no entry and no other ticket of the shard has.
+    func issueTicket(in replica: Replica) -> Version {
+        ticketCount += 1
+        return .ticket(ticketCount, in: replica.epoch)
+    }
+
     func reserve(_ replica: Replica, for owner: TransactionID, from origin: Origin) -> Reservation {
         if let known = lockTable.reservation(in: replica), known.owner == owner { return known }
-        replicator.check(lockTable.longCommand(in: replica) == nil, "a long command and a reservation exclude each other")
-        ticketCount += 1
+        replicator.check(
+            lockTable.longCommand(at: replica.onlySlot) == nil, "a long command and a reservation exclude each other")
         let new: Reservation = Reservation(
-            .ticket(ticketCount, in: replica.epoch), for: owner, at: replicator.peers[origin]?.member?.node ?? me.node, now: now
+            issueTicket(in: replica), for: owner, at: replicator.peers[origin]?.member?.node ?? me.node, now: now
         )
         lockTable.set(reservation: new, in: replica)
         shards.insert(replica.shard)
@@ -76,7 +82,7 @@ package final class Reservations: ServingPart {
     func onTick() {
         guard !shards.isEmpty || !starvedSince.isEmpty else { return renewed = [] }
         starvedSince = starvedSince.filter { shard, since in
-            now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(replica(shard))
+            now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(in: shard.firstSlot)
         }
         for replica in shards.map(replica) {
             guard let held = lockTable.reservation(in: replica) else {
@@ -84,10 +90,10 @@ package final class Reservations: ServingPart {
                 continue
             }
             if renewed.contains(held.owner) { held.renew(at: now) }
-            if !held.isPrepared || !lockTable.hasStoredLock(replica), !isReservedActively(replica) {
+            if !held.isPrepared || !lockTable.hasStoredLock(at: replica.onlySlot, replica), !isReservedActively(replica) {
                 end(held.ticket, of: replica)
             }
-            if starvedSince[replica.shard] == nil, longCommands.hasOverdueUpkeep(replica) {
+            if starvedSince[replica.shard] == nil, longCommands.hasOverdueUpkeep(in: replica.onlySlot) {
                 starvedSince[replica.shard] = now
             }
         }

@@ -13,13 +13,13 @@ extension SlotLocks {
         lock.state = state
         if let intent = lock.intent { return participant.end(intent, of: lock, replica, draft) }
         if state == .committed { backupCuts.markRelocation(in: draft, isCommit: true) }
-        noteEnding(in: replica)
+        noteEnding(in: replica.onlySlot)
         return resolve(lock, replica, draft, &budget)
     }
 
     func resolveRelocation(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
         guard replica.log.pendingCount == 0, let version = replica.nextVersion else { return }
-        let draft = writeSets.begin(version, of: replica).draft
+        let draft = writeSets.begin(version, in: replica.onlySlot, of: replica).draft
         _ = resolve(lock, replica, draft, &budget)
         propose(draft, in: replica)
     }
@@ -30,17 +30,17 @@ extension SlotLocks {
         while let range = lock.ranges.dropFirst(Int(lock.rangesDone)).first {
             // A walk does not see pending writes.
             guard !budget.isSpent, replica.log.pendingCount == 0 else {
-                draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
+                draft.put(SlotLock.name(in: replica.onlySlot)) { $0.write(lock) }
                 return false
             }
             var names: [[UInt8]] = []
-            lock.after = keyspace.walk(range, after: lock.after, of: replica, &budget) { names.append(Array($0.key)) }
+            lock.after = keyspace.walk(range, after: lock.after, in: replica.onlySlot, &budget) { names.append(Array($0.key)) }
             if lock.after == nil { lock.rangesDone += 1 }
             for name in names {
                 if range == .space(.staged) { draft.unstage(name, by: lock) } else { draft.vacate(name, by: lock) }
             }
         }
-        draft.remove(draft.entry(SlotLock.name(in: replica.slot)))
+        draft.remove(draft.entry(SlotLock.name(in: replica.onlySlot)))
         return true
     }
 }

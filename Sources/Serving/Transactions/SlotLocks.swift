@@ -9,10 +9,10 @@ import TorcReplication
 /// and a step acts only through the open lock that it names. A corrupt lock or decision is never acted on, because the home may have
 /// committed: the slot stays locked until the record is repaired.
 package final class SlotLocks: ServingPart {
-    /// Shards that may have a lock or a decision. A new leader rebuilds this state from the stored records.
-    private var shards: ShardSet = ShardSet()
-    /// Shards whose lock is committed or aborted, but not resolved yet.
-    private var ending: ShardSet = ShardSet()
+    /// Slots that may have a lock or a decision. A new leader rebuilds this state from the stored records.
+    private var slots: SlotSet = SlotSet()
+    /// Slots whose lock is committed or aborted, but not resolved yet.
+    private var ending: SlotSet = SlotSet()
     /// True if requests wait for a shard that has become free.
     private var isAnyFreed: Bool = false
     /// When each lock or decision was first seen here, or last renewed by its driver.
@@ -22,24 +22,26 @@ package final class SlotLocks: ServingPart {
 
     /// The lock after all writes in the log. Also nil if it is corrupt (`hasCorruptEntry`).
     /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
-    func lock(of replica: Replica, withChanges: Bool = false) -> SlotLock? {
-        guard lockTable.hasStoredLock(replica), case let name = SlotLock.name(in: replica.slot),
-            let entry = keyspace.latestEntry(name, of: replica)
+    func lock(at slot: Slot, withChanges: Bool = false) -> SlotLock? {
+        guard lockTable.hasStoredLock(at: slot, replica(slot)), case let name = SlotLock.name(in: slot),
+            let entry = keyspace.latestEntry(name, in: slot)
         else { return nil }
-        return decodeLock(entry, isFromTable: replica.lastPending(of: name) == nil, withChanges: withChanges, of: replica)
+        return decodeLock(entry, isFromTable: keyspace.lastPending(of: name, in: slot) == nil, withChanges: withChanges, in: slot)
     }
 
-    private func decodeLock(_ entry: Entry, isFromTable: Bool, withChanges: Bool, of replica: Replica) -> SlotLock? {
+    func lock(of replica: Replica, withChanges: Bool = false) -> SlotLock? {
+        lock(at: replica.onlySlot, withChanges: withChanges)
+    }
+
+    private func decodeLock(_ entry: Entry, isFromTable: Bool, withChanges: Bool, in slot: Slot) -> SlotLock? {
         var reader = ByteReader(entry.value)
-        let isIntact = !isFromTable || !SlotLock.name(in: replica.slot).withUnsafeBytes { store.isCorrupt($0, in: replica.slot) }
-        if isIntact, let lock = try? SlotLock(from: &reader, withChanges: withChanges), lock.id.slot == replica.slot {
-            return lock
-        }
+        let isIntact = !isFromTable || !SlotLock.name(in: slot).withUnsafeBytes { store.isCorrupt($0, in: slot) }
+        if isIntact, let lock = try? SlotLock(from: &reader, withChanges: withChanges), lock.id.slot == slot { return lock }
         if has(.abortCorruptLocks) {
-            let id = SlotLock.ID(slot: replica.slot, version: entry.version)
+            let id = SlotLock.ID(slot: slot, version: entry.version)
             return SlotLock(id, home: id, for: .swap(.zero, .zero))
         }
-        integrity.noteCorruptEntry(in: replica)
+        integrity.noteCorruptEntry(in: replica(slot))
         return nil
     }
 
@@ -48,13 +50,12 @@ package final class SlotLocks: ServingPart {
     }
 
     /// Called for each slot once a second, and whenever a request has to wait for the slot.
-    func noticeLock(in replica: Replica) {
-        if replica.leadership != nil, lockTable.hasStoredLock(replica) || replica.tally.spaces.decisions > 0 {
-            shards.insert(replica.shard)
-        }
+    func noticeLock(in slot: Slot) {
+        guard case let replica = replica(slot), replica.leadership != nil else { return }
+        if lockTable.hasStoredLock(at: slot, replica) || replica.tally(of: slot).spaces.decisions > 0 { slots.insert(slot) }
     }
 
-    package var hasLocks: Bool { !shards.isEmpty }
+    package var hasLocks: Bool { !slots.isEmpty }
 
     /// Reports the decisions and open locks in the slots led here whose coordinator has been silent for `failoverAfter`.
     package func findAbandoned(decision: (_ home: SlotLock.ID, _ others: [SlotLock.ID]) -> Void, lock onLock: (SlotLock) -> Void)
@@ -66,13 +67,14 @@ package final class SlotLocks: ServingPart {
             let timeout: Duration = settings.failoverAfter + (id.version.isTicket ? replicator.sizeAllowance.span : .zero)
             return now.since(previous[id] ?? now) >= (id.version.isTicket && !isAborted ? timeout / 8 : timeout)
         }
-        for replica in exchange(&shards, with: ShardSet()).map(replica) {
-            noticeLock(in: replica)
+        for slot in slots.take() {
+            let replica: Replica = replica(slot)
+            noticeLock(in: slot)
             guard admission.isClear(replica, .forLockRecovery) else { continue }
             for (home, others) in decisions(of: replica) where isAbandoned(home) { decision(home, others) }
-            guard let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }) else { continue }
+            guard let lock = lock(at: slot).flatMap(longCommands.settled) else { continue }
             if lock.state != .open {
-                noteEnding(in: replica)
+                noteEnding(in: slot)
             } else if !lock.isOfLongCommand, isAbandoned(lock.id, isAborted: lock.home == lock.id) {
                 onLock(lock)
             }
@@ -82,42 +84,43 @@ package final class SlotLocks: ServingPart {
     // MARK: Resolving
 
     /// Schedules the resolution of a lock that is committed or aborted.
-    func noteEnding(in replica: Replica) {
-        ending.insert(replica.shard)
+    func noteEnding(in slot: Slot) {
+        ending.insert(slot)
         nextStepAt = nextStepAt ?? now + .milliseconds(1)
     }
 
     /// Resumes the slot's waiting requests at the end of the turn.
     func noteUnlocked(_ replica: Replica) {
-        if blockedClients.areAny(in: replica.slot) { blockedClients.retryDeferred() }
+        if blockedClients.areAny(in: replica.onlySlot) { blockedClients.retryDeferred() }
         if !admission.waiting(in: replica).isEmpty { (isAnyFreed, nextStepAt) = (true, now) }
     }
 
     func resolveLocks() {
         nextStepAt = nil
         var (budget, isAnyFree) = (WalkBudget(service.settings), exchange(&isAnyFreed, with: false))
-        for replica in exchange(&ending, with: ShardSet()).map(replica) where replica.leadership != nil {
-            if !lockTable.hasStoredLock(replica) {
+        for slot in ending.take() {
+            guard case let replica = replica(slot), replica.leadership != nil else { continue }
+            if !lockTable.hasStoredLock(at: slot, replica) {
                 isAnyFree = true
                 continue
             }
-            if !budget.isSpent, replica.log.pendingCount < LongCommands.stagedEntriesMax {
+            if !budget.isSpent, longCommands.hasRoomForPiece(at: slot, replica) {
                 // If the leader cannot resolve the lock now, `LockRecovery` will schedule it again.
                 guard admission.isClear(replica, .forUnlocking) else {
                     continue
                 }
-                if let lock = lock(of: replica).map({ longCommands.settled($0, in: replica) }), lock.state != .open {
+                if let lock = lock(at: slot).flatMap(longCommands.settled), lock.state != .open {
                     if lock.relocation == nil {
                         longCommands.resolveEffects(under: lock, replica)
                     } else {
                         resolveRelocation(lock, replica, &budget)
                     }
                     guard failure == nil else { return }
-                } else if replica.log.pendingCount == 0 {
+                } else if replica.isWide || replica.log.pendingCount == 0 {
                     continue
                 }
             }
-            noteEnding(in: replica)
+            noteEnding(in: slot)
         }
         if isAnyFree { admission.resumeBlocked() }
     }
@@ -125,7 +128,7 @@ package final class SlotLocks: ServingPart {
     // MARK: Steps
 
     func compute(_ step: RelocationStep, _ version: Version, _ replica: Replica) -> Computation {
-        let draft = writeSets.begin(version, of: replica).draft
+        let draft = writeSets.begin(version, in: replica.onlySlot, of: replica).draft
         defer { draft.end() }
         let answer = apply(step, replica, draft) ?? .refused(.interrupted)
         writeSets.finish(of: replica)
@@ -138,7 +141,7 @@ package final class SlotLocks: ServingPart {
         case .whole, .read, .ask: return nil
         case .lock(let relocation, let home):
             if let held = lockTable.reservation(in: replica), !held.isPrepared { reservations.end(held.ticket, of: replica) }
-            return lockTable.isLocked(replica) ? nil : lock(replica, for: relocation, home: home, draft)
+            return lockTable.isLocked(at: replica.onlySlot, replica) ? nil : lock(replica, for: relocation, home: home, draft)
         case .stage(let version, let changes):
             guard openLock(version, of: replica) != nil else { return nil }
             for item in changes { if case .set = item.change { draft.make(item) } }
@@ -150,7 +153,7 @@ package final class SlotLocks: ServingPart {
             reservations.release(version, of: replica)
             guard let lock = openLock(version, of: replica) else { return nil }
             _ = end(lock, as: .aborted, replica, draft)
-        case .forget(let version): draft.remove(draft.entry(SlotLock.ID(slot: replica.slot, version: version).nameOfDecision))
+        case .forget(let version): draft.remove(draft.entry(SlotLock.ID(slot: replica.onlySlot, version: version).nameOfDecision))
         }
         return .written()
     }
@@ -158,23 +161,23 @@ package final class SlotLocks: ServingPart {
     private func lock(_ replica: Replica, for relocation: Relocation, home: SlotLock.ID?, _ draft: Draft) -> WriteAnswer {
         switch relocation {
         case .move(_, let target), .copy(_, let target, replaces: false):
-            if target.slot == replica.slot, draft.entry(target.name).isThere { return .conflict(.nothing) }
+            if target.slot == replica.onlySlot, draft.entry(target.name).isThere { return .conflict(.nothing) }
         case .copy, .swap: break
         }
-        guard let size = size(of: relocation.sources(in: replica.slot), replica, draft) else { return .conflict(.nothing) }
+        guard let size = size(of: relocation.sources(in: replica.onlySlot), replica, draft) else { return .conflict(.nothing) }
         guard !integrity.hasCorruptEntry(replica) else { return .refused(.interrupted) }
-        let id = SlotLock.ID(slot: replica.slot, version: draft.version)
+        let id = SlotLock.ID(slot: replica.onlySlot, version: draft.version)
         put(SlotLock(id, home: home ?? id, for: relocation), in: draft, of: replica)
         backupCuts.markRelocation(in: draft, isCommit: false)
         return .written(number: Int64(clamping: size))
     }
 
     func put(_ lock: SlotLock, in draft: Draft, of replica: Replica) {
-        draft.put(SlotLock.name(in: replica.slot)) { $0.write(lock) }
-        lockTable.noteLock(at: draft.version, in: replica)
+        draft.put(SlotLock.name(in: replica.onlySlot)) { $0.write(lock) }
+        lockTable.noteLock(draft.version, at: replica.onlySlot, replica)
         // Turn off the fast paths, which do not check for locks.
         replica.unsettle()
-        noticeLock(in: replica)
+        noticeLock(in: replica.onlySlot)
     }
 
     func recordDecision(of home: SlotLock.ID, others: [SlotLock.ID], in draft: Draft) {
@@ -191,9 +194,11 @@ package final class SlotLocks: ServingPart {
             }
             keys &+=
                 UInt64(replica.log.pendingCount)
-                &+ (source == .space(nil) ? replica.tally.keysOfZero : keyspace.unflushedKeys(of: replica))
+                &+ (source == .space(nil)
+                    ? replica.tally.keysOfZero : keyspace.unflushedKeys(of: Database(in: replica.onlySlot), in: replica.onlySlot))
         }
-        let flushedBytes: UInt64 = min(keyspace.latestFlush(of: replica)?.bytes ?? 0, replica.bytes)
+        let flushedBytes: UInt64 = min(
+            keyspace.latestFlush(of: Database(in: replica.onlySlot), in: replica.onlySlot)?.bytes ?? 0, replica.bytes)
         return keys == 0 ? 0 : max(keys &* perKey, replica.bytes - flushedBytes)
     }
 
@@ -204,16 +209,16 @@ package final class SlotLocks: ServingPart {
         case .read(let version, let range, let after) where openLock(version, of: replica) != nil:
             var (entries, budget) = (EntryRun(), WalkBudget(service.settings))
             let verifies = integrity.verifiesData(of: replica) && !has(.relocateCorruptEntries)
-            let next = keyspace.walk(range, after: after, of: replica, &budget) {
-                if !verifies || integrity.verify($0.key, in: replica) { entries.append($0) }
+            let next = keyspace.walk(range, after: after, in: replica.onlySlot, &budget) {
+                if !verifies || integrity.verify($0.key, in: replica.onlySlot) { entries.append($0) }
             }
             // If the walk met only flushed keys, the piece has no last entry to say where it ended.
             answer = .piece(
                 SlotPiece(
-                    slot: replica.slot, kind: entries.isEmpty && next != nil ? .nextNewer : .next, isLast: next == nil,
+                    slot: replica.onlySlot, kind: entries.isEmpty && next != nil ? .nextNewer : .next, isLast: next == nil,
                     version: version, entries: entries, kept: KeptEntries(through: entries.isEmpty ? next : nil)))
         case .ask(let version, let isDriver):
-            let id = SlotLock.ID(slot: replica.slot, version: version)
+            let id = SlotLock.ID(slot: replica.onlySlot, version: version)
             if isDriver, heardAt[id] != nil { heardAt[id] = now }
             answer = .count(standing(of: id, replica).rawValue)
         default: answer = .piece(nil)
@@ -225,26 +230,27 @@ package final class SlotLocks: ServingPart {
     private func standing(of id: SlotLock.ID, _ replica: Replica) -> RelocationStep.Standing {
         // A reservation may still be decided, and its decision may have entered the log since the question came.
         if id.version.isTicket, !has(.hideReservations),
-            lockTable.reservation(in: replica)?.ticket == id.version || replica.lastPending(of: id.nameOfDecision) != nil
+            lockTable.reservation(in: replica)?.ticket == id.version
+                || replica.lastPending(of: id.nameOfDecision, in: id.slot) != nil
         {
             return .locked
         }
-        let entry = keyspace.tableEntry(SlotLock.name(in: id.slot), of: replica)
-        if let entry, decodeLock(entry, isFromTable: true, withChanges: false, of: replica)?.id == id { return .locked }
-        return keyspace.tableEntry(id.nameOfDecision, of: replica) == nil ? .gone : .decided
+        let entry = keyspace.tableEntry(SlotLock.name(in: id.slot), in: replica.onlySlot)
+        if let entry, decodeLock(entry, isFromTable: true, withChanges: false, in: id.slot)?.id == id { return .locked }
+        return keyspace.tableEntry(id.nameOfDecision, in: replica.onlySlot) == nil ? .gone : .decided
     }
 
     /// The committed decision records, as many as fit in one `WalkBudget`.
     private func decisions(of replica: Replica) -> [(home: SlotLock.ID, others: [SlotLock.ID])] {
         guard replica.tally.spaces.decisions > 0 else { return [] }
         var (found, budget) = ([(SlotLock.ID, [SlotLock.ID])](), WalkBudget(service.settings))
-        _ = keyspace.walk(.space(.decisions), after: nil, of: replica, &budget) {
+        _ = keyspace.walk(.space(.decisions), after: nil, in: replica.onlySlot, &budget) {
             let version = Version(rawValue: $0.key.dropFirst(Space.prefixBytes).reduce(0) { $0 << 8 | UInt64($1) })
             var reader = ByteReader(Array($0.value))
-            guard integrity.verify($0.key, in: replica),
+            guard integrity.verify($0.key, in: replica.onlySlot),
                 let others: [SlotLock.ID] = try? reader.readArray(elementBytesMin: SlotLock.ID.wireBytes)
             else { return integrity.noteCorruptEntry(in: replica) }
-            found.append((SlotLock.ID(slot: replica.slot, version: version), others))
+            found.append((SlotLock.ID(slot: replica.onlySlot, version: version), others))
         }
         return found
     }

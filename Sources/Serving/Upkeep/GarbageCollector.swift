@@ -43,9 +43,11 @@ final class GarbageCollector: ServingPart {
     }
 
     /// Called for each led slot once a second, to find garbage that no write here has reported.
-    func notice(_ replica: Replica) {
-        guard replica.leadership != nil, replica.tally.spaces.garbage > 0 else { return }
-        note(replica.slot, behind: replica.log.position)
+    func notice(_ slot: Slot) {
+        guard case let replica = replica(slot), replica.leadership != nil, replica.tally(of: slot).spaces.garbage > 0 else {
+            return
+        }
+        note(slot, behind: replica.log.position)
     }
 
     func step() {
@@ -55,32 +57,33 @@ final class GarbageCollector: ServingPart {
             queued.remove(item.slot)
             guard case let replica = replica(item.slot), replica.leadership != nil else { continue }
             let isReady =
-                admission.admitsUpkeep(in: replica) && (item.readyAt <= replica.log.commit || replica.log.pendingCount == 0)
-            if !isReady || collect(&item, of: replica, &left) { enqueue(item) }
+                admission.admitsUpkeep(in: item.slot) && (item.readyAt <= replica.log.commit || replica.log.pendingCount == 0)
+            if !isReady || collect(&item, &left) { enqueue(item) }
         }
         let wasIdle: Bool = left == Self.removalsMax
         nextStepAt = queue.isEmpty ? nil : now + Self.pause * (wasIdle ? 5 : 1)
     }
 
     /// - Returns: whether there may be more.
-    private func collect(_ item: inout Item, of replica: Replica, _ left: inout Int) -> Bool {
+    private func collect(_ item: inout Item, _ left: inout Int) -> Bool {
+        let slot: Slot = item.slot
         var changes: [LogEntry.KeyedChange] = []
         var mayBeMore = true
         while left > 0 {
             left -= 1
-            guard let (name, id) = garbage(after: item.after, in: replica.slot) else {
+            guard let (name, id) = garbage(after: item.after, in: slot) else {
                 mayBeMore = false
                 break
             }
-            if replica.lastPending(of: name) == nil, !executor.isInSnapshot(id, in: replica.slot),
-                let entry = keyspace.verifiedEntry(name, of: replica),
-                !collect(id, named: name, entry, of: replica, &left, into: &changes)
+            if keyspace.lastPending(of: name, in: slot) == nil, !executor.isInSnapshot(id, in: slot),
+                let entry = keyspace.verifiedEntry(name, in: slot),
+                !collect(id, named: name, entry, in: slot, &left, into: &changes)
             {
                 break
             }
             item.after = name
         }
-        if !changes.isEmpty, let version = replicator.propose(.several(changes), in: replica) { item.readyAt = version }
+        if !changes.isEmpty, let version = replicator.propose(.several(changes), in: slot) { item.readyAt = version }
         return mayBeMore
     }
 
@@ -95,7 +98,7 @@ final class GarbageCollector: ServingPart {
 
     /// - Returns: true if this collection needs no more work for now.
     private func collect(
-        _ id: CollectionID, named name: [UInt8], _ entry: Entry, of replica: Replica, _ left: inout Int,
+        _ id: CollectionID, named name: [UInt8], _ entry: Entry, in slot: Slot, _ left: inout Int,
         into changes: inout [LogEntry.KeyedChange]
     ) -> Bool {
         var reader = ByteReader(entry.value)
@@ -104,12 +107,12 @@ final class GarbageCollector: ServingPart {
             if time <= wallTime { changes.append(.init(key: name, change: .set(value: [], expiry: nil))) }
             return true
         }
-        let prefix = id.name(in: .pages, of: replica.slot)
+        let prefix = id.name(in: .pages, of: slot)
         var isBeyond = false
         // Every member looks up each removed page, which may need a disk read.
-        let cost = prefix.withUnsafeBytes { cold.isCold($0, in: replica.slot) } ? Self.removalsPerDiskRead : 1
+        let cost = prefix.withUnsafeBytes { cold.isCold($0, in: slot) } ? Self.removalsPerDiskRead : 1
         let next = keyspace.walkNames(
-            in: replica.slot, after: prefix, countMax: min(max(left / cost, 1), service.settings.garbagePagesMax)
+            in: slot, after: prefix, countMax: min(max(left / cost, 1), service.settings.garbagePagesMax)
         ) { view in
             isBeyond = !view.key.starts(with: prefix)
             guard !isBeyond else { return false }

@@ -6,9 +6,9 @@ extension ServingPart {
     /// Completes a write set that the leader has computed for itself, and appends it unless it has read a corrupt entry.
     func propose(_ draft: Draft, in replica: Replica) {
         writeSets.finish(of: replica)
-        let change: LogEntry.Change = draft.change
+        let (change, slot): (LogEntry.Change, Slot) = (draft.change, draft.slot)
         draft.end()
-        if failure == nil, !integrity.stopIfCorrupt(replica) { replicator.propose(change, in: replica) }
+        if failure == nil, !integrity.stopIfCorrupt(replica) { replicator.propose(change, in: slot) }
     }
 }
 

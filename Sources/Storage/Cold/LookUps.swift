@@ -48,7 +48,9 @@ final class LookUps {
     /// The last batch that all rounds have seen.
     var stored: UInt64? { rounds.first?.stored }
 
-    func isUnderWay(in slot: Slot) -> Bool { rounds.contains { !$0.isOver && $0.names.contains { $0.slot == slot } } }
+    func isUnderWay(where matches: (Slot) -> Bool) -> Bool {
+        rounds.contains { !$0.isOver && $0.names.contains { matches($0.slot) } }
+    }
 
     /// - Returns: whether there are enough to `begin`.
     func gather(_ key: [UInt8], in slot: Slot) -> Bool {

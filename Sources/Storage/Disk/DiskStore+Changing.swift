@@ -42,12 +42,12 @@ extension DiskStore {
     }
 
     package func append(_ entry: LogEntry, to shard: ShardID) {
-        if table.hasOverflowed { prepare(for: entry, in: shard.slot) }
-        batch.put(entry, in: shard.slot)
+        if table.hasOverflowed { prepare(for: entry, of: shard) }
+        batch.put(entry, in: shard.firstSlot)
     }
 
     package func removeLogEntry(_ version: Version, of shard: ShardID) {
-        StorageKey.ShortKey(log: shard.slot, version).withBytes { batch.set(.log, key: $0, to: nil) }
+        StorageKey.ShortKey(log: shard.firstSlot, version).withBytes { batch.set(.log, key: $0, to: nil) }
     }
 
     package func setMeta(_ key: MetaKey, to value: [UInt8]?) {

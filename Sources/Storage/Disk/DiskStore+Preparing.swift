@@ -13,16 +13,16 @@ extension DiskStore {
         beginLookUps()
     }
 
-    package func isPreparing(_ slot: Slot) -> Bool { writeLookUps.isUnderWay(in: slot) }
+    package func isPreparing(where matches: (Slot) -> Bool) -> Bool { writeLookUps.isUnderWay(where: matches) }
 
     package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool {
         !isOpen || table.isWhole(slot) || stretches.prepare(slot, after: key)
     }
 
     @inline(never)
-    func prepare(for entry: LogEntry, in slot: Slot) {
-        guard isOpen, !table.isWhole(slot) else { return }
-        entry.forEachKey { gather($0, in: slot) }
+    func prepare(for entry: LogEntry, of shard: ShardID) {
+        guard isOpen else { return }
+        entry.forEachKey(of: shard) { key, slot in if !table.isWhole(slot) { gather(key, in: slot) } }
     }
 
     private func gather(_ key: UnsafeRawBufferPointer, in slot: Slot) {

@@ -112,7 +112,7 @@ extension DiskStore {
                 throw StorageRecord.damaged("a log record under an unknown key", in: database.path)
             }
             try each(
-                slot.shard, try StorageRecord.value(value, what: "a log entry of slot \(slot)", in: database.path))
+                ShardID(startingAt: slot), try StorageRecord.value(value, what: "a log entry of slot \(slot)", in: database.path))
         }
     }
 

@@ -106,7 +106,9 @@ struct LogRedo {
             guard let requests = RequestRecord.apply(lists) else {
                 throw StorageRecord.damaged("the remembered requests of slot \(slot)", in: database.path)
             }
-            for request in requests { try each(.request(slot.shard, request.version), request.value.map { Array($0) } ?? []) }
+            for request in requests {
+                try each(.request(ShardID(startingAt: slot), request.version), request.value.map { Array($0) } ?? [])
+            }
         }
         try rest.requests.withOperands { operand throws(StoreError) in
             var stored: SlotSet = SlotSet()

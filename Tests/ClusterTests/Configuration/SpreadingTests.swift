@@ -18,7 +18,7 @@ final class SpreadingTests: XCTestCase {
         host.onSend = {
             guard case .configurations(let list) = $0 else { return }
             inTurn += list.count
-            for item in list { told.insert(item.shard.slot) }
+            for item in list { told.insert(item.shard.firstSlot) }
         }
         let digests = [UInt64](repeating: 1, count: Slot.count / 256)
         nodes.turn(host) { $0.onMessage(.configurationDigests(digests), from: other.id) }

@@ -221,7 +221,7 @@ final class CutTests: XCTestCase {
         let all = (1...40).map { Cut(number: $0) }
         XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, all)
         XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, [])
-        cuts.prune(now: .zero + .seconds(301)) { _, _ in true }
+        cuts.prune(now: .zero + .seconds(301)) { _, _, _ in true }
         XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, [])
     }
 

@@ -89,7 +89,7 @@ final class AdministrationTests: XCTestCase {
         let replicator = try XCTUnwrap(host.node?.replicator)
         let replica = replicator.replica(TestNodes.slots[0])
         for (count, seconds) in [(1, 30), (1_500, 60)] {
-            let order = RepairOrder(SlotEpoch(slot: replica.slot, epoch: replica.epoch), .goOn, source: nil)
+            let order = RepairOrder(SlotEpoch(slot: replica.firstSlot, epoch: replica.epoch), .goOn, source: nil)
             nodes.turn(host) { $0.replicator.forced.onRepair(Array(repeating: order, count: count)) }
             nodes.run(for: .seconds(seconds - 1))
             XCTAssertTrue(replicator.forced.mayRepair(replica), "\(count)")

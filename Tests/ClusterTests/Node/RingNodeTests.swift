@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcTestShards
 import TorcTestStore
 import TorcTestSupport
 import TorcWire
@@ -485,7 +486,7 @@ final class RingNodeTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { self.status(of: ring[3], at: ring[0]) == .down }))
         XCTAssertTrue(
             nodes.run(until: {
-                ring[0..<3].allSatisfy { $0.node!.replicator.reporter.holdsItsTargets(of: TestNodes.slots.map(\.shard)) }
+                ring[0..<3].allSatisfy { $0.node!.replicator.reporter.holdsItsTargets(of: TestNodes.slots) }
             }))
         for host in ring[0..<3] { XCTAssertEqual(host.node?.activeCount, 3) }
         assertReadsAll(ring[1])

@@ -14,7 +14,7 @@ extension TestHost {
             value: Array(text.utf8), version: Version(epoch: 1, sequence: 1), timestamp: Timestamp(milliseconds: 1),
             expiry: nil)
         store.put(entry, key: key, in: slot)
-        replica.tally.add(entry, key: key)
+        replica.changeTally(of: slot) { $0.add(entry, key: key) }
         replicator.markProgress(of: replica)
     }
 

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcProcedures
+import TorcTestShards
 import TorcTestStore
 import TorcWire
 import XCTest
@@ -109,7 +110,7 @@ final class TestHost: NodeHost, Replies {
 
     func nodeIsReady(activeNodes: Int) {
         readyIn = activeNodes
-        wasWhole = node?.replicator.reporter.holdsItsTargets(of: settings.slots?.map(\.shard) ?? []) == true
+        wasWhole = node?.replicator.reporter.holdsItsTargets(of: settings.slots ?? []) == true
     }
 
     func nodeEnded(code: Int32) { exitCode = code }

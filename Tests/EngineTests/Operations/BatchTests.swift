@@ -29,9 +29,9 @@ final class BatchTests: XCTestCase {
         let log = LogEntry(
             version: version, request: RequestID(origin: 1, number: 1), timestamp: now, key: [1],
             change: computation.change, answer: computation.answer.remembered)
-        log.forEachChange { key, entry in
+        log.forEachChange(in: Slot(key: [])) { key, entry in
             table[key] = entry
-            XCTAssertEqual(log.entry(of: key), entry)
+            XCTAssertEqual(log.entry(of: key, in: Slot(key: [])), entry)
         }
         return table
     }

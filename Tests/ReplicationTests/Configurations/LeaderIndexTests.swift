@@ -9,7 +9,7 @@ final class LeaderIndexTests: XCTestCase {
     func test_index_afterRandomMoves_isThatOfTheModel() throws {
         var random = Random(seed: 3)
         let members = (1...5).map { Member.sample("n\($0)", disk: UInt64($0)) }
-        let slots = Array(ShardID.all.prefix(40))
+        let slots = Slot.all.prefix(40).map(ShardID.init(startingAt:))
         var index = LeaderIndex()
         var model: [ShardID: Member] = [:]
         for _ in 0..<3_000 {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcTestShards
 import TorcTestSupport
 import TorcWire
 import XCTest

@@ -145,3 +145,9 @@ final class ShardLogTests: XCTestCase {
         }
     }
 }
+
+extension ShardLog {
+    fileprivate mutating func lastPending(of key: [UInt8]) -> LogEntry? {
+        key.withUnsafeBytes { key in lastPending(of: key) { $0.changes(key, in: Slot(key: [])) } }
+    }
+}

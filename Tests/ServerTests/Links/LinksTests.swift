@@ -56,7 +56,9 @@ final class LinksTests: XCTestCase {
             timestamp: Timestamp(milliseconds: 0), key: [1],
             change: .set(value: [UInt8](repeating: 7, count: bytes), expiry: nil))
         let slot = try XCTUnwrap(Slot(0))
-        return .append([Append(shard: slot.shard, epoch: 1, previous: .zero, entry: entry, commit: .zero, stable: .zero)])
+        return .append([
+            Append(shard: ShardID(startingAt: slot), epoch: 1, previous: .zero, entry: entry, commit: .zero, stable: .zero)
+        ])
     }
 
     func test_peerThatReadsNothing_isCutOffWhenItsQueueIsFull_andTheQueueGoesWithIt() throws {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcTestShards
 import TorcWire
 import XCTest
 
@@ -12,7 +13,7 @@ final class WaitQueueTests: XCTestCase {
 
     private func request(_ number: UInt64, in replica: Replica, connection: UInt64 = 1) -> HeldRequest {
         let request = ForwardedRequest(
-            number: number, request: RequestID(origin: 1, number: number), slot: replica.slot, epoch: 1, firstEpoch: 1,
+            number: number, request: RequestID(origin: 1, number: number), slot: replica.firstSlot, epoch: 1, firstEpoch: 1,
             isResend: false, consistency: .quorum, key: [], operation: .get, lane: Lane(ofToken: connection << 48))
         return HeldRequest(request: request, origin: .coordinator, since: .zero)
     }

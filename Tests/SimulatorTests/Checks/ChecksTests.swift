@@ -85,7 +85,7 @@ final class ChecksTests: XCTestCase {
         begin(3, in: ring)
         let model = try model(ring)
         let place = try XCTUnwrap(model.committed.values.first { $0.keyIndex == 1 }?.entry)
-        let first = try XCTUnwrap(place.entry(of: place.key))
+        let first = try XCTUnwrap(place.entry(of: place.key, in: Slot(key: [])))
         XCTAssertEqual(answer(3, .found(first), in: ring), .stale)
     }
 

@@ -119,7 +119,7 @@ final class PlanTests: XCTestCase {
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across, .aged:
+            .across, .aged, .shard:
             []
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]

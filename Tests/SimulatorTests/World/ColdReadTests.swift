@@ -77,7 +77,8 @@ final class ColdReadTests: XCTestCase {
             number: 0, request: RequestID(origin: 1, number: 1), slot: slot, epoch: epoch, firstEpoch: epoch, isResend: false,
             consistency: .quorum, key: [], operation: .procedure(.inquiry()))
         service.lockTable.set(
-            longCommand: LongCommand(.inquiry(), for: request, from: .coordinator, now: replicator.now), in: leadership.replica)
+            longCommand: LongCommand(.inquiry(), for: request, from: .coordinator, at: slot, now: replicator.now), at: slot,
+            leadership.replica)
         stallLeader(for: .seconds(3))
         leader.receive { [cold, slot = slot!] in
             $0.coordinator.submit(

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcStore
+import TorcTestShards
 import XCTest
 
 @testable import TorcSimulator

@@ -72,7 +72,7 @@ extension Store {
 
     func logs() throws -> [Slot: [LogEntry]] {
         var logs: [Slot: [LogEntry]] = [:]
-        try loadLogs { slot, entry throws(StoreError) in logs[slot.slot, default: []].append(entry) }
+        try loadLogs { slot, entry throws(StoreError) in logs[slot.firstSlot, default: []].append(entry) }
         return logs
     }
 

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcStore
+import TorcTestShards
 import XCTest
 
 /// What a store must show, said as simply as possible.

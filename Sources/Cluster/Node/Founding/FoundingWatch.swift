@@ -49,8 +49,9 @@ struct FoundingWatch {
 
     private static func mismatch(in founding: Founding, now: Instant, _ layout: DatabaseLayout) -> String? {
         guard let other = founding.cofounders(now: now)?.first(where: { $0.layout != layout }) else { return nil }
-        return "cannot found the ring: this node has -db0 \(layout.rawValue) and \(other.record.node) has -db0 "
-            + "\(other.layout.rawValue). Start all nodes of the -join list with the same -db0"
+        return "cannot found the ring: this node has \(layout.flags) and \(other.record.node) has \(other.layout.flags). "
+            + "Start all nodes of the -join list with the same "
+            + ([layout, other.layout].contains(.oneShard) ? "flags" : "-db0")
     }
 
     private static func words(for state: Founding.State, of founding: Founding, now: Instant, _ place: String) -> String? {

@@ -92,7 +92,8 @@ extension RingNode {
     /// Called on joining. Without a usable plan the configurations arrive from the peers, as they do in any ring.
     func adoptFoundingPlan() {
         guard let epoch = foundingPlan.flatMap(FirstEpoch.init) else { return }
-        replicator.bootstrap.found(settings.shards) { epoch.members(of: $0.slot) }
+        replicator.bootstrap.found(
+            settings.slots ?? Array(Slot.all), asOneShard: layout == .oneShard, members: epoch.members(of:))
     }
 
     /// Founding nodes that have not joined yet.

@@ -20,7 +20,7 @@ extension RingNode {
         replicatedUsers.onLinkOpened(with: record.node)
         hub.announceGateways(to: record.node)
         // Ring records may be sent on a link that is still held, and a node joins on the first that it gets.
-        if layout == .single || service.parameters.clusterCommands != .auto { replicatedSettings.send(to: record.node) }
+        if layout != .sharded || service.parameters.clusterCommands != .auto { replicatedSettings.send(to: record.node) }
         introduceClock(to: record.node)
         heldLinks.hold(record)
         diskGuard.onLinkOpened(with: record)

@@ -27,13 +27,13 @@ package final class EarlyAnswers: ServingPart {
 
     @inline(never)
     private func isEarly(_ request: RequestView, in replica: Replica) -> Bool {
-        (asyncDatabases.cover(request) || isCoveredByMutant(replica.slot))
+        (asyncDatabases.cover(request) || isCoveredByMutant(request.slot))
             && allows(at: request.consistency, isWrite: request.isWrite, in: replica)
     }
 
     func allows(_ request: ForwardedRequest, in replica: Replica) -> Bool {
         asyncDatabases.areAny
-            && (asyncDatabases.cover(request.operation, key: request.key, in: request.slot) || isCoveredByMutant(replica.slot))
+            && (asyncDatabases.cover(request.operation, key: request.key, in: request.slot) || isCoveredByMutant(request.slot))
             && allows(at: request.consistency, isWrite: request.operation.isWrite, in: replica)
     }
 
@@ -64,7 +64,7 @@ package final class EarlyAnswers: ServingPart {
         let members: [PeerConnection] =
             asyncDatabases.includeZero
             ? replicator.peers.all
-            : asyncDatabases.slots.flatMap { replicator.replicasByShard[$0.shard.index]?.leadership?.flows.map(\.peer) ?? [] }
+            : asyncDatabases.slots.flatMap { replicator.replicasBySlot[$0.index]?.leadership?.flows.map(\.peer) ?? [] }
         for peer in members { confirmations.keepContact(with: peer) }
     }
 
@@ -79,7 +79,8 @@ package final class EarlyAnswers: ServingPart {
     /// Whether a failover has undone the write of that version.
     func isUndone(_ version: Version, in replica: Replica) -> Bool {
         guard version != .zero, version.epoch < replica.epoch else { return false }
-        return replica.bases.next(after: version.epoch).map { $0.base < version } ?? asyncDatabases.mayHaveKeys(in: replica.slot)
+        return replica.bases.next(after: version.epoch).map { $0.base < version }
+            ?? (replica.isWide ? asyncDatabases.areAny : asyncDatabases.mayHaveKeys(in: replica.onlySlot))
     }
 
     // MARK: Reads
@@ -87,7 +88,7 @@ package final class EarlyAnswers: ServingPart {
     /// Answers a local client's read without copying the value.
     /// - Returns: the result of `deliver`; nil if it was not called.
     package func readEarly(_ request: RequestView, _ deliver: (RequestView, Reception) -> Bool) -> Bool? {
-        guard let replica = replicator.replicasByShard[request.slot.shard.index], !request.isWrite, allows(request, in: replica)
+        guard let replica = replicator.replicasBySlot[request.slot.index], !request.isWrite, allows(request, in: replica)
         else {
             return nil
         }
@@ -100,9 +101,11 @@ package final class EarlyAnswers: ServingPart {
     /// - Returns: false if the read needs the general path, which also answers it early.
     func showEarly(_ request: RequestView, of replica: Replica, _ visit: (AnswerView) -> Void) -> Bool {
         switch request.kind {
-        case .command(let command): return executor.showLatest(command, of: replica) { visit(.reply($0)) }
+        case .command(let command): return executor.showLatest(command, in: request.slot, of: replica) { visit(.reply($0)) }
         case .get:
-            guard !keyspace.mayBeFlushing(request.slot), replica.lastPending(of: request.key) == nil else { return false }
+            guard !keyspace.mayBeFlushing(request.slot), replica.lastPending(of: request.key, in: request.slot) == nil else {
+                return false
+            }
             return service.inPlaceReads.showCommitted(request) { visit(.value($0)) }
         case .set, .other: return false
         }

@@ -42,6 +42,9 @@ package final class BlockedClients: ServingPart {
     var isAnyDue: Bool { !due.isEmpty }
     func areAny(in slot: Slot) -> Bool { slots.contains(slot) }
 
+    /// False if none waits for a key that the draft may touch.
+    func areAny(in draft: Draft) -> Bool { draft.isWide ? !slots.isEmpty : slots.contains(draft.slot) }
+
     func count(in queue: Wait.Line, of slot: Slot) -> Int {
         names[slot]?[queue.name]?.all.first { $0.purpose == queue.purpose }?.waiters.count ?? 0
     }
@@ -107,8 +110,10 @@ package final class BlockedClients: ServingPart {
         if Space(of: name, in: slot) ?? .database == .database, let queues = names[slot]?[Array(name)] { markDue(queues) }
     }
 
-    func noteChangeOfAll(in slot: Slot) {
-        for (_, queues) in (names[slot] ?? [:]).sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) { markDue(queues) }
+    func noteChangeOfAll(where isChanged: (Slot) -> Bool) {
+        for slot in slots where isChanged(slot) {
+            for (_, queues) in (names[slot] ?? [:]).sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) { markDue(queues) }
+        }
     }
 
     private func markDue(_ queues: KeyQueues) {
@@ -133,19 +138,20 @@ package final class BlockedClients: ServingPart {
     /// - Returns: false if the key has to be checked again later.
     private func wakeHeads(of queues: KeyQueues, _ tried: inout Set<Waiter.ID>) -> Bool {
         let replica: Replica = replica(queues.slot)
-        guard admission.isClear(replica, .forWaking), !executor.isTurnLong() else { return false }
+        let database: Database = queues.all.first?.waiters.first?.procedure.database ?? .zero
+        guard admission.isClear(replica, .forWaking, for: database), !executor.isTurnLong() else { return false }
         for (_, queue) in queues.all {
             guard let first = queue.first, !first.isWoken, tried.insert(first.id).inserted else { continue }
-            for waiter in served(in: queue, of: replica) { wake(waiter) }
+            for waiter in served(in: queue, queues.slot, replica) { wake(waiter) }
         }
         // A result based on a corrupt entry is void. The queues are checked again after the repair.
         return !integrity.hasCorruptEntry(replica)
     }
 
     /// Finds the waiters to wake by running their commands in order, on a write set that is then discarded.
-    private func served(in queue: [Waiter], of replica: Replica) -> ArraySlice<Waiter> {
+    private func served(in queue: [Waiter], _ slot: Slot, _ replica: Replica) -> ArraySlice<Waiter> {
         // No page has this version yet.
-        let view: ProcedureView = writeSets.begin(replica.nextVersion ?? .zero, of: replica)
+        let view: ProcedureView = writeSets.begin(replica.nextVersion ?? .zero, in: slot, of: replica)
         defer {
             view.draft.end()
             executor.clearOverrun()

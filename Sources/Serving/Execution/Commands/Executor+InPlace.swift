@@ -6,8 +6,8 @@ import TorcReplication
 /// Runs commands straight from their buffers, with the result that a procedure would have. In any unusual case nothing is done, and the
 /// caller falls back to a procedure.
 extension Executor {
-    private func runner(for command: CommandView, in replica: Replica) -> (any ProcedureRunner)? {
-        guard replicator.acceptsAllData, command.database.slot ?? replica.slot == replica.slot, overrun != replica.slot,
+    private func runner(for command: CommandView, in slot: Slot) -> (any ProcedureRunner)? {
+        guard replicator.acceptsAllData, command.database.slot ?? slot == slot, overrun != slot,
             !isTurnLong()
         else { return nil }
         return memory.isAnyDatabaseFull && command.isWrite && evictor.isFull(command.database) ? nil : runner
@@ -17,12 +17,12 @@ extension Executor {
     /// - Parameter isOfPrimary: whether members need not remember its id (`RequestID.isOfPrimary`).
     /// - Returns: its log entry and its whole answer.
     func makeEntry(
-        running command: CommandView, as id: RequestID, isOfPrimary: Bool, _ version: Version, _ replica: Replica
+        running command: CommandView, in slot: Slot, as id: RequestID, isOfPrimary: Bool, _ version: Version, _ replica: Replica
     ) -> (entry: LogEntry, answer: BriefAnswer)? {
-        guard let runner = runner(for: command, in: replica), !admission.isStuck(replica), hasRoomForReplies(replica) else {
+        guard let runner = runner(for: command, in: slot), !admission.isStuck(replica), hasRoomForReplies(replica) else {
             return nil
         }
-        let view: ProcedureView = writeSets.begin(version, of: replica)
+        let view: ProcedureView = writeSets.begin(version, in: slot, of: replica)
         defer { view.draft.end() }
         guard let result = runner.run(command, on: view) else { return nil }
         var (id, answer, remembered): (RequestID, BriefAnswer, BriefAnswer) = (id, BriefAnswer(), BriefAnswer())
@@ -43,19 +43,19 @@ extension Executor {
 
     /// Runs a command that reads, if nothing in the slot is pending. The caller sees to the confirmation of the leadership.
     /// - Returns: whether `see` was called.
-    func show(_ command: CommandView, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
-        admission.mayReadInPlace(replica) && showLatest(command, of: replica, see)
+    func show(_ command: CommandView, in slot: Slot, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
+        admission.mayReadInPlace(replica) && showLatest(command, in: slot, of: replica, see)
     }
 
     /// The same behind all writes in the log.
-    func showLatest(_ command: CommandView, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
-        guard let runner = runner(for: command, in: replica) else { return false }
-        let view: ProcedureView = writeSets.begin(replica.log.position, of: replica)
+    func showLatest(_ command: CommandView, in slot: Slot, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
+        guard let runner = runner(for: command, in: slot) else { return false }
+        let view: ProcedureView = writeSets.begin(replica.log.position, in: slot, of: replica)
         defer { view.draft.end() }
         view.verifiesEntries = false
         // Large replies go as procedures, where `Limits.heldReadBytesMax` bounds them.
         guard let result = cold.attempt({ runner.run(command, on: view) }) ?? nil, result.withMessages == nil, failure == nil,
-            result.reply.count <= Limits.largeValueBytes
+            result.reply.count <= Limits.largeValueBytes, !view.hasEnteredOthers
         else { return false }
         memory.noteLookups(Int(result.lookups.all), misses: Int(result.lookups.misses), in: command.database)
         see(ReplyView(result.reply, version: replica.log.position, lookups: result.lookups))

@@ -18,6 +18,8 @@ package final class Executor: ServingPart {
     let snapshots: Snapshots = Snapshots()
     /// A command of this slot has just used up its share of the turn, so its request need not be tried on the loop again.
     private(set) var overrun: Slot?
+    /// The procedure that has just run was given up, because a long command holds this database.
+    private var awaited: Database?
 
     /// Longer than a request can be retried.
     private static let replyLifetime = RequestTable.age * 3
@@ -35,7 +37,7 @@ package final class Executor: ServingPart {
         LogEntry, WriteAnswer
     ) {
         defer { writeSets.view.draft.end() }
-        let answer: WriteAnswer = run(procedure, as: request.request, version, replica)
+        let answer: WriteAnswer = run(procedure, as: request.request, in: request.slot, version, replica)
         guard case .written = answer else {
             let entry: LogEntry = LogEntry(
                 version: version, request: request.request, timestamp: wallTime, key: request.key, change: .nothing,
@@ -52,17 +54,17 @@ package final class Executor: ServingPart {
     /// Leaves its effects in the draft; they count only where the answer is `written`.
     /// - Parameter isPlainRead: nothing but a client's reply depends on it, so entries are not verified.
     func run(
-        _ procedure: Procedure, as request: RequestID?, _ version: Version, _ replica: Replica,
+        _ procedure: Procedure, as request: RequestID?, in slot: Slot, _ version: Version, _ replica: Replica,
         on snapshot: Snapshots.Snapshot? = nil, isPlainRead: Bool = false
     ) -> WriteAnswer {
         guard let runner = runner, !procedure.isInquiry else { return .refused(.interrupted) }
-        let view = writeSets.begin(version, of: replica)
+        let view = writeSets.begin(version, in: slot, of: replica)
         view.snapshot = snapshot
         // A long reply that began before a flush goes on.
-        if snapshot != nil { view.draft.flushVersion = .zero }
+        if snapshot != nil { view.draft.ignoreFlushes() }
         if isPlainRead { view.verifiesEntries = false }
-        if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure, replica) { return answer }
-        guard overrun != replica.slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
+        if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure) { return answer }
+        guard overrun != slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
         let reply: [UInt8]
         do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
         guard !procedure.isWrite else { return settle(reply, ofWrite: request) }
@@ -106,31 +108,35 @@ package final class Executor: ServingPart {
             reply, expiry: expiryOfReplies, at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
     }
 
-    private func unmetExpectation(of procedure: Procedure, _ replica: Replica) -> WriteAnswer? {
+    private func unmetExpectation(of procedure: Procedure) -> WriteAnswer? {
+        let draft: Draft = writeSets.view.draft
+        func wasThere(_ name: [UInt8], since version: Version) -> Bool {
+            watchHistory.wasThere(name, since: version, in: name.withUnsafeBytes(draft.slot(of:)))
+        }
         func hasOnlyQuietWrites(_ watch: KeyedWrite) -> Bool {
-            writeSets.view.draft.outdatedVersion(of: watch).map { !watchHistory.wasThere(watch.key, since: $0, in: replica) }
-                ?? false
+            draft.outdatedVersion(of: watch).map { !wasThere(watch.key, since: $0) } ?? false
         }
         if let answer = writeSets.view.batch.unmet(procedure.expectations, isExcused: hasOnlyQuietWrites) { return answer }
         for (index, (item, since)) in zip(procedure.expectations, procedure.watchedAt).enumerated()
-        where item.write.condition == .absent && watchHistory.wasThere(item.key, since: since, in: replica) {
+        where item.write.condition == .absent && wasThere(item.key, since: since) {
             return .aborted(at: UInt32(index), .conflict(.nothing))
         }
         return nil
     }
 
     /// Runs a read-only procedure after all writes in the log.
-    func read(_ procedure: Procedure, of replica: Replica) -> Outcome {
+    func read(_ procedure: Procedure, in slot: Slot, of replica: Replica) -> Outcome {
+        guard !replica.isWide || Operation.procedure(procedure).isOf(slot, replica) else { return .refused(.otherSlot) }
         defer { writeSets.view.draft.end() }
         var snapshot: Snapshots.Snapshot?
         if case .piece(let rest) = procedure.manner {
             snapshot = snapshots.use(rest.snapshot, of: replica, now: now)
             guard snapshot != nil else {
                 return .busy(
-                    "the collection changed too much, or slot \(replica.slot) changed hands, while this long reply was made")
+                    "the collection changed too much, or slot \(slot) changed hands, while this long reply was made")
             }
         }
-        let answer = run(procedure, as: nil, replica.log.position, replica, on: snapshot, isPlainRead: true)
+        let answer = run(procedure, as: nil, in: slot, replica.log.position, replica, on: snapshot, isPlainRead: true)
         writeSets.view.snapshot = nil
         guard failure == nil else { return .unavailable(responder.failureReason) }
         if let snapshot, !cold.hasMissed, case .written(.reply(let reply?)) = answer, ProcedureReply(reply).sequel == nil {
@@ -148,14 +154,12 @@ package final class Executor: ServingPart {
 
     /// Runs a read at `one` on the committed writes of this node's copy.
     /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the leader.
-    func readCopy(_ procedure: Procedure, of replica: Replica) -> Outcome {
+    func readCopy(_ procedure: Procedure, in slot: Slot, of replica: Replica) -> Outcome {
         guard let runner = runner, !procedure.isInquiry, !isTurnLong() else {
             return .refused(.interrupted)
         }
-        let view: ProcedureView = writeSets.begin(replica.log.commit, of: replica)
+        let view: ProcedureView = writeSets.begin(replica.log.commit, in: slot, of: replica, isOfCopy: true)
         defer { view.draft.end() }
-        (view.isOfCopy, view.verifiesEntries) = (true, false)
-        view.draft.flushVersion = keyspace.committedFlush(in: replica.slot)?.version ?? .zero
         let reply: [UInt8]? = try? runner.run(procedure, on: view)
         guard failure == nil else { return .unavailable(responder.failureReason) }
         // A table that was just copied or repaired may be ahead of the log in parts, and show pages that never belonged together.
@@ -175,6 +179,9 @@ package final class Executor: ServingPart {
     }
 
     func noteOverrun(in slot: Slot) { overrun = slot }
-    func clearOverrun() { overrun = nil }
+    func clearOverrun() { (overrun, awaited) = (nil, nil) }
+    var awaitsDatabase: Bool { awaited != nil }
+    func noteAwaited(_ database: Database) { awaited = database }
+    func takeAwaited() -> Database? { awaited.take() }
     func onTick() { snapshots.removeUnused(for: settings.requestTimeout, now: now) }
 }

@@ -16,26 +16,29 @@ extension ProcedureView {
     private static let flushedSkipsMax: Int = 10_000
 
     /// True if a flush hides every key of the database that the table has.
-    private var isTableFlushed: Bool {
-        draft.flushVersion != .zero
-            && (draft.flushVersion > replica.log.commit || service.keyspace.unflushedKeys(of: replica) == 0)
+    private func isTableFlushed(_ database: Database) -> Bool {
+        guard case let version = draft.flushVersion(of: database), version != .zero else { return false }
+        return draft.hasFlushed(database) || version > replica.log.commit
+            || service.keyspace.unflushedKeys(of: database, in: slot) == 0
     }
 
-    private var prefixOfKeys: [UInt8] { Space.database.name(of: [], in: slot) }
-    private func has(_ name: [UInt8]) -> Bool { draft.entry(name).isThere }
+    private func has(_ name: [UInt8], in slot: Slot) -> Bool { draft.entry(name, in: slot).isThere }
 
-    func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage {
-        let index: NewNames = newNames()
+    func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
+        let (index, space): (NewNames, Space?) = (newNames(), Space(of: prefix, in: slot))
         let resumed: [UInt8]? = after.flatMap { $0.lexicographicallyPrecedes(prefix) ? nil : $0 }
         let start: [UInt8] = resumed ?? prefix
         // One more than is wanted shows whether the walk ends here.
-        var found: [Sighting] = stored(withPrefix: prefix, after: start, count: countMax + 1)
+        var found: [Sighting] = stored(withPrefix: prefix, in: slot, after: start, count: countMax + 1)
         let end: [UInt8]? = found.count > countMax ? found.last?.name : nil
-        var added: [[UInt8]] = resumed == nil && has(prefix) ? [prefix] : []
-        for entry in index.entries(after: start) {
+        // A walk begins behind its prefix, which may be a name too. A key lies only in its own slot.
+        let mayBeName: Bool = resumed == nil && (space != nil || Slot(key: prefix) == slot)
+        var added: [[UInt8]] = mayBeName && has(prefix, in: slot) ? [prefix] : []
+        for entry in index.entries(after: start, in: slot) {
             guard added.count <= countMax, entry.name.starts(with: prefix), end?.lexicographicallyPrecedes(entry.name) != true
             else { break }
-            if draft.entry(entry.name).isThere, added.last?.elementsEqual(entry.name) != true { added.append(Array(entry.name)) }
+            guard Space(of: entry.name, in: slot) == space, draft.entry(entry.name, in: slot).isThere else { continue }
+            if added.last?.elementsEqual(entry.name) != true { added.append(Array(entry.name)) }
         }
         if !added.isEmpty { found = Self.merge(found, added) }
         return NamePage(
@@ -43,9 +46,15 @@ extension ProcedureView {
             next: found.count > countMax ? found[countMax - 1].name : nil)
     }
 
+    func slotWithKeys(from start: Int) -> Slot? {
+        let stored: Slot? = isTableFlushed(.zero) ? nil : replica.wide?.occupied.first(from: start)
+        return [stored, newNames().firstSlot(from: start)].compactMap(\.self).min()
+    }
+
     @discardableResult
     func beginNewNames() -> NewNames {
-        let index: NewNames = NewNames(pending: enterPendingNames())
+        let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { _, _ in true }.map(\.record)
+        let index: NewNames = NewNames(pending: pending.map { draft.unread($0.name, in: $0.slot) })
         draft.newNames = index
         return index
     }
@@ -56,29 +65,24 @@ extension ProcedureView {
         return index
     }
 
-    private func enterPendingNames() -> [DraftEntry] {
-        var names: Set<[UInt8]> = []
-        for entry in replica.log.entries(after: replica.log.commit) { entry.forEachChange { name, _ in names.insert(name) } }
-        // The order of a set differs between runs, and the order of a draft's entries is that of its effects.
-        return names.sorted { $0.lexicographicallyPrecedes($1) }.map { $0.withUnsafeBytes(draft.unread) }
-    }
-
     /// The table's next names. Expired ones count, which bounds the work. Deleted ones do not, so that a script that deletes a
     /// page and starts again makes progress.
-    private func stored(withPrefix prefix: [UInt8], after start: [UInt8], count: Int) -> [Sighting] {
-        let flushVersion: Version = prefix.starts(with: prefixOfKeys) ? draft.flushVersion : .zero
-        guard flushVersion == .zero || !isTableFlushed else { return [] }
+    private func stored(withPrefix prefix: [UInt8], in slot: Slot, after start: [UInt8], count: Int) -> [Sighting] {
+        let space: Space? = Space(of: prefix, in: slot)
+        let database: Database? = space == nil ? .zero : space == .database ? Database(in: slot) : nil
+        let flushVersion: Version = database.map(draft.flushVersion(of:)) ?? .zero
+        guard database.map(isTableFlushed) != true else { return [] }
         var found: [Sighting] = []
         var next: [UInt8]? = start
         var skipped: Int = 0
         while next != nil, found.count < count {
             let wanted: Int = count - found.count
             var seen: [(name: [UInt8], isExpired: Bool, entry: DraftEntry?)] = []
-            var isBeyond: Bool = false
+            var (isBeyond, seenSpace): (Bool, Space?) = (false, space)
             next = service.keyspace.walkNames(in: slot, after: next, countMax: max(wanted, Self.walkCountMin)) { view in
-                isBeyond = !view.key.starts(with: prefix)
-                guard !isBeyond else { return false }
-                let entry: DraftEntry? = draft.existingEntry(view.key)
+                (isBeyond, seenSpace) = (!view.key.starts(with: prefix), Space(of: view.key, in: slot))
+                guard !isBeyond, seenSpace == space else { return false }
+                let entry: DraftEntry? = draft.existingEntry(view.key, in: slot)
                 let isFlushed: Bool = entry == nil && view.version < flushVersion
                 if isFlushed, skipped < Self.flushedSkipsMax {
                     skipped += 1
@@ -87,9 +91,10 @@ extension ProcedureView {
                 }
                 return seen.count < wanted
             }
-            if isBeyond { next = nil }
+            // The keys of database 0 sort both before and after the namespaces.
+            if isBeyond { next = nil } else if seenSpace != space { next = seenSpace?.end(in: slot) }
             // The draft may read the store, so it is asked after the walk.
-            for item in seen where item.entry == nil || has(item.name) {
+            for item in seen where item.entry == nil || has(item.name, in: slot) {
                 found.append((item.name, item.entry != nil || !item.isExpired))
             }
         }
@@ -110,45 +115,77 @@ extension ProcedureView {
     }
 
     /// Nil if there are more than `Limits.procedureNamesMax`.
-    func allNames(withPrefix prefix: [UInt8]) -> [[UInt8]]? {
-        let page: NamePage = names(withPrefix: prefix, after: nil, countMax: Limits.procedureNamesMax)
+    func allNames(withPrefix prefix: [UInt8], in slot: Slot) -> [[UInt8]]? {
+        let page: NamePage = names(withPrefix: prefix, in: slot, after: nil, countMax: Limits.procedureNamesMax)
         return page.next == nil ? page.names : nil
     }
 
-    func mark(of name: [UInt8]) -> KeyMark? { service.keyQueries.mark(of: name, in: slot) }
+    func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { service.keyQueries.mark(of: name, in: slot) }
 
-    func resume(at mark: KeyMark) -> [UInt8]? { service.keyQueries.resume(at: mark, in: slot) }
+    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { service.keyQueries.resume(at: mark, in: slot) }
 
-    func keyCount() -> Int {
-        var changed: Set<[UInt8]> = []
-        draft.forEachChanged { changed.insert(Array($0.name)) }
-        for entry in replica.log.entries(after: replica.log.commit) { entry.forEachChange { name, _ in changed.insert(name) } }
-        // Cold keys are fetched in the order in which they are missed, which must be the same in every run of the simulator.
-        return committedKeyCount() + keysGained(among: changed.sorted { $0.lexicographicallyPrecedes($1) })
+    func occupiedDatabases() -> Set<Database> {
+        var found: Set<Database?> = replica.tally.keysOfZero > 0 ? [.zero] : []
+        for database in Database.allInOneSlot {
+            if let slot = database.slot, replica.holds(slot), replica.tally(of: slot).spaces.keys > 0 { found.insert(database) }
+        }
+        for entry in replica.log.entries(after: replica.log.commit) {
+            entry.forEachKey(of: replica.shard) { found.insert(Database(of: $0, in: $1)) }
+        }
+        draft.forEachChanged { found.insert($0.database) }
+        return Set(found.compactMap(\.self))
     }
 
-    func committedKeyCount() -> Int {
-        isTableFlushed ? 0 : Int(service.keyQueries.keyCounts(of: replica, at: draft.now).database.keys)
+    func keyCount(of database: Database) -> Int {
+        let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { Database(of: $0, in: $1) == database }.map(
+            \.record)
+        let changed: [RecordKey] = Set(draft.changedKeys(of: database) + pending).sorted()
+        return committedKeyCount(of: database) + keysGained(among: changed, of: database)
     }
 
-    /// How many more of these names are keys in the draft's view than in the table.
-    func keysGained(among names: some Sequence<[UInt8]>) -> Int {
-        let (prefix, isFlushed): ([UInt8], Bool) = (prefixOfKeys, isTableFlushed)
-        return names.lazy.filter { $0.starts(with: prefix) }.reduce(0) {
-            $0 + (has($1) ? 1 : 0) - (isFlushed || service.keyspace.visibleEntry($1, in: slot, at: draft.now) == nil ? 0 : 1)
+    func committedKeyCount(of database: Database) -> Int {
+        isTableFlushed(database) ? 0 : Int(clamping: service.keyQueries.keyCount(of: database, in: replica, at: draft.now))
+    }
+
+    /// How many more of these keys exist in the draft's view than in the table.
+    func keysGained(among keys: some Sequence<RecordKey>, of database: Database) -> Int {
+        let isFlushed: Bool = isTableFlushed(database)
+        return keys.reduce(0) { count, key in
+            let wasThere: Bool = !isFlushed && service.keyspace.visibleEntry(key.name, in: key.slot, at: draft.now) != nil
+            return count + (has(key.name, in: key.slot) ? 1 : 0) - (wasThere ? 1 : 0)
         }
     }
 
-    func randomName() -> [UInt8]? {
-        for _ in 0..<KeyQueries.drawsMax {
-            guard let name = service.keyQueries.randomName(of: replica) else { break }
-            if Space(of: name, in: slot) == .database, has(name) { return name }
+    func randomName(of database: Database) -> [UInt8]? {
+        for _ in 0..<KeyQueries.drawsMax where !isTableFlushed(database) {
+            guard let slot = database.slot ?? replica.wide.flatMap(service.keyQueries.randomSlot),
+                let name = service.keyQueries.randomName(in: slot)
+            else { break }
+            if Database(of: name, in: slot) == database, has(name, in: slot) { return name }
         }
-        var page: NamePage = names(withPrefix: prefixOfKeys, after: nil, countMax: 1_000)
+        var next: Slot? = database.slot ?? slotWithKeys(from: 0)
+        while let slot = next {
+            if let name = anyName(of: database, in: slot) { return name }
+            next = database.slot == nil ? slotWithKeys(from: slot.index + 1) : nil
+        }
+        return nil
+    }
+
+    private func anyName(of database: Database, in slot: Slot) -> [UInt8]? {
+        let prefix: [UInt8] = database.name(of: [])
+        var page: NamePage = names(withPrefix: prefix, in: slot, after: nil, countMax: 1_000)
         // A few new keys may lie behind many flushed ones.
-        while page.names.isEmpty, draft.flushVersion != .zero, let next = page.next {
-            page = names(withPrefix: prefixOfKeys, after: next, countMax: 1_000)
+        while page.names.isEmpty, draft.flushVersion(of: database) != .zero, let next = page.next {
+            page = names(withPrefix: prefix, in: slot, after: next, countMax: 1_000)
         }
-        return page.names.randomElement(using: &replicator.random)
+        return page.names.filter { Database(of: $0, in: slot) == database }.randomElement(using: &replicator.random)
+    }
+}
+
+extension Draft {
+    func changedKeys(of database: Database) -> [RecordKey] {
+        var keys: [RecordKey] = []
+        forEachChanged { if $0.database == database { keys.append(RecordKey(slot: $0.slot, name: Array($0.name))) } }
+        return keys
     }
 }

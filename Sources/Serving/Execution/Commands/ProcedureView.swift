@@ -2,7 +2,7 @@ import TorcEngine
 import TorcModel
 import TorcReplication
 
-/// The view of a slot on which its leader runs one procedure after another. They change only its write set.
+/// The view of a shard on which its leader runs one procedure after another. They change only its write set.
 final class ProcedureView: SlotView {
     /// Not counted: the service keeps this view, and the thread of a long command must not keep the service.
     private let owner: Unmanaged<ShardService>
@@ -14,6 +14,10 @@ final class ProcedureView: SlotView {
     var verifiesEntries = false
     var isOfCopy: Bool = false
     var mayLeaveReplyUnlogged: Bool = false
+    /// True once the procedure has used a database other than its own.
+    var hasEnteredOthers: Bool = false
+    /// The long command that has this view to itself.
+    weak var command: LongCommand?
 
     /// - Parameter gate: a long command's write set reads through it.
     init(at service: ShardService, behind gate: Gate? = nil) {
@@ -25,7 +29,7 @@ final class ProcedureView: SlotView {
             draft = Draft { entry, draft in writeSets._withUnsafeGuaranteedRef { $0.read(entry, into: draft) } }
         }
         batch = Batch(draft: draft)
-        batch.names = { [unowned self] in allNames(withPrefix: $0) }
+        batch.names = { [unowned self] in allNames(withPrefix: $0, in: $1) }
     }
 
     @inline(__always)
@@ -40,23 +44,36 @@ final class ProcedureView: SlotView {
     func obstacle(to level: FeatureLevel) -> String? { service.obstacle(level) }
     var hasRoom: Bool { replicator.acceptsAllData && !service.memory.isAnyDatabaseFull }
     func shortage(for write: Write) -> String? { hasRoom ? nil : service.memory.shortage(in: replica, for: .write(write)) }
-    func duplicate(_ head: Content) -> Content? {
+    func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? {
         batch.bytes = 0
-        return replicator.has(.copyHeadsAlone) ? head : batch.withOwnPages(head)
+        return replicator.has(.copyHeadsAlone) ? head : batch.withOwnPages(head, from: source, to: target)
+    }
+
+    func enter(_ database: Database) -> Bool {
+        guard isOfCopy || service.longCommands.admit(to: database, command, in: replica) else { return false }
+        hasEnteredOthers = true
+        if command != nil {
+            // Until now, other requests could change that database.
+            draft.advance(to: replica.nextVersion ?? replica.log.position)
+            draft.newNames = nil
+        }
+        service.writeSets.noteFlush(of: database, in: self)
+        return true
     }
 
     func allowUnloggedReply() { mayLeaveReplyUnlogged = true }
     func undo(to mark: Draft.Mark) { if !replicator.has(.keepHalfAScript) { draft.undo(to: mark) } }
 
     var waiters: ((Wait.Line) -> Int)? {
-        guard service.blockedClients.areAny(in: slot) else { return nil }
-        return { [unowned self] in service.blockedClients.count(in: $0, of: slot) }
+        guard service.blockedClients.areAny(in: draft) else { return nil }
+        return { [unowned self] in service.blockedClients.count(in: $0, of: $0.name.withUnsafeBytes(draft.slot(of:))) }
     }
 
     func keep(_ head: DraftEntry) -> UInt64 {
         let number = draw()
         if let entry = draft.copy(of: head) {
-            service.executor.snapshots.add(number, of: entry, named: Array(head.name), in: replica, now: replicator.now)
+            service.executor.snapshots.add(
+                number, of: entry, named: Array(head.name), in: head.slot, replica, now: replicator.now)
         }
         return number
     }

@@ -17,8 +17,8 @@ final class Snapshots {
         fileprivate var bytes = 0
         fileprivate(set) var entries: [[UInt8]: Entry?] = [:]
 
-        fileprivate init(_ number: UInt64, of id: CollectionID?, in replica: Replica, now: Instant) {
-            (self.number, self.id, slot, epoch, usedAt) = (number, id, replica.slot, replica.epoch, now)
+        fileprivate init(_ number: UInt64, of id: CollectionID?, in slot: Slot, epoch: Epoch, now: Instant) {
+            (self.number, self.id, self.slot, self.epoch, usedAt) = (number, id, slot, epoch, now)
         }
     }
 
@@ -29,33 +29,35 @@ final class Snapshots {
 
     var isEmpty: Bool { all.isEmpty }
 
-    func add(_ number: UInt64, of head: Entry, named name: [UInt8], in replica: Replica, now: Instant) {
-        let snapshot = Snapshot(number, of: head.content.head?.id, in: replica, now: now)
+    func add(_ number: UInt64, of head: Entry, named name: [UInt8], in slot: Slot, _ replica: Replica, now: Instant) {
+        let snapshot = Snapshot(number, of: head.content.head?.id, in: slot, epoch: replica.epoch, now: now)
         snapshot.entries[name] = Entry(head.content, version: head.version, timestamp: head.timestamp, expiry: nil)
         if all.count == Self.countMax { all.removeFirst() }
         all.append(snapshot)
     }
 
     func use(_ number: UInt64, of replica: Replica, now: Instant) -> Snapshot? {
-        let snapshot = all.first { $0.number == number && $0.slot == replica.slot && $0.epoch == replica.epoch }
+        let snapshot = all.first { $0.number == number && replica.holds($0.slot) && $0.epoch == replica.epoch }
         snapshot?.usedAt = now
         return snapshot
     }
 
     /// Requests for their next pieces are being held.
-    func renew(in slot: Slot, now: Instant) { for snapshot in all where snapshot.slot == slot { snapshot.usedAt = now } }
+    func renew(in replica: Replica, now: Instant) {
+        for snapshot in all where replica.holds(snapshot.slot) { snapshot.usedAt = now }
+    }
 
     func remove(_ snapshot: Snapshot) { all.removeAll { $0 === snapshot } }
     func removeUnused(for patience: Duration, now: Instant) { all.removeAll { now.since($0.usedAt) > patience } }
     func need(_ id: CollectionID, in slot: Slot) -> Bool { all.contains { $0.id == id && $0.slot == slot } }
 
-    func keepPages(changedBy draft: Draft, before: ([UInt8]) -> Entry?) {
+    func keepPages(changedBy draft: Draft, before: ([UInt8], Slot) -> Entry?) {
         draft.forEachChanged { page in
-            guard Space(of: page.name, in: draft.slot) == .pages, let id = CollectionID(ofName: page.name) else { return }
+            guard Space(of: page.name, in: page.slot) == .pages, let id = CollectionID(ofName: page.name) else { return }
             let name = Array(page.name)
-            let lacking = all.filter { $0.id == id && $0.slot == draft.slot && $0.entries[name] == nil }
+            let lacking = all.filter { $0.id == id && $0.slot == page.slot && $0.entries[name] == nil }
             guard !lacking.isEmpty else { return }
-            let earlier = before(name)
+            let earlier = before(name, page.slot)
             for snapshot in lacking {
                 snapshot.entries[name] = .some(earlier)
                 snapshot.bytes += 128 + (earlier?.value.count ?? 0)

@@ -10,14 +10,15 @@ package final class WatchHistory: ServingPart {
     private var quiet: QuietWrites = QuietWrites()
 
     /// Whether a write behind that version is known to have put something under the name. Quiet writes do not count.
-    func wasThere(_ name: [UInt8], since version: Version, in replica: Replica) -> Bool {
-        let committed = keyspace.tableEntry(name, of: replica)?.version ?? removed.version(of: name, in: replica.slot)
-        let latest: Version = replica.lastPending(of: name)?.version ?? committed ?? .zero
-        let lastChange: Version? = name.withUnsafeBytes { quiet.lastChange(of: $0, in: replica.slot, before: latest) }
+    func wasThere(_ name: [UInt8], since version: Version, in slot: Slot) -> Bool {
+        let replica: Replica = replica(slot)
+        let committed = keyspace.tableEntry(name, in: slot)?.version ?? removed.version(of: name, in: slot)
+        let latest: Version = replica.lastPending(of: name, in: slot)?.version ?? committed ?? .zero
+        let lastChange: Version? = name.withUnsafeBytes { quiet.lastChange(of: $0, in: slot, before: latest) }
         if let lastChange { return lastChange > version }
         if committed ?? .zero > version { return true }
-        return replica.lastPending(of: name)?.version ?? .zero > version
-            && replica.log.entries(after: max(version, replica.log.commit)).contains { $0.entry(of: name) != nil }
+        return replica.lastPending(of: name, in: slot)?.version ?? .zero > version
+            && replica.log.entries(after: max(version, replica.log.commit)).contains { $0.entry(of: name, in: slot) != nil }
     }
 
     func noteRemoval(of name: [UInt8], _ version: Version, in slot: Slot) {
@@ -25,7 +26,7 @@ package final class WatchHistory: ServingPart {
     }
 
     func noteQuietChanges(of draft: Draft) {
-        draft.forEachQuietChange { quiet.note($0, in: draft.slot, from: $1, to: draft.version) }
+        draft.forEachQuietChange { quiet.note($0.name, in: $0.slot, from: $1, to: draft.version) }
     }
 
     func isQuiet(_ name: UnsafeRawBufferPointer, in slot: Slot, at version: Version) -> Bool {

@@ -23,7 +23,7 @@ package final class KeyEvents: ServingPart {
     private(set) var hasUnpublishedEvents: Bool = false
     var areAnyPending: Bool { !pendingEvents.isEmpty }
 
-    /// The limit for one write. Its other events, and the slot's later ones, follow in the next turns.
+    /// The limit for one write. Its other events, and the shard's later ones, follow in the next turns.
     private static let eventsPerTurnMax: Int = 1_024
 
     func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
@@ -32,23 +32,24 @@ package final class KeyEvents: ServingPart {
     }
 
     /// The events of a plain SET that is about to run.
-    func eventsOfSet(_ key: UnsafeRawBufferPointer, in replica: Replica) -> [NameEvent] {
-        let set: NameEvent = NameEvent(kind: .set, name: Array(key))
-        let new: NameEvent = NameEvent(kind: .new, name: set.name)
-        guard let old = keyspace.latestEntryOrExpired(set.name, of: replica),
-            keyspace.latestFlush(of: replica)?.hides(set.name, old, in: replica.slot) != true
-        else { return [new, set] }
-        return old.isExpired(at: wallTime) ? [NameEvent(kind: .expired, name: set.name), new, set] : [set]
+    func eventsOfSet(_ key: UnsafeRawBufferPointer, in slot: Slot) -> [NameEvent] {
+        let name: [UInt8] = Array(key)
+        let old: Entry? = keyspace.latestEntryOrExpired(name, in: slot).flatMap {
+            keyspace.isHiddenInLog(name, $0, in: slot) ? nil : $0
+        }
+        let kinds: [KeyEvent.Kind] =
+            old == nil ? [.new, .set] : old?.isExpired(at: wallTime) == true ? [.expired, .new, .set] : [.set]
+        return kinds.map { NameEvent(kind: $0, name: name, slot: slot) }
     }
 
     func publish() {
         let all = pendingEvents
-        var cutShort: SlotSet = SlotSet()
+        var cutShort: ShardSet = ShardSet()
         pendingEvents = []
         defer { hasUnpublishedEvents = !cutShort.isEmpty }
         for var item in all {
             let replica = item.replica
-            guard !cutShort.contains(replica.slot) else {
+            guard !cutShort.contains(replica.shard) else {
                 pendingEvents.append(item)
                 continue
             }
@@ -58,13 +59,13 @@ package final class KeyEvents: ServingPart {
                 continue
             }
             for event in item.events.prefix(Self.eventsPerTurnMax) {
-                guard let database = Database(of: event.name, in: replica.slot) else { continue }
+                guard let database = Database(of: event.name, in: event.slot ?? replica.firstSlot) else { continue }
                 onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
             }
             guard item.events.count > Self.eventsPerTurnMax else { continue }
             item.events.removeFirst(Self.eventsPerTurnMax)
             pendingEvents.append(item)
-            cutShort.insert(replica.slot)
+            cutShort.insert(replica.shard)
         }
     }
 

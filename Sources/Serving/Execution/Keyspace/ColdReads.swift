@@ -12,7 +12,7 @@ final class ColdReads: ServingPart {
     /// True during an attempt: a cold key is then noted in `missedKeys` and reads as missing.
     private(set) var isAttempting: Bool = false
     /// The cold keys of the latest attempt. If there are any, its result is wrong.
-    private(set) var missedKeys: [[UInt8]] = []
+    private(set) var missedKeys: [RecordKey] = []
 
     /// Starts an attempt, if any entry may be cold. `endAttempt` must follow before the table is changed.
     @inline(__always)
@@ -47,7 +47,7 @@ final class ColdReads: ServingPart {
     @inline(never)
     func misses(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         guard isCold(key, in: slot) else { return false }
-        missedKeys.append(Array(key))
+        missedKeys.append(RecordKey(slot: slot, name: Array(key)))
         return true
     }
 
@@ -58,12 +58,10 @@ final class ColdReads: ServingPart {
     /// - Returns: true if no key was missed. The attempt is over then, and later reads wait for the disk.
     @inline(never)
     func completeAttempt(of draft: Draft, in replica: Replica) -> Bool {
-        if writeSets.mustSeeHeads(replica) || keyspace.mayBeFlushing(replica.slot) || draft.makesPages {
+        if writeSets.mustSeeHeads(replica) || draft.hasFlushes || draft.makesPages {
             draft.forEachChanged { entry in
-                guard Database(of: entry.name, in: replica.slot) != nil,
-                    replica.lastPending(of: entry.name) == nil
-                else { return }
-                _ = misses(entry.name, in: replica.slot)
+                guard entry.database != nil, replica.lastPending(of: entry.name, in: entry.slot) == nil else { return }
+                _ = misses(entry.name, in: entry.slot)
             }
         }
         guard missedKeys.isEmpty || has(.takeColdForMissing) else { return false }
@@ -71,5 +69,5 @@ final class ColdReads: ServingPart {
         return true
     }
 
-    func takeMissedKeys() -> [[UInt8]] { exchange(&missedKeys, with: []) }
+    func takeMissedKeys() -> [RecordKey] { exchange(&missedKeys, with: []) }
 }

@@ -15,10 +15,11 @@ package final class KeyQueries: ServingPart {
 
     /// - Parameter space: nil for the keys of a sharded database 0.
     /// - Returns: nil if the store failed.
-    func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, withExpired: Bool, of replica: Replica) -> SlotAnswer? {
-        let slot = replica.slot
-        let total = space == nil ? keysOfZero(in: replica) : space == .database ? keyspace.unflushedKeys(of: replica) : 0
-        let flushVersion: Version = space == .database ? keyspace.committedFlush(in: slot)?.version ?? .zero : .zero
+    func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, withExpired: Bool, in slot: Slot) -> SlotAnswer? {
+        let database: Database? = space == nil ? .zero : space == .database ? Database(in: slot) : nil
+        let flushVersion: Version = keyspace.committedFlush(of: database, in: slot)?.version ?? .zero
+        let total: UInt64 =
+            space == nil ? keysOfZero(in: slot, from: flushVersion) : keyspace.unflushedKeys(of: database, in: slot)
         guard flushVersion == .zero || total > 0 else { return failure == nil ? .keys([], after: nil, total: 0) : nil }
         guard countMax > 0 else { return .keys([], after: after, total: total) }
         if let after { cursors.pass(after, in: slot) }
@@ -58,26 +59,27 @@ package final class KeyQueries: ServingPart {
     }
 
     /// Finds the key that `mark` stands for: in the cache, or else by searching a part of the slot in each call.
-    func key(of mark: KeyMark, after: [UInt8]?, in replica: Replica) -> SlotAnswer? {
-        if after == nil, let key = cursors.key(of: mark, in: replica.slot) {
-            return .keys([key], after: nil, total: replica.keys)
+    func key(of mark: KeyMark, after: [UInt8]?, in slot: Slot) -> SlotAnswer? {
+        let total: UInt64 = replicator.tally(of: slot).keys
+        if after == nil, let key = cursors.key(of: mark, in: slot) {
+            return .keys([key], after: nil, total: total)
         }
         var found: [UInt8]?
         return readStore { () throws(StoreError) in
-            let next = try store.forEach(in: replica.slot, after: after, countMax: Self.entriesMax) { view in
+            let next = try store.forEach(in: slot, after: after, countMax: Self.entriesMax) { view in
                 if KeyMark(of: view.key) == mark { found = Array(view.key) }
                 return found == nil
             }
-            return .keys(found.map { [$0] } ?? [], after: found == nil ? next : nil, total: replica.keys)
+            return .keys(found.map { [$0] } ?? [], after: found == nil ? next : nil, total: total)
         }
     }
 
     /// A uniformly random key of the slots that this node leads. There is none if every draw hits an expired key.
     func randomKey() -> SlotAnswer? {
-        slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replica($0).tally.keysOfZero }
+        slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replicator.tally(of: $0).keysOfZero }
         for _ in 0..<Self.drawsMax {
             guard let slot = slotSampler.draw(using: &replicator.random) else { break }
-            guard let key = randomName(of: replica(slot)), Database(of: key, in: slot) == .zero,
+            guard let key = randomName(in: slot), Database(of: key, in: slot) == .zero,
                 keyspace.visibleEntry(key, in: slot) != nil
             else { continue }
             return .keys([key], after: nil, total: slotSampler.total)
@@ -85,11 +87,20 @@ package final class KeyQueries: ServingPart {
         return failure == nil ? .keys([], after: nil, total: slotSampler.total) : nil
     }
 
+    /// A slot of a shard that has several, drawn by its number of keys of the sharded database 0.
+    func randomSlot(of wide: SlotTallies) -> Slot? {
+        slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replicator.tally(of: $0).keysOfZero }
+        if let slot = slotSampler.draw(using: &replicator.random), wide.occupied.contains(slot) { return slot }
+        // The sampler's counts are out of date, or this node does not lead the shard.
+        return wide.occupied.first(from: Int.random(in: 0..<Slot.count, using: &replicator.random))
+            ?? wide.occupied.first(from: 0)
+    }
+
     /// The name of a random entry of the slot, which may be an internal record.
-    func randomName(of replica: Replica) -> [UInt8]? {
-        let count = Int(clamping: replica.keys) + (replica.slot == RingHistory.slot ? 2 : 0)
+    func randomName(in slot: Slot) -> [UInt8]? {
+        let count = Int(clamping: replicator.tally(of: slot).keys) + (slot == RingHistory.slot ? 2 : 0)
         return readStore { () throws(StoreError) in
-            try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &replicator.random) }
+            try store.randomKey(in: slot, count: count) { Int.random(in: 0..<$0, using: &replicator.random) }
         }
     }
 }

@@ -2,118 +2,147 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcStore
 
 /// How reads and writes honour a `FlushMarker` (docs/design/flush.md).
 ///
-/// Invariants, after every write of a slot: a key of its database whose version is below the marker's reads as missing, and the marker
-/// counts exactly those keys. The marker is an ordinary entry, so logs, copies and repairs need to know nothing of it.
+/// Invariants, after every write of a shard: a key of a marker's database whose version is below the marker's reads as missing, and the
+/// marker counts exactly those keys. The marker is an ordinary entry, so logs, copies and repairs need to know nothing of it.
+///
+/// The `slot` that goes with a database below is any slot of the shard.
 extension Keyspace {
-    /// False if the slot certainly has no marker.
+    /// False if certainly no marker hides keys of the slot.
     @inline(__always)
-    func mayBeFlushing(_ slot: Slot) -> Bool { !flushing.isEmpty && flushing.contains(slot) }
+    func mayBeFlushing(_ slot: Slot) -> Bool {
+        !flushing.isEmpty && (flushing.contains(slot) || flushing.contains(replicator.shard(of: slot).firstSlot))
+    }
+
+    /// Where the database's marker is; nil if it certainly has none.
+    @inline(__always)
+    private func marker(of database: Database?, in slot: Slot) -> RecordKey? {
+        guard !flushing.isEmpty, let database, case let home = database.home(in: replicator.shard(of: slot)),
+            flushing.contains(home), database != .zero || replica(slot).isWide
+        else { return nil }
+        return RecordKey(slot: home, name: FlushMarker.name(in: home, isOfZero: database == .zero))
+    }
 
     /// The marker in the table. Must not be called from inside a store callback.
-    @inline(__always)
-    func committedFlush(in slot: Slot) -> FlushMarker? { mayBeFlushing(slot) ? readCommittedFlush(in: slot) : nil }
+    func committedFlush(of database: Database?, in slot: Slot) -> FlushMarker? {
+        marker(of: database, in: slot).flatMap { tableEntry($0.name, in: $0.slot) }.flatMap(FlushMarker.init)
+    }
 
-    @inline(never)
-    private func readCommittedFlush(in slot: Slot) -> FlushMarker? {
-        tableEntry(FlushMarker.name(in: slot), in: slot).flatMap(FlushMarker.init)
+    /// The marker after all writes in the log.
+    func latestFlush(of database: Database?, in slot: Slot) -> FlushMarker? {
+        guard !has(.overlookPendingFlushes) else { return committedFlush(of: database, in: slot) }
+        return marker(of: database, in: slot).flatMap { latestEntryOrExpired($0.name, in: $0.slot) }.flatMap(FlushMarker.init)
+    }
+
+    /// Like `latestFlush`, for callers that remove or move keys. A corrupt marker sets `hasCorruptEntry`.
+    func verifiedFlush(of database: Database?, in slot: Slot) -> FlushMarker? {
+        guard let record = marker(of: database, in: slot) else { return nil }
+        if lastPending(of: record.name, in: record.slot) == nil { _ = isIntact(record.name, in: record.slot) }
+        return latestFlush(of: database, in: slot)
+    }
+
+    /// The markers in the table that may hide keys of the slot.
+    func committedFlushes(in slot: Slot) -> [FlushMarker] {
+        mayBeFlushing(slot) ? [.zero, Database(in: slot)].compactMap { committedFlush(of: $0, in: slot) } : []
+    }
+
+    func isHiddenInTable(_ name: [UInt8], _ entry: Entry, in slot: Slot) -> Bool {
+        mayBeFlushing(slot) && committedFlush(of: Database(of: name, in: slot), in: slot)?.hides(name, entry, in: slot) == true
+    }
+
+    /// The same after all writes in the log.
+    func isHiddenInLog(_ name: [UInt8], _ entry: Entry, in slot: Slot) -> Bool {
+        mayBeFlushing(slot) && latestFlush(of: Database(of: name, in: slot), in: slot)?.hides(name, entry, in: slot) == true
     }
 
     /// True if a flush hides the named key. Does not read the disk, so it is false for a cold key.
     @inline(never)
     func isFlushed(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
-        guard let marker = committedFlush(in: slot) else { return false }
+        guard let marker = committedFlush(of: Database(of: name, in: slot), in: slot) else { return false }
         var isHidden: Bool = false
         _ = store.look(in: slot, at: name) { isHidden = $0.map { marker.hides(name, $0.version, in: slot) } ?? false }
         return isHidden
     }
 
-    /// The marker after all writes in the log.
-    func latestFlush(of replica: Replica) -> FlushMarker? {
-        guard mayBeFlushing(replica.slot), !has(.overlookPendingFlushes) else { return committedFlush(in: replica.slot) }
-        return latestEntryOrExpired(FlushMarker.name(in: replica.slot), of: replica).flatMap(FlushMarker.init)
+    /// The version of the latest uncommitted flush that concerns the slot, or zero.
+    func pendingFlush(in slot: Slot) -> Version {
+        guard mayBeFlushing(slot) else { return .zero }
+        let latest: Version = [.zero, Database(in: slot)].compactMap { latestFlush(of: $0, in: slot)?.version }.max() ?? .zero
+        return latest > replica(slot).log.commit ? latest : .zero
     }
 
-    /// Like `latestFlush`, for callers that remove or move keys. A corrupt marker sets `hasCorruptEntry`.
-    func verifiedFlush(of replica: Replica) -> FlushMarker? {
-        guard mayBeFlushing(replica.slot) else { return nil }
-        _ = verifiedEntry(FlushMarker.name(in: replica.slot), of: replica)
-        return latestFlush(of: replica)
-    }
-
-    /// The version of a flush that is not committed yet, or zero.
-    func pendingFlush(of replica: Replica) -> Version {
-        latestFlush(of: replica).map { $0.version > replica.log.commit ? $0.version : .zero } ?? .zero
-    }
-
-    /// Brings the marker up to date with a draft that is about to become the slot's next write.
+    /// Brings the database's marker up to date with a draft that is about to become the shard's next write.
     /// - Returns: whether the draft changes the marker.
-    func updateFlushMarker(in draft: Draft, of replica: Replica) -> Bool {
-        let slot: Slot = replica.slot
-        guard let before = draft.hasFlushed ? markerOfAllKeys(of: replica, at: draft.version) : latestFlush(of: replica) else {
-            return false
-        }
+    func updateFlushMarker(of database: Database, in draft: Draft, _ replica: Replica) -> Bool {
+        let isNew: Bool = draft.hasFlushed(database)
+        guard
+            let before = isNew
+                ? markerOfAllKeys(of: database, replica, at: draft.version) : latestFlush(of: database, in: draft.slot)
+        else { return false }
         var marker: FlushMarker = before
         draft.forEachChanged { entry in
-            guard Space(of: entry.name, in: slot) == .database, !has(.replaceFlushedKeysUncounted) else { return }
+            guard entry.database == database, !has(.replaceFlushedKeysUncounted) else { return }
             let name: [UInt8] = Array(entry.name)
-            if let old = latestEntryOrExpired(name, of: replica), old.version < marker.version { marker.forget(name, old) }
+            if let old = latestEntryOrExpired(name, in: entry.slot), old.version < marker.version { marker.forget(name, old) }
         }
-        guard draft.hasFlushed || marker != before else { return false }
-        let entry: DraftEntry = FlushMarker.name(in: slot).withUnsafeBytes(draft.unread)
-        if draft.hasFlushed, marker.keys == 0 {
-            draft.remove(entry)
-        } else {
-            draft.put(.plain(marker.value), expiry: nil, at: entry)
-        }
-        if draft.hasFlushed {
-            setFlushing(true, in: slot)
+        guard isNew || marker != before else { return false }
+        let entry: DraftEntry = draft.marker(of: database)
+        if isNew, marker.keys == 0 { draft.remove(entry) } else { draft.put(.plain(marker.value), expiry: nil, at: entry) }
+        if isNew {
+            setFlushing(true, in: entry.slot)
             flushCollector.wake()
-            blockedClients.noteChangeOfAll(in: slot)
+            blockedClients.noteChangeOfAll { database.slot ?? $0 == $0 && replica.holds($0) }
         }
         return true
     }
 
     /// A marker that counts every key that the database has after all writes in the log.
-    private func markerOfAllKeys(of replica: Replica, at version: Version) -> FlushMarker {
-        var (keys, expiring): (Int, Int) = (Int(replica.tally.spaces.keys), Int(replica.tally.spaces.expiring))
-        var bytes: Int = Int(clamping: replica.tally.bytes)
-        var pending: [[UInt8]: Entry?] = [:]
-        for write in replica.log.entries(after: replica.log.commit) {
-            write.forEachChange { name, new in
-                if Space(of: name, in: replica.slot) == .database { pending.updateValue(new, forKey: name) }
-            }
-        }
-        // Cold keys are fetched in this order, which must be the same in every run of the simulator.
-        for (name, new) in pending.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-            for case (let entry?, let sign) in [(tableEntry(name, of: replica), -1), (new, 1)] {
+    private func markerOfAllKeys(of database: Database, _ replica: Replica, at version: Version) -> FlushMarker {
+        let stored: (counts: KeyCounts, bytes: UInt64) = keyQueries.storedSize(of: database, in: replica)
+        var (keys, expiring, bytes): (Int, Int, Int) = (
+            Int(clamping: stored.counts.keys), Int(clamping: stored.counts.expiring), Int(clamping: stored.bytes)
+        )
+        for (record, new) in pendingRecords(of: replica, where: { Database(of: $0, in: $1) == database }) {
+            for case (let entry?, let sign) in [(tableEntry(record.name, in: record.slot), -1), (new, 1)] {
                 keys += sign
                 expiring += entry.expiry == nil ? 0 : sign
-                bytes += sign * (name.count + entry.value.count)
+                bytes += sign * (record.name.count + entry.value.count)
             }
         }
-        var marker: FlushMarker = FlushMarker(version: version)
+        var marker: FlushMarker = FlushMarker(version: version, isOfZero: database == .zero)
         (marker.keys, marker.expiring, marker.bytes) = (
             UInt64(clamping: keys), UInt64(clamping: expiring), UInt64(clamping: bytes)
         )
         return marker
     }
 
-    /// The keys of the slot's database in the table that no flush hides, expired ones included.
-    func unflushedKeys(of replica: Replica) -> UInt64 {
-        UInt64(replica.tally.spaces.keys).less(committedFlush(in: replica.slot)?.keys ?? 0)
+    /// The database's keys in the shard's table that no flush hides, expired ones included.
+    func unflushedKeys(of database: Database?, in slot: Slot) -> UInt64 {
+        guard let database else { return 0 }
+        let stored: UInt64 = database.slot.map { UInt64(replicator.tally(of: $0).spaces.keys) } ?? replica(slot).tally.keysOfZero
+        return stored.less(committedFlush(of: database, in: slot)?.keys ?? 0)
+    }
+
+    /// The databases that may have their marker in the slot.
+    func databases(withHome slot: Slot) -> [Database] {
+        let replica: Replica = replica(slot)
+        return [replica.isWide && slot == replica.firstSlot ? .zero : nil, Database(in: slot)].compactMap(\.self)
     }
 
     /// Every tick: finds the markers that an earlier leader has left, and forgets the slots that have none any more.
     func watchFlushes() {
         guard !flushing.isEmpty else { return }
-        for replica in flushing.map(replica) {
-            if replica.tally.spaces.flushMarkers > 0 {
+        for slot in flushing {
+            let replica: Replica = replica(slot)
+            if replica.tally(of: slot).spaces.flushMarkers > 0 {
                 if replica.leadership != nil { flushCollector.wake() }
-            } else if replica.lastPending(of: FlushMarker.name(in: replica.slot)) == nil, !lockTable.isLocked(replica) {
-                setFlushing(false, in: replica.slot)
+            } else if !lockTable.isLocked(at: slot, replica),
+                [false, true].allSatisfy({ lastPending(of: FlushMarker.name(in: slot, isOfZero: $0), in: slot) == nil })
+            {
+                setFlushing(false, in: slot)
             }
         }
     }

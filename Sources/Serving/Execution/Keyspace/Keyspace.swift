@@ -14,10 +14,8 @@ package final class Keyspace: ServingPart {
 
     /// False if the name is one of the ring's own records and fails its checksum. Nodes spread these, and write them back.
     package func verifyRecord(_ name: [UInt8], in slot: Slot) -> Bool {
-        !OwnEntry.isName(name) || !integrity.verifiesData(of: replica(slot)) || integrity.verify(name, in: replica(slot))
+        !OwnEntry.isName(name) || !integrity.verifiesData(of: replica(slot)) || integrity.verify(name, in: slot)
     }
-
-    func tableEntry(_ key: [UInt8], of replica: Replica) -> Entry? { tableEntry(key, in: replica.slot) }
 
     /// The committed entry, even if it has expired or was flushed. During an attempt a cold one reads as missing.
     func tableEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
@@ -27,14 +25,13 @@ package final class Keyspace: ServingPart {
 
     /// Visits the table's entries in name order. Includes expired entries, but not flushed keys.
     /// - Returns: the name after which to resume; nil at the end of the range.
-    func walk(_ range: NameRange, after: [UInt8]?, of replica: Replica, _ budget: inout WalkBudget, _ visit: (EntryView) -> Void)
+    func walk(_ range: NameRange, after: [UInt8]?, in slot: Slot, _ budget: inout WalkBudget, _ visit: (EntryView) -> Void)
         -> [UInt8]?
     {
-        let slot = replica.slot
         var (next, prefix) = (after, [UInt8]())
         switch range {
         case .name(let name):
-            if let entry = tableEntry(name, of: replica) { EntryRun([KeyedEntry(key: name, entry: entry)]).forEach(visit) }
+            if let entry = tableEntry(name, in: slot) { EntryRun([KeyedEntry(key: name, entry: entry)]).forEach(visit) }
             return nil
         case .space(nil): break
         case .space(let space?): (next, prefix) = (after ?? space.start(in: slot), space.name(of: [], in: slot))
@@ -42,8 +39,9 @@ package final class Keyspace: ServingPart {
             prefix = id.name(in: .pages, of: slot)
             next = after ?? prefix
         }
-        let marker: FlushMarker? = range == .space(.database) && !has(.swapFlushedKeys) ? verifiedFlush(of: replica) : nil
-        if marker != nil, replica.log.pendingCount == 0, unflushedKeys(of: replica) == 0 { return nil }
+        let database: Database? = range == .space(.database) && !has(.swapFlushedKeys) ? Database(in: slot) : nil
+        let marker: FlushMarker? = verifiedFlush(of: database, in: slot)
+        if marker != nil, replica(slot).log.pendingCount == 0, unflushedKeys(of: database, in: slot) == 0 { return nil }
         repeat {
             var (isBeyond, seenSpace) = (false, Space?.none)
             next = walkNames(in: slot, after: next, countMax: budget.entries) { view in
@@ -68,7 +66,7 @@ package final class Keyspace: ServingPart {
 
     package func copy(of key: [UInt8], in slot: Slot) -> KeyCopy {
         let replica = replica(slot)
-        let entry = replica.isTrusted ? visibleEntry(key, in: replica.slot) : nil
+        let entry = replica.isTrusted ? visibleEntry(key, in: slot) : nil
         return KeyCopy(
             version: entry?.version,
             waiting: replicator.reporter.waiting(for: replica).map { NodeStatus.Waiting(what: $0.what, waitingFor: $0.why) })
@@ -80,37 +78,51 @@ package final class Keyspace: ServingPart {
     }
 
     /// Verifies the table's entry if the shard's reads are verified. A mismatch sets `hasCorruptEntry`.
-    func isIntact(_ name: [UInt8], in replica: Replica) -> Bool {
-        !integrity.verifiesData(of: replica) || integrity.verify(name, in: replica)
+    func isIntact(_ name: [UInt8], in slot: Slot) -> Bool {
+        !integrity.verifiesData(of: replica(slot)) || integrity.verify(name, in: slot)
     }
 
     func visibleEntry(_ key: [UInt8], in slot: Slot) -> Entry? { visibleEntry(key, in: slot, at: wallTime) }
 
     func visibleEntry(_ key: [UInt8], in slot: Slot, at time: Timestamp) -> Entry? {
         guard let entry = tableEntry(key, in: slot), !entry.isExpired(at: time) else { return nil }
-        return committedFlush(in: slot)?.hides(key, entry, in: slot) == true ? nil : entry
+        return isHiddenInTable(key, entry, in: slot) ? nil : entry
     }
 
     /// Like `latestEntry`, for a write or its answer. Also nil if the entry is corrupt, so the caller must check
     /// `hasCorruptEntry`.
-    func verifiedEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
-        replica.lastPending(of: key) != nil || isIntact(key, in: replica) ? latestEntry(key, of: replica) : nil
+    func verifiedEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
+        lastPending(of: key, in: slot) != nil || isIntact(key, in: slot) ? latestEntry(key, in: slot) : nil
     }
 
     /// The key's entry after all writes in the log, committed or not.
-    func latestEntry(_ key: [UInt8], of replica: Replica) -> Entry? {
-        guard let entry = latestEntryOrExpired(key, of: replica), !entry.isExpired(at: wallTime) else { return nil }
-        return mayBeFlushing(replica.slot) && latestFlush(of: replica)?.hides(key, entry, in: replica.slot) == true ? nil : entry
+    func latestEntry(_ key: [UInt8], in slot: Slot) -> Entry? {
+        guard let entry = latestEntryOrExpired(key, in: slot), !entry.isExpired(at: wallTime) else { return nil }
+        return isHiddenInLog(key, entry, in: slot) ? nil : entry
     }
 
     /// Like `latestEntry`, but includes expired and flushed entries.
-    func latestEntryOrExpired(_ key: [UInt8], of replica: Replica) -> Entry? {
-        guard let pending = replica.lastPending(of: key) else { return tableEntry(key, of: replica) }
-        return pending.entry(of: key)
+    func latestEntryOrExpired(_ key: [UInt8], in slot: Slot) -> Entry? {
+        guard let pending = lastPending(of: key, in: slot) else { return tableEntry(key, in: slot) }
+        return pending.entry(of: key, in: slot)
     }
 
     /// For cross-slot fetches, where a corrupt value would spread to every copy of the slots that the transaction writes.
-    func verifiedEntryOrExpired(_ name: [UInt8], of replica: Replica) -> Entry? {
-        replica.lastPending(of: name) != nil || isIntact(name, in: replica) ? latestEntryOrExpired(name, of: replica) : nil
+    func verifiedEntryOrExpired(_ name: [UInt8], in slot: Slot) -> Entry? {
+        lastPending(of: name, in: slot) != nil || isIntact(name, in: slot) ? latestEntryOrExpired(name, in: slot) : nil
+    }
+
+    func lastPending(of name: [UInt8], in slot: Slot) -> LogEntry? { replica(slot).lastPending(of: name, in: slot) }
+
+    /// The records that uncommitted writes change, each once and with what the last write leaves there.
+    /// They are sorted, since the order in which cold keys are fetched must be the same in every run of the simulator.
+    func pendingRecords(of replica: Replica, where matches: ([UInt8], Slot) -> Bool) -> [(record: RecordKey, entry: Entry?)] {
+        var latest: [RecordKey: Entry?] = [:]
+        for write in replica.log.entries(after: replica.log.commit) {
+            write.forEachChange(of: replica.shard) { name, slot, new in
+                if matches(name, slot) { latest.updateValue(new, forKey: RecordKey(slot: slot, name: name)) }
+            }
+        }
+        return latest.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 }

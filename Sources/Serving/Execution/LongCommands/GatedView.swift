@@ -27,9 +27,11 @@ final class GatedView: SlotView {
     func noteOverrun() {}
     func draw() -> UInt64 { gate.pass(view.draw) ?? 0 }
     func allowUnloggedReply() { gate.pass(view.allowUnloggedReply) }
-    func mark(of name: [UInt8]) -> KeyMark? { gate.pass { view.mark(of: name) } ?? nil }
-    func resume(at mark: KeyMark) -> [UInt8]? { gate.pass { view.resume(at: mark) } ?? nil }
-    func randomName() -> [UInt8]? { gate.pass(view.randomName) ?? nil }
+    func enter(_ database: Database) -> Bool { gate.pass { view.enter(database) } ?? false }
+    func occupiedDatabases() -> Set<Database> { gate.pass(view.occupiedDatabases) ?? [] }
+    func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { gate.pass { view.mark(of: name, in: slot) } ?? nil }
+    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { gate.pass { view.resume(at: mark, in: slot) } ?? nil }
+    func randomName(of database: Database) -> [UInt8]? { gate.pass { view.randomName(of: database) } ?? nil }
     func obstacle(to level: FeatureLevel) -> String? { gate.pass { view.obstacle(to: level) } ?? nil }
     func keep(_ head: DraftEntry) -> UInt64 { gate.pass { view.keep(head) } ?? 0 }
     func evictionPolicy(of database: Database) -> EvictionPolicy {
@@ -53,13 +55,14 @@ final class GatedView: SlotView {
         hadCapacity ? nil : gate.pass { view.memoryRefusal(in: database) } ?? nil
     }
 
-    /// Once the pending writes are committed the table is stable, so the write set can be compared with it in several passes.
-    func keyCount() -> Int {
-        while gate.pass({ view.replica.log.pendingCount > 0 }) == true {}
-        var changed: [[UInt8]] = []
-        draft.forEachChanged { changed.append(Array($0.name)) }
-        return stride(from: 0, to: changed.count, by: Self.namesPerPass).reduce(gate.pass(view.committedKeyCount) ?? 0) {
-            count, start in count + (gate.pass { view.keysGained(among: changed[start...].prefix(Self.namesPerPass)) } ?? 0)
+    /// Once the pending writes are committed the database is stable, so the write set can be compared with it in several passes.
+    func keyCount(of database: Database) -> Int {
+        let position: Version = gate.pass { view.replica.log.position } ?? .zero
+        while gate.pass({ view.replica.log.commit < position }) == true {}
+        let changed: [RecordKey] = draft.changedKeys(of: database)
+        let committed: Int = gate.pass { view.committedKeyCount(of: database) } ?? 0
+        return stride(from: 0, to: changed.count, by: Self.namesPerPass).reduce(committed) { count, start in
+            count + (gate.pass { view.keysGained(among: changed[start...].prefix(Self.namesPerPass), of: database) } ?? 0)
         }
     }
 
@@ -72,24 +75,33 @@ final class GatedView: SlotView {
         return { [gate] line in gate.pass { count(line) } ?? 0 }
     }
 
-    func names(withPrefix prefix: [UInt8], after: [UInt8]?, countMax: Int) -> NamePage {
-        var (names, next, left): ([[UInt8]], [UInt8]?, Int) = ([], after, countMax)
-        // Sorting the new names does not touch the node, so it runs outside the gate.
+    /// Sorting the new names does not touch the node, so it runs outside the gate.
+    private func updateNewNames() {
         if draft.newNames == nil { gate.pass(view.beginNewNames) }
         draft.newNames?.update(from: draft)
+    }
+
+    func slotWithKeys(from start: Int) -> Slot? {
+        updateNewNames()
+        return gate.pass { view.slotWithKeys(from: start) } ?? nil
+    }
+
+    func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
+        var (names, next, left): ([[UInt8]], [UInt8]?, Int) = ([], after, countMax)
+        updateNewNames()
         repeat {
             let count: Int = min(left, Self.namesPerPass)
-            let page: NamePage? = gate.pass { view.names(withPrefix: prefix, after: next, countMax: count) }
+            let page: NamePage? = gate.pass { view.names(withPrefix: prefix, in: slot, after: next, countMax: count) }
             names += page?.names ?? []
             (next, left) = (page?.next, left - count)
         } while next != nil && left > 0
         return NamePage(names: names, next: next)
     }
 
-    func duplicate(_ head: Content) -> Content? {
+    func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? {
         var batch: Batch = Batch(draft: draft)
-        batch.names = { self.names(withPrefix: $0, after: nil, countMax: .max).names }
+        batch.names = { self.names(withPrefix: $0, in: $1, after: nil, countMax: .max).names }
         batch.bytesMax = Limits.effectBytesMax
-        return batch.withOwnPages(head)
+        return batch.withOwnPages(head, from: source, to: target)
     }
 }

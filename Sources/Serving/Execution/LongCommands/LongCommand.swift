@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// A procedure that needs more than its share of a turn (docs/design/long-commands.md). It holds its slot until it is answered.
+/// A procedure that needs more than its share of a turn (docs/design/long-commands.md). It holds its databases until it is answered.
 final class LongCommand {
     ///     queued ──▶ running ──▶ computed ──▶ (answered: a read, a refusal, or effects that fit one log entry)
     ///                               └──▶ staging ──▶ applying ──▶ (answered)
@@ -23,6 +23,10 @@ final class LongCommand {
     let request: ForwardedRequest
     let origin: Origin
     let procedure: Procedure
+    /// Where it has its locks: the home slot of its own database, then those of others that it has entered.
+    var homes: [Slot]
+    /// A database that it could not enter. It starts again when that is free.
+    var awaited: Database?
     var phase: Phase = .queued
     /// The effects still to be logged, one piece for each log entry, in reverse order.
     var effects: [[LogEntry.KeyedChange]] = []
@@ -37,7 +41,8 @@ final class LongCommand {
     private(set) var runTime: Duration = .zero
     private var steppedAt: Instant
 
-    init(_ procedure: Procedure, for request: ForwardedRequest, from origin: Origin, now: Instant) {
+    init(_ procedure: Procedure, for request: ForwardedRequest, from origin: Origin, at home: Slot, now: Instant) {
+        homes = [home]
         (self.procedure, self.request, self.origin, dueAt, steppedAt) = (procedure, request, origin, now, now)
     }
 

@@ -8,19 +8,23 @@ import TorcStore
 /// relocation are, and the last piece carries the decision and the request id.
 ///
 /// Invariants: no key changes before the decision is committed. After it every leader of the slot applies all staged effects before it
-/// serves anything, and no copy is read meanwhile. An open lock whose command is gone is aborted: only that command could have decided it.
+/// serves the database, and no copy is read meanwhile. An open lock whose command is gone is aborted: only that command could have decided it.
+///
+/// The effects are staged in the command's first home slot. Its other databases get locks that name the first, and go with it.
 extension LongCommands {
     /// The most uncommitted entries of one command. A member may receive them all in one turn.
     static let stagedEntriesMax: Int = 2
 
     func appendEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
-        guard let version = replica.nextVersion else { return requeue(in: replica) }
+        guard let version = replica.nextVersion else { return requeue(command, replica) }
+        guard !replica.isWide || replicator.hasRoom(replica) else { return }
         guard command.effects.count <= 1 else {
-            let id: SlotLock.ID = SlotLock.ID(slot: replica.slot, version: version)
+            let id: SlotLock.ID = SlotLock.ID(slot: command.homes[0], version: version)
             return stage(command, answer, under: SlotLock(id, home: id, for: nil), replica, leadership)
         }
-        let draft: Draft = writeSets.begin(version, of: replica).draft
-        for change in command.effects.joined() { draft.replay(change) }
+        let view: ProcedureView = writeSets.begin(version, in: command.request.slot, of: replica)
+        let draft: Draft = view.draft
+        for change in command.effects.joined() { replay(change, on: view) }
         draft.events = command.takeEvents(countMax: .max)
         writeSets.finish(of: replica, findsGarbage: false)
         let entry: LogEntry = LogEntry(
@@ -30,36 +34,49 @@ extension LongCommands {
         self.answer(command, with: answer, replica, leadership)
     }
 
+    /// Whether the log may get the next piece under the lock at `slot`. A shard of several slots has other writes pending too, so there
+    /// each piece waits for the commit of the one before it.
+    func hasRoomForPiece(at slot: Slot, _ replica: Replica) -> Bool {
+        guard replica.isWide else { return replica.log.pendingCount < Self.stagedEntriesMax }
+        return lockTable.lastLock(at: slot) <= replica.log.commit && replicator.hasRoom(replica)
+            && replica.lastPending(of: SlotLock.name(in: slot), in: slot) == nil
+    }
+
     func stage(_ command: LongCommand, _ answer: WriteAnswer, under lock: SlotLock, _ replica: Replica, _ leadership: Leadership)
     {
-        let isFirst: Bool = lock.id.version > replica.log.position
-        guard replica.log.pendingCount < Self.stagedEntriesMax else { return }
-        guard let version = replica.nextVersion else { return requeue(in: replica) }
-        var changes: [LogEntry.KeyedChange] = StagedEffect.staging(command.effects.popLast() ?? [], in: replica.slot, at: version)
+        let (home, isFirst): (Slot, Bool) = (lock.id.slot, lock.id.version > replica.log.position)
+        guard hasRoomForPiece(at: home, replica) else { return }
+        guard let version = replica.nextVersion else { return requeue(command, replica) }
+        var changes: [LogEntry.KeyedChange] = StagedEffect.staging(command.effects.popLast() ?? [], in: home, at: version)
         let isLast: Bool = command.effects.isEmpty
-        var lock: SlotLock = lock
-        if isLast { lock.state = .committed }
-        if isFirst || isLast { changes.append(lock.change) }
-        if isFirst { lockTable.noteLock(at: version, in: replica) }
+        for slot in command.homes where isFirst || isLast {
+            var own: SlotLock = SlotLock(SlotLock.ID(slot: slot, version: lock.id.version), home: lock.id, for: nil)
+            if isLast { own.state = .committed }
+            changes.append(own.change(in: replica))
+        }
+        for slot in command.homes where isFirst || replica.isWide { lockTable.noteLock(version, at: slot, replica) }
         guard isLast else {
             (command.phase, command.dueAt) = (.staging(answer, lock), now + service.settings.slicePause)
-            replicator.propose(.several(changes), in: replica)
+            replicator.propose(.several(changes), in: home)
             return
         }
         let request: RequestID = has(.forgetStagedRequests) ? RequestID(own: version) : command.request.request
         let decision: LogEntry = LogEntry(
-            version: version, request: request, timestamp: wallTime, key: command.request.key, change: .several(changes),
-            answer: answer.remembered)
+            version: version, request: request, timestamp: wallTime, key: command.request.key,
+            change: replica.placed(.several(changes), under: [], in: home), answer: answer.remembered)
         replicator.propose(decision, in: replica, leadership)
         command.phase = .applying(answer)
-        slotLocks.noteEnding(in: replica)
+        slotLocks.noteEnding(in: home)
     }
 
     // MARK: Applying
 
     /// Returns the lock, marked as aborted if it is open and its long command is gone.
-    func settled(_ lock: SlotLock, in replica: Replica) -> SlotLock {
-        guard lock.isOfLongCommand, lock.state == .open, lockTable.longCommand(in: replica) == nil else { return lock }
+    /// - Returns: nil for the lock on a further database, which needs no resolving of its own.
+    func settled(_ lock: SlotLock) -> SlotLock? {
+        guard lock.isOfLongCommand else { return lock }
+        guard lock.home == lock.id else { return nil }
+        guard lock.state == .open, lockTable.longCommand(at: lock.id.slot) == nil else { return lock }
         var lock: SlotLock = lock
         lock.state = has(.applyUndecidedEffects) ? .committed : .aborted
         return lock
@@ -68,27 +85,51 @@ extension LongCommands {
     /// Appends an entry that applies or discards the next piece of staged effects.
     func resolveEffects(under lock: SlotLock, _ replica: Replica) {
         // A walk does not see pending writes. Once it has begun, they change only entries that it has passed.
-        guard replica.log.pendingCount < (lock.after == nil ? 1 : Self.stagedEntriesMax),
-            let version = replica.nextVersion
-        else { return }
+        guard replica.isWide || lock.after != nil || replica.log.pendingCount == 0, let version = replica.nextVersion else {
+            return
+        }
+        let slot: Slot = lock.id.slot
         var (lock, budget, staged): (SlotLock, WalkBudget, [KeyedEntry]) = (
             lock, WalkBudget(entries: service.settings.stagedChangesMax, weight: StagedEffect.changeCount), []
         )
-        lock.after = keyspace.walk(.space(.staged), after: lock.after, of: replica, &budget) {
+        lock.after = keyspace.walk(.space(.staged), after: lock.after, in: slot, &budget) {
             staged.append(KeyedEntry(key: Array($0.key), entry: $0.entry))
         }
-        if integrity.verifiesData(of: replica) { for item in staged { _ = integrity.verify(item.key, in: replica) } }
+        if integrity.verifiesData(of: replica) { for item in staged { _ = integrity.verify(item.key, in: slot) } }
         guard failure == nil, !integrity.stopIfCorrupt(replica) else { return }
-        guard let effects = lock.state == .committed ? effects(stagedAs: staged, in: replica.slot) : [] else { return }
-        let draft: Draft = writeSets.begin(version, of: replica).draft
+        guard let effects = lock.state == .committed ? effects(stagedAs: staged, in: slot) : [] else { return }
+        let view: ProcedureView = writeSets.begin(version, in: slot, of: replica)
+        let draft: Draft = view.draft
         defer { draft.end() }
         for item in staged { draft.make(LogEntry.KeyedChange(key: item.key, change: .delete)) }
-        for effect in effects { draft.replay(renewed(effect, in: replica.slot)) }
-        draft.make(lock.after == nil ? LogEntry.KeyedChange(key: SlotLock.name(in: replica.slot), change: .delete) : lock.change)
-        draft.events = lockTable.longCommand(in: replica)?.takeEvents(countMax: lock.after == nil ? .max : 2 * effects.count)
+        for effect in effects { replay(renewed(effect, in: slot), on: view) }
+        if lock.after == nil {
+            for other in lockTable.lockedSlots(of: replica) where other == slot || slotLocks.lock(at: other)?.home == lock.id {
+                draft.remove(draft.unread(SlotLock.name(in: other), in: other))
+            }
+            // The lock of a further database must not outlast this one because it could not be read.
+            guard !integrity.stopIfCorrupt(replica) else { return }
+        } else {
+            draft.make(lock.change(in: replica))
+        }
+        draft.events = lockTable.longCommand(at: slot)?.takeEvents(countMax: lock.after == nil ? .max : 2 * effects.count)
         // The command has named its garbage already. A piece may show a renamed collection without its head, or with two.
         writeSets.finish(of: replica, findsGarbage: false)
-        replicator.propose(draft.change, in: replica)
+        replicator.propose(draft.change, in: slot)
+    }
+
+    /// A flush gets its marker from the write that applies it.
+    private func replay(_ effect: LogEntry.KeyedChange, on view: ProcedureView) {
+        let slot: Slot = effect.slot ?? view.draft.slot
+        if Space(of: effect.key, in: slot) == .flush, let database = FlushMarker.database(ofName: effect.key, in: slot) {
+            return view.draft.flush(database)
+        }
+        if view.draft.isWide, keyspace.mayBeFlushing(slot), let database = Database(of: effect.key, in: slot),
+            view.draft.flushVersion(of: database) == .zero
+        {
+            writeSets.noteFlush(of: database, in: view)
+        }
+        view.draft.make(effect)
     }
 
     /// Nil if the effects cannot be decoded. The node then stops, since it must not apply part of a command.
@@ -108,31 +149,25 @@ extension LongCommands {
 
     /// Restarts the TTL of a stored reply.
     private func renewed(_ item: LogEntry.KeyedChange, in slot: Slot) -> LogEntry.KeyedChange {
-        guard Space(of: item.key, in: slot) == .replies, case .set(let content, _) = item.change else { return item }
-        return LogEntry.KeyedChange(key: item.key, change: .set(content, expiry: executor.expiryOfReplies))
+        guard Space(of: item.key, in: item.slot ?? slot) == .replies, case .set(let content, _) = item.change else { return item }
+        return LogEntry.KeyedChange(key: item.key, change: .set(content, expiry: executor.expiryOfReplies), slot: item.slot)
     }
 
     /// True if this copy may hold some effects of a command and lack others.
     func isHalfApplied(_ replica: Replica) -> Bool {
-        guard let entry = keyspace.tableEntry(SlotLock.name(in: replica.slot), of: replica), !has(.showHalfAppliedEffects) else {
-            return false
-        }
-        var reader: ByteReader = ByteReader(entry.value)
-        return (try? SlotLock(from: &reader)).map { $0.relocation == nil && $0.state == .committed } ?? false
-    }
-}
-
-extension Draft {
-    /// A flush gets its marker from the write that applies it.
-    fileprivate func replay(_ effect: LogEntry.KeyedChange) {
-        if Space(of: effect.key, in: slot) == .flush { flushDatabase() } else { make(effect) }
+        !has(.showHalfAppliedEffects)
+            && lockTable.lockedSlots(of: replica).contains { slot in
+                var reader: ByteReader = ByteReader(keyspace.tableEntry(SlotLock.name(in: slot), in: slot)?.value ?? [])
+                return (try? SlotLock(from: &reader)).map { $0.relocation == nil && $0.state == .committed } ?? false
+            }
     }
 }
 
 extension SlotLock {
-    fileprivate var change: LogEntry.KeyedChange {
+    fileprivate func change(in replica: Replica) -> LogEntry.KeyedChange {
         var writer: ByteWriter = ByteWriter()
         writer.write(self)
-        return LogEntry.KeyedChange(key: Self.name(in: id.slot), change: .set(.plain(writer.bytes), expiry: nil))
+        return LogEntry.KeyedChange(
+            key: Self.name(in: id.slot), change: .set(.plain(writer.bytes), expiry: nil), slot: replica.label(of: id.slot))
     }
 }

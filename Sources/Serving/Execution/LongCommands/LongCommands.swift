@@ -6,13 +6,14 @@ import TorcWire
 
 /// Reruns procedures that have exceeded their share of a turn, from the start and in slices (docs/design/long-commands.md).
 ///
-/// Invariant: from the start of a long command to its answer, the leader admits no other request for the slot (`isLocked`). From
-/// the first slice on it does no upkeep there either. So all slices see the same state, and the command is atomic.
+/// Invariant: from the moment a long command enters a database to its answer, the leader admits no other request for that database in
+/// the shard (`LockTable`). From the first slice on it does no upkeep there either. So all slices see the same state, and the command
+/// is atomic. It never waits for a database while it holds another.
 package final class LongCommands: ServingPart {
-    /// The slots with a long command, in the order of their next steps.
-    private(set) var shards: [ShardID] = []
+    /// In the order of their next steps.
+    private(set) var commands: [LongCommand] = []
     private(set) var nextStepAt: Instant?
-    private var pauses: [ShardID: UpkeepPause] = [:]
+    private var pauses: [Slot: UpkeepPause] = [:]
 
     /// Each running command needs a thread, a write set and an interpreter.
     private static let runningMax: Int = 16
@@ -31,33 +32,55 @@ package final class LongCommands: ServingPart {
 
     func begin(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
         guard case .procedure(let procedure) = request.operation else { return }
-        replicator.check(!lockTable.isLocked(replica), "a long command begins only in a free shard")
-        lockTable.set(longCommand: LongCommand(procedure, for: request, from: origin, now: now), in: replica)
-        pauses[request.slot.shard, default: UpkeepPause()].onCommandQueued(at: now)
+        let home: Slot = replica.isWide ? procedure.database.home(in: replica.shard) : replica.onlySlot
+        replicator.check(!lockTable.isLocked(at: home, replica), "a long command begins only in a free database")
+        let command: LongCommand = LongCommand(procedure, for: request, from: origin, at: home, now: now)
+        lockTable.set(longCommand: command, at: home, replica)
+        pauses[home, default: UpkeepPause()].onCommandQueued(at: now)
         executor.clearOverrun()
-        shards.append(request.slot.shard)
+        commands.append(command)
         nextStepAt = now
+    }
+
+    /// Lets a procedure into another database of its shard, unless that is locked.
+    /// - Parameter command: nil if the procedure runs on the loop.
+    func admit(to database: Database, _ command: LongCommand?, in replica: Replica) -> Bool {
+        let home: Slot = database.home(in: replica.shard)
+        if command?.homes.contains(home) == true { return true }
+        guard !lockTable.isLocked(at: home, replica) else {
+            guard !has(.selectPastLocks) else { return true }
+            if let command { command.awaited = database } else { executor.noteAwaited(database) }
+            return false
+        }
+        if let command {
+            command.homes.append(home)
+            lockTable.set(longCommand: command, at: home, replica)
+        }
+        return true
     }
 
     /// Advances one command in each turn, round-robin.
     func step() {
-        if let command = commands.first(where: { $0.dueAt <= now }), case let replica = replica(command.request.slot),
-            let leadership = replica.leadership
+        if let index = commands.firstIndex(where: { $0.dueAt <= now }), case let command = commands[index],
+            case let replica = replica(command.request.slot), let leadership = replica.leadership
         {
-            shards.removeAll { $0 == replica.shard }
-            shards.append(replica.shard)
+            commands.append(commands.remove(at: index))
             command.dueAt = now + Self.pollInterval
             step(command, replica, leadership)
         }
         nextStepAt = commands.map(\.dueAt).min()
     }
 
-    var commands: [LongCommand] { shards.compactMap { lockTable.longCommand(in: replica($0)) } }
+    func commands(in replica: Replica) -> [LongCommand] { commands.filter { replica.holds($0.request.slot) } }
 
     private func step(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership) {
         integrity.stopIfCorrupt(replica)
         guard failure == nil, command.isDecided || replica.isTrusted && !replica.isSealed && !replica.isDisputed else {
-            return requeue(in: replica)
+            return requeue(command, replica)
+        }
+        if command.awaited != nil {
+            requeue(command, replica)
+            return admission.resumeBlocked()
         }
         // Fail instead of retrying: the command's own staged effects may have filled the member.
         if !command.isDecided, let write = command.capacityNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
@@ -81,18 +104,22 @@ package final class LongCommands: ServingPart {
         case .staging(let answer, let lock):
             if leadership.phase == .open { stage(command, answer, under: lock, replica, leadership) }
         case .applying(let answer):
-            if !lockTable.hasStoredLock(replica) { self.answer(command, with: answer, replica, leadership) }
+            if !lockTable.hasStoredLock(at: command.homes[0], replica) { self.answer(command, with: answer, replica, leadership) }
         }
     }
 
     private func waitsForUpkeep(_ command: LongCommand, _ replica: Replica) -> Bool {
         guard command.allowsRemovals else { return false }
-        return pauses[replica.shard]?.holds(at: now, hasWork: hasOverdueUpkeep(replica)) == true
+        let spansShard: Bool = replica.isWide && command.procedure.database == .zero
+        let home: Slot = command.homes[0]
+        return pauses[home]?.holds(
+            at: now, hasWork: spansShard ? replica.slots.contains(where: hasOverdueUpkeep) : hasOverdueUpkeep(in: home))
+            == true
     }
 
-    func hasOverdueUpkeep(_ replica: Replica) -> Bool {
-        replica.soonestExpiry.milliseconds < wallTime.milliseconds.less(Self.expiryLagMilliseconds)
-            || collector.hasWork(in: replica.slot) || keyspace.flushing.contains(replica.slot)
+    func hasOverdueUpkeep(in slot: Slot) -> Bool {
+        census.expiries.soonest(in: slot).milliseconds < wallTime.milliseconds.less(Self.expiryLagMilliseconds)
+            || collector.hasWork(in: slot) || keyspace.flushing.contains(slot)
     }
 
     package var scriptTimeLimit: Duration { .milliseconds(service.parameters.scriptTimeLimitMilliseconds) }
@@ -108,7 +135,10 @@ package final class LongCommands: ServingPart {
         // New collections get their ids from this version. If the command commits, an entry has used the version, so they are
         // unique.
         let version: Version = procedure.isWrite ? replica.nextVersion ?? .zero : replica.log.position
-        writeSets.showing(own) { _ = writeSets.begin(version, of: replica) }
+        writeSets.showing(own) { _ = writeSets.begin(version, in: command.request.slot, of: replica) }
+        own.command = command
+        // In a shard of several slots, a write to another database may take that version.
+        if replica.isWide { own.draft.idVersion = reservations.issueTicket(in: replica) }
         if !procedure.isWrite { own.verifiesEntries = false }
         let (slot, request): (GatedView, RequestID) = (GatedView(own, behind: gate), command.request.request)
         // This node may be gone before the thread ends, but not while the gate is open.
@@ -177,28 +207,29 @@ package final class LongCommands: ServingPart {
         }
     }
 
-    /// Frees the slot for the requests that have waited.
+    /// Frees its databases for the requests that have waited.
     private func end(_ command: LongCommand, _ replica: Replica, answering: () -> Void) {
-        removeLongCommand(in: replica)
+        remove(command, replica)
         answering()
         // Start the transfer before admitting the next request, which may be long too.
         if command.delaysTransfer { replicator.step(replica) }
         admission.resumeBlocked()
     }
 
-    /// Drops the slot's long command. Its request is held again, ahead of those that came after it.
-    func requeue(in replica: Replica) {
-        guard let command = lockTable.longCommand(in: replica) else { return }
-        removeLongCommand(in: replica)
+    /// Drops a long command. Its request is held again, ahead of those that came after it.
+    func requeue(_ command: LongCommand, _ replica: Replica) {
+        remove(command, replica)
         guard !command.isDecided else { return responder.respond(.again, to: command.request.number, at: command.origin) }
-        admission.holdFirst(command.request, from: command.origin, replica)
+        admission.holdFirst(command.request, from: command.origin, replica, awaited: command.awaited)
     }
 
-    private func removeLongCommand(in replica: Replica) {
-        lockTable.set(longCommand: nil, in: replica)
-        pauses[replica.shard]?.onCommandEnded(at: now)
-        shards.removeAll { $0 == replica.shard }
-        slotLocks.noticeLock(in: replica)
+    private func remove(_ command: LongCommand, _ replica: Replica) {
+        commands.removeAll { $0 === command }
+        pauses[command.homes[0]]?.onCommandEnded(at: now)
+        for home in command.homes {
+            lockTable.set(longCommand: nil, at: home, replica)
+            slotLocks.noticeLock(in: home)
+        }
     }
 }
 

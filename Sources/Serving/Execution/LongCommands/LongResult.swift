@@ -18,11 +18,11 @@ struct LongResult {
         (self.answer, events, capacityNeeded) = (answer, draft.events ?? [], view.capacityNeeded)
         var (piece, bytes): ([LogEntry.KeyedChange], Int) = ([], 0)
         // A flush comes first, so that it does not hide the keys that the command set afterwards.
-        if draft.hasFlushed {
-            piece.append(LogEntry.KeyedChange(key: FlushMarker.name(in: draft.slot), change: .set(.plain([]), expiry: nil)))
+        for marker in draft.databasesUnderFlush.filter(draft.hasFlushed).map(draft.marker(of:)) {
+            piece.append(draft.change(of: marker))
         }
         draft.forEachChanged { entry in
-            guard Space(of: entry.name, in: draft.slot) != .flush else { return }
+            guard Space(of: entry.name, in: entry.slot) != .flush else { return }
             let size: Int = entry.name.count + entry.bytes.count
             if let countMax, !piece.isEmpty, piece.count >= countMax || bytes + size > Limits.piecePayloadMax {
                 effects.append(exchange(&piece, with: []))

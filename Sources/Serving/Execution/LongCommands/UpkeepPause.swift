@@ -21,11 +21,11 @@ struct UpkeepPause {
     mutating func onCommandEnded(at now: Instant) { lastEnd = now }
 
     /// Whether the queued command has to wait.
-    mutating func holds(at now: Instant, hasWork: Bool) -> Bool {
+    mutating func holds(at now: Instant, hasWork: @autoclosure () -> Bool) -> Bool {
         guard now.since(seriesStart) >= Self.seriesMax else { return false }
         let end: Instant = pauseEnd ?? now + Self.pauseMax
         pauseEnd = end
-        if hasWork, now < end { return true }
+        if now < end, hasWork() { return true }
         (seriesStart, pauseEnd) = (now, nil)
         return false
     }

@@ -33,12 +33,12 @@ package final class InPlaceReads: ServingPart {
     package func read(
         _ request: RequestView, in group: ReadGroup, token: UInt64, number: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool? {
-        guard groups.bytes < Limits.heldReadBytesMax, let replica = replicator.replicasByShard[request.slot.shard.index] else {
+        guard groups.bytes < Limits.heldReadBytesMax, let replica = replicator.replicasBySlot[request.slot.index] else {
             return nil
         }
         var takesMore = false
         let isShown = show(request, of: replica) { view in
-            group.append(request.key, of: replica, token: token, number: number, bytes: view?.value.count ?? 0)
+            group.append(request.key, in: request.slot, of: replica, token: token, number: number, bytes: view?.value.count ?? 0)
             takesMore = hear(request, .unconfirmed(.value(view)))
         }
         guard isShown else { return nil }
@@ -58,7 +58,7 @@ package final class InPlaceReads: ServingPart {
             guard admission.mayReadLocally(replica, at: request.consistency) else { return nil }
             _ = showCommitted(request, bytesMax: .max) { takesMore = hear(request, .answered(.value($0))) }
         } else if case .command(let command) = request.kind, replica.memberCount == 1 {
-            _ = executor.show(command, of: replica) { takesMore = hear(request, .answered(.reply($0))) }
+            _ = executor.show(command, in: request.slot, of: replica) { takesMore = hear(request, .answered(.reply($0))) }
         }
         return takesMore
     }
@@ -112,7 +112,7 @@ package final class InPlaceReads: ServingPart {
 
     /// - Parameter unheard: how many nodes have not confirmed that round.
     private func holds(_ item: ReadGroup.Item, _ round: UInt64, _ unheard: Int) -> Bool {
-        if unheard <= item.spare, census.steady.contains(item.slot.shard) { return true }
+        if unheard <= item.spare, census.steady.contains(replicator.shard(of: item.slot)) { return true }
         guard item.replica.epoch == item.epoch, let leadership = item.replica.leadership else {
             return false
         }

@@ -49,12 +49,12 @@ package final class ReadGroup: AwaitsRound {
     package var count: Int { items.count }
 
     /// - Parameter bytes: the size of the value.
-    func append(_ key: UnsafeRawBufferPointer, of replica: Replica, token: UInt64, number: UInt64, bytes: Int) {
+    func append(_ key: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica, token: UInt64, number: UInt64, bytes: Int) {
         if origin == .coordinator { keys.append(contentsOf: key) }
         let spare = replica.memberCount - 1 - replica.memberCount / 2
         items.append(
             Item(
-                token: token, number: number, replica: replica, slot: replica.slot, epoch: replica.epoch, spare: spare,
+                token: token, number: number, replica: replica, slot: slot, epoch: replica.epoch, spare: spare,
                 keyEnd: keys.count))
         size += bytes
     }

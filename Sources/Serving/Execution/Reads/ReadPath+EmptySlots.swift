@@ -15,7 +15,7 @@ extension ReadPath {
         guard !unheard.contains(where: \.isConnected) || now.since(read.since) >= Self.confirmationPatience else { return nil }
         var empty: SlotSet = SlotSet()
         for slot in replicator.ledSlots {
-            guard let replica = replicator.replicasByShard[slot.shard.index], replica.keys == 0,
+            guard let replica = replicator.replicasBySlot[slot.index], replica.tally(of: slot).keys == 0,
                 replica.log.pendingCount == 0,
                 holds(read.round, in: replica, unheard: unheard.count)
             else { continue }

@@ -25,7 +25,7 @@ package final class ReadPath: ServingPart {
     func readCopy(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
         let outcome: Outcome? = cold.attempt(if: isAttempt) {
             guard case .procedure(let procedure) = request.operation else { return read(request, of: replica) }
-            return executor.readCopy(procedure, of: replica)
+            return executor.readCopy(procedure, in: request.slot, of: replica)
         }
         if let outcome { responder.respond(.outcome(outcome), to: request.number, at: origin) }
     }
@@ -37,13 +37,13 @@ package final class ReadPath: ServingPart {
     }
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
-        if case .procedure(let procedure) = request.operation { return executor.read(procedure, of: replica) }
-        if case .relocation(let step) = request.operation { return slotLocks.read(step, of: replica) }
+        if case .procedure(let procedure) = request.operation { return executor.read(procedure, in: request.slot, of: replica) }
+        if case .relocation(let step) = request.operation, !replica.isWide { return slotLocks.read(step, of: replica) }
         // A validation whose copy had to be repaired meanwhile.
         if case .crossSlot = request.operation { return .refused(.interrupted) }
-        guard case .query(let query) = request.operation else { return readEntry(request.key, in: replica.slot) }
+        guard case .query(let query) = request.operation else { return readEntry(request.key, in: request.slot) }
         if case .holders(let version) = query, earlyAnswers.isUndone(version, in: replica) { return .notFound }
-        let answer = answer(to: query, of: replica)
+        let answer = answer(to: query, in: request.slot, of: replica)
         guard failure == nil else { return .unavailable(responder.failureReason) }
         return answer.map { .answer($0) } ?? .refused(.batchTooLarge)
     }
@@ -57,27 +57,29 @@ package final class ReadPath: ServingPart {
     /// The read's result after all writes in the log, committed or not. Nil for a query that is answered from the table later.
     private func snapshot(for request: ForwardedRequest, of replica: Replica) -> Outcome? {
         guard !has(.readWhenConfirmed) else { return nil }
-        guard keyspace.verifyRecord(request.key, in: replica.slot) else { return integrity.corruption(in: replica) }
+        guard keyspace.verifyRecord(request.key, in: request.slot) else { return integrity.corruption(in: replica) }
         let outcome: Outcome
         switch request.operation {
         case .get:
             outcome =
-                memory.noteRead(request.key, in: replica.slot, found: keyspace.latestEntry(request.key, of: replica)).map {
+                memory.noteRead(request.key, in: request.slot, found: keyspace.latestEntry(request.key, in: request.slot)).map {
                     .found($0)
                 }
                 ?? .notFound
         case .query(.entries(let keys)):
             let found: [Entry?]? = entries(of: keys) {
                 has(.readKeysApart) && $0 == keys.first
-                    ? keyspace.visibleEntry($0, in: replica.slot) : keyspace.latestEntry($0, of: replica)
+                    ? keyspace.visibleEntry($0, in: request.slot) : keyspace.latestEntry($0, in: request.slot)
             }
-            for (key, entry) in zip(keys, found ?? []) { _ = memory.noteRead(key, in: replica.slot, found: entry) }
+            for (key, entry) in zip(keys, found ?? []) { _ = memory.noteRead(key, in: request.slot, found: entry) }
             outcome = found.map { .answer(.entries($0)) } ?? .refused(.batchTooLarge)
         case .query(.entriesSince(let keys, _)):
             outcome =
-                entries(of: keys) { keyspace.latestEntry($0, of: replica) }.map { .answer(.entriesAt($0, replica.log.position)) }
+                entries(of: keys) { keyspace.latestEntry($0, in: request.slot) }.map {
+                    .answer(.entriesAt($0, replica.log.position))
+                }
                 ?? .refused(.batchTooLarge)
-        case .procedure(let procedure): return executor.read(procedure, of: replica)
+        case .procedure(let procedure): return executor.read(procedure, in: request.slot, of: replica)
         default: return nil
         }
         return failure == nil ? outcome : .unavailable(responder.failureReason)
@@ -97,28 +99,28 @@ package final class ReadPath: ServingPart {
     }
 
     /// - Returns: nil if the result exceeds a frame.
-    private func answer(to query: SlotQuery, of replica: Replica) -> SlotAnswer? {
+    private func answer(to query: SlotQuery, in slot: Slot, of replica: Replica) -> SlotAnswer? {
         switch query {
         case .entries(let keys):
-            return entries(of: keys) { keyspace.visibleEntry($0, in: replica.slot) }.map { .entries($0) }
+            return entries(of: keys) { keyspace.visibleEntry($0, in: slot) }.map { .entries($0) }
         case .entriesSince(let keys, _):
             // A table that is being repaired or has just been copied may be ahead of the log.
-            return entries(of: keys) { keyspace.visibleEntry($0, in: replica.slot) }.map { entries in
+            return entries(of: keys) { keyspace.visibleEntry($0, in: slot) }.map { entries in
                 .entriesAt(entries, entries.reduce(replica.log.commit) { max($0, $1?.version ?? .zero) })
             }
         case .keys(let after, let countMax, let withExpired):
-            return keyQueries.keys(after: after, countMax: Int(countMax), withExpired: withExpired, of: replica)
+            return keyQueries.keys(in: nil, after: after, countMax: Int(countMax), withExpired: withExpired, in: slot)
         case .names(let space, let after, let countMax, let withExpired):
-            return keyQueries.keys(in: space, after: after, countMax: Int(countMax), withExpired: withExpired, of: replica)
+            return keyQueries.keys(in: space, after: after, countMax: Int(countMax), withExpired: withExpired, in: slot)
         case .holders(let version): return .count(UInt64(holders(of: version, in: replica)))
-        case .place(let mark, let after): return keyQueries.key(of: mark, after: after, in: replica)
+        case .place(let mark, let after): return keyQueries.key(of: mark, after: after, in: slot)
         case .randomKey: return keyQueries.randomKey()
         // Without confirmations no slot is known to be empty.
         case .emptySlots: return .slots(SlotSet().words)
         case .page(let after, let known, let takesLarge, let cut):
-            return backupReader.page(after: after, known: known, takesLarge: takesLarge, of: replica, at: cut)
+            return backupReader.page(after: after, known: known, takesLarge: takesLarge, in: slot, at: cut)
         case .changes(let version, let cut):
-            return backupReader.changes(since: version, of: replica, at: cut)
+            return backupReader.changes(since: version, in: slot, at: cut)
         case .openCut: return .count(backupCuts.openCut())
         case .closeCut(let number): return .count(number)
         }
@@ -138,14 +140,17 @@ package final class ReadPath: ServingPart {
     private func pendingWrite(beneath request: ForwardedRequest, of replica: Replica) -> Version {
         switch request.operation {
         case .query(.entries(let keys)):
-            keys.reduce(keyspace.pendingFlush(of: replica)) { max($0, replica.lastPending(of: $1)?.version ?? .zero) }
+            keys.reduce(keyspace.pendingFlush(in: request.slot)) {
+                max($0, replica.lastPending(of: $1, in: request.slot)?.version ?? .zero)
+            }
         // Its answer names the position.
         case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
         // It may have read anything.
         case .procedure, .relocation, .crossSlot: replica.log.position
         case .query(.holders), .query(.place), .query(.randomKey), .query(.emptySlots), .query(.openCut), .query(.closeCut):
             .zero
-        default: max(keyspace.pendingFlush(of: replica), replica.lastPending(of: request.key)?.version ?? .zero)
+        default:
+            max(keyspace.pendingFlush(in: request.slot), replica.lastPending(of: request.key, in: request.slot)?.version ?? .zero)
         }
     }
 
@@ -154,19 +159,34 @@ package final class ReadPath: ServingPart {
     func startRead(
         _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool = false
     ) {
+        switch request.operation {
+        case .crossSlot where replica.isWide, .relocation where replica.isWide:
+            return responder.respond(.outcome(.refused(.otherSlot)), to: request.number, at: origin)
+        default: break
+        }
         if case .crossSlot(let step) = request.operation {
             return participant.serve(step, request, from: origin, replica, isAttempt: isAttempt)
         }
         // Not only when it is answered: a transaction may reserve the slot before then.
-        if case .query(let query) = request.operation, let cut = query.cut { backupCuts.note(cut) }
+        if case .query(let query) = request.operation, let cut = query.cut {
+            backupCuts.note(cut)
+            if backupCuts.mustMark(for: request, replica) { backupCuts.mark(replica, at: cut) }
+        }
         let isEarly: Bool = earlyAnswers.allows(request, in: replica)
         guard reads.bytes < Limits.heldReadBytesMax else {
             return responder.respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
         }
         guard let outcome = cold.attempt(if: isAttempt, { snapshot(for: request, of: replica) }) else { return }
+        guard !executor.awaitsDatabase else { return }
         if case .refused = outcome, longCommands.hasOverrun(request) { return longCommands.begin(request, from: origin, replica) }
-        if isEarly, let outcome { return responder.respond(.outcome(outcome), to: request.number, at: origin) }
+        if isEarly, let outcome, !isProcedureOfSeveralDatabases(request) {
+            return responder.respond(.outcome(outcome), to: request.number, at: origin)
+        }
         awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
+    }
+
+    private func isProcedureOfSeveralDatabases(_ request: ForwardedRequest) -> Bool {
+        if case .procedure = request.operation { writeSets.view.hasEnteredOthers } else { false }
     }
 
     /// - Parameter outcome: nil if it is to be read from the table once it is confirmed.

@@ -14,8 +14,8 @@ extension WritePath {
     package func enter(
         _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin, _ see: (AnswerView) -> Void = { _ in }
     ) -> LogEntry? {
-        guard let replica = replicator.replicasByShard[request.slot.shard.index], admission.takesData(replica),
-            case let isEarly = earlyAnswers.allows(request, in: replica), isEarly || admission.isLedSteadily(replica),
+        guard let replica = replicator.replicasBySlot[request.slot.index], admission.takesData(replica),
+            case var isEarly = earlyAnswers.allows(request, in: replica), isEarly || admission.isLedSteadily(replica),
             let leadership = replica.leadership, leadership.phase == .open, replicator.hasRoom(replica),
             !parking.mustAwaitAdmission(replica),
             let version = replica.nextVersion
@@ -25,6 +25,7 @@ extension WritePath {
         let made: (entry: LogEntry, answer: BriefAnswer)? = makeEntry(
             for: request, as: id, isOfPrimary: request.consistency != .all && origin == .coordinator, version, replica)
         guard cold.endAttempt(), let (entry, answer) = made else { return nil }
+        if isEarly, request.isCommand, writeSets.view.hasEnteredOthers { isEarly = false }
         let write: WaitingWrite = WaitingWrite(
             version: version, timestamp: wallTime, answer: answer, number: number, consistency: request.consistency,
             isOfCommandView: request.isCommand, origin: origin, since: now)
@@ -48,19 +49,20 @@ extension WritePath {
         switch request.kind {
         case .get, .other: return nil
         case .command(let command):
-            return executor.makeEntry(running: command, as: id, isOfPrimary: isOfPrimary, version, replica)
+            return executor.makeEntry(running: command, in: request.slot, as: id, isOfPrimary: isOfPrimary, version, replica)
         case .set(let value):
-            guard value.count <= LogEntry.smallValueBytesMax, writeSets.mayReplaceUnseen(request.key, in: replica),
-                memory.admitsSet(of: request.key, in: replica.slot)
+            guard value.count <= LogEntry.smallValueBytesMax,
+                writeSets.mayReplaceUnseen(request.key, in: request.slot, of: replica),
+                memory.admitsSet(of: request.key, in: request.slot)
             else { return nil }
             if keyEvents.notesEvents {
-                let events: [NameEvent] = keyEvents.eventsOfSet(request.key, in: replica)
+                let events: [NameEvent] = keyEvents.eventsOfSet(request.key, in: request.slot)
                 guard failure == nil, cold.endAttempt() else { return nil }
                 keyEvents.note(events, version, in: replica)
             }
             let entry: LogEntry = LogEntry(
                 version: version, request: isOfPrimary ? id.ofPrimary : id, timestamp: wallTime, key: request.key,
-                smallValue: value, answer: BriefAnswer())
+                smallValue: value, in: replica.label(of: request.slot), answer: BriefAnswer())
             return (entry, BriefAnswer())
         }
     }

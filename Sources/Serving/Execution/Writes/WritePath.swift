@@ -32,7 +32,7 @@ package final class WritePath: ServingPart {
         _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, isAttempt: Bool = false
     ) {
         if let known = replica.requests?.find(request.request), !has(.applyTwice) {
-            let answer = answer(of: known, key: request.key, replica)
+            let answer = answer(of: known, key: request.key, in: request.slot)
             if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
             return wait(known.version, known.timestamp, answer, request, from: origin, replica, leadership)
         }
@@ -47,6 +47,7 @@ package final class WritePath: ServingPart {
         guard failure == nil else {
             return responder.respond(.outcome(.unavailable(responder.failureReason)), to: request.number, at: origin)
         }
+        guard !executor.awaitsDatabase else { return }
         if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
         if executor.overrun != nil, longCommands.hasOverrun(request), case .refused = answer {
             return longCommands.begin(request, from: origin, replica)
@@ -54,7 +55,7 @@ package final class WritePath: ServingPart {
         if has(.forgetIdleProcedures), case .procedure = request.operation, entry.change == .nothing {
             return wait(replica.log.position, wallTime, answer, request, from: origin, replica, leadership)
         }
-        if earlyAnswers.allows(request, in: replica) {
+        if earlyAnswers.allows(request, in: replica), !writeSets.view.hasEnteredOthers {
             earlyAnswers.propose(entry, in: replica, leadership)
             return self.responder.answer(waitingWrite(version, wallTime, answer, request, from: origin))
         }
@@ -67,15 +68,20 @@ package final class WritePath: ServingPart {
         if case .procedure(let procedure) = request.operation {
             return executor.makeEntry(running: procedure, for: request, version, replica)
         }
-        let computation: Computation = compute(request.operation, request.key, version, replica, as: request.request)
+        let computation: Computation = compute(
+            request.operation, request.key, in: request.slot, version, replica, as: request.request)
         let entry: LogEntry = LogEntry(
             version: version, request: request.request, timestamp: wallTime, key: request.key,
-            change: computation.change, answer: computation.answer.remembered)
+            change: replica.placed(computation.change, under: request.key, in: request.slot),
+            answer: computation.answer.remembered)
         return (entry, computation.answer)
     }
 
     /// Computes any write except a procedure.
-    func compute(_ operation: Operation, _ key: [UInt8], _ version: Version, _ replica: Replica, as request: RequestID? = nil)
+    func compute(
+        _ operation: Operation, _ key: [UInt8], in slot: Slot, _ version: Version, _ replica: Replica,
+        as request: RequestID? = nil
+    )
         -> Computation
     {
         switch operation {
@@ -85,9 +91,9 @@ package final class WritePath: ServingPart {
             let unconditional: [KeyedWrite] = items.map {
                 KeyedWrite(key: $0.key, write: Write($0.write.action, for: $0.write.lifetime, answersOld: $0.write.answersOld))
             }
-            return compute(.batch(unconditional), key, version, replica)
+            return compute(.batch(unconditional), key, in: slot, version, replica)
         default:
-            let view = writeSets.begin(version, of: replica)
+            let view = writeSets.begin(version, in: slot, of: replica)
             defer { view.draft.end() }
             view.batch.runner = executor.runner
             let computation = view.batch.compute(operation, key: key)
@@ -101,7 +107,7 @@ package final class WritePath: ServingPart {
         if mayBeForgotten(request, replica) {
             return .unknown("slot \(request.slot) no longer remembers this request")
         }
-        guard request.operation.isOf(request.slot) else { return .refused(.otherSlot) }
+        guard request.operation.isOf(request.slot, replica) else { return .refused(.otherSlot) }
         if case .crossSlot(let step) = request.operation, participant.isStale(step, replica) { return .refused(.interrupted) }
         if let reason = memory.shortage(in: replica, for: request.operation) { return .full(reason) }
         if let reason = memory.refusal(of: request.operation, key: request.key, in: request.slot) {
@@ -123,11 +129,11 @@ package final class WritePath: ServingPart {
     }
 
     /// The original answer of a retried write.
-    private func answer(of known: RememberedRequest, key: [UInt8], _ replica: Replica) -> WriteAnswer {
+    private func answer(of known: RememberedRequest, key: [UInt8], in slot: Slot) -> WriteAnswer {
         switch known.answer.answer {
-        case .conflict(let met): .conflict(met.completed(by: keyspace.verifiedEntry(key, of: replica)))
+        case .conflict(let met): .conflict(met.completed(by: keyspace.verifiedEntry(key, in: slot)))
         case .written(.reply(nil)):
-            .written(.reply(keyspace.verifiedEntry(known.request.nameOfReply(in: replica.slot), of: replica)?.value))
+            .written(.reply(keyspace.verifiedEntry(known.request.nameOfReply(in: slot), in: slot)?.value))
         case let answer: answer
         }
     }

@@ -4,33 +4,39 @@ import TorcReplication
 /// Decides whether a write may replace a key without reading it. It may not where the key could be a collection's head, whose pages
 /// or timer would be left without an owner.
 extension WriteSets {
+    /// For a write that may change any slot of the shard.
     @inline(__always)
     func mustSeeHeads(_ replica: Replica) -> Bool {
         replica.tally.spaces.pages | replica.tally.spaces.timers > 0
-            || !watched.isEmpty && watched.contains(replica.slot)
+            || !watched.isEmpty && (replica.isWide || watched.contains(replica.firstSlot))
     }
 
     /// Whether no head with pages or waiters, and no flushed key, is under that key, as far as can be told without a disk.
     @inline(__always)
-    func mayReplaceUnseen(_ key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
-        (!mustSeeHeads(replica) || isNoCollection(key, in: replica))
-            && (!keyspace.mayBeFlushing(replica.slot) || isNew(key, in: replica))
+    func mayReplaceUnseen(_ key: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica) -> Bool {
+        (!mustSeeHeads(replica) || isNoCollection(key, in: slot, replica))
+            && (!keyspace.mayBeFlushing(slot) || isNew(key, in: slot, replica))
     }
 
     /// A write that replaces a flushed key has to count it off (`FlushMarker`).
     @inline(never)
-    private func isNew(_ key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
-        guard Space(of: key, in: replica.slot) == .database else { return true }
+    private func isNew(_ key: UnsafeRawBufferPointer, in slot: Slot, _ replica: Replica) -> Bool {
+        guard let database = Database(of: key, in: slot), database != .zero || replica.isWide else { return true }
         var isMissing: Bool = false
-        return replica.lastPending(of: key) == nil && store.look(in: replica.slot, at: key) { isMissing = $0 == nil }
+        return replica.lastPending(of: key, in: slot) == nil && store.look(in: slot, at: key) { isMissing = $0 == nil }
             && isMissing
     }
 
     @inline(never)
-    private func isNoCollection(_ key: UnsafeRawBufferPointer, in replica: Replica) -> Bool {
+    private func isNoCollection(_ key: UnsafeRawBufferPointer, in slot: Slot, _ replica: Replica) -> Bool {
         if has(.replaceHeadsUnseen) { return true }
-        if let pending = replica.lastPending(of: key) { return pending.entry(of: key)?.isCollection != true }
+        if replica.isWide, case let spaces = replica.tally(of: slot).spaces, spaces.pages | spaces.timers == 0,
+            !watched.contains(slot)
+        {
+            return true
+        }
+        if let pending = replica.lastPending(of: key, in: slot) { return pending.entry(of: key, in: slot)?.isCollection != true }
         var isCollection = false
-        return store.look(in: replica.slot, at: key) { isCollection = $0?.isCollection == true } && !isCollection
+        return store.look(in: slot, at: key) { isCollection = $0?.isCollection == true } && !isCollection
     }
 }

@@ -13,22 +13,34 @@ package final class WriteSets: ServingPart {
     /// The view in use: the node's own, or during a slice that of a long command.
     private(set) lazy var view = ProcedureView(at: service)
 
-    func begin(_ version: Version, of replica: Replica) -> ProcedureView {
+    /// - Parameters:
+    ///   - slot: the one that routed the request.
+    ///   - isOfCopy: true shows committed writes only.
+    func begin(_ version: Version, in slot: Slot, of replica: Replica, isOfCopy: Bool = false) -> ProcedureView {
         let view = view
-        view.draft.begin(version, in: replica.slot, at: wallTime, notesEvents: keyEvents.notesEvents)
-        (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged) = (0, false, false)
+        view.draft.begin(version, in: slot, at: wallTime, notesEvents: keyEvents.notesEvents)
+        if let wide = replica.wide { view.draft.widen(to: wide.slots) }
+        (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged, view.hasEnteredOthers) = (0, isOfCopy, false, false)
         view.draft.notesAccesses = memory.notesAccesses
         view.snapshot = nil
-        view.verifiesEntries = integrity.verifiesData(of: replica)
-        if keyspace.mayBeFlushing(replica.slot) {
-            view.draft.flushVersion = keyspace.verifiedFlush(of: replica)?.version ?? .zero
+        view.verifiesEntries = !isOfCopy && integrity.verifiesData(of: replica)
+        if keyspace.mayBeFlushing(slot) {
+            for case let database? in [.zero, Database(in: slot)] { noteFlush(of: database, in: view) }
         }
         return view
     }
 
+    /// Tells the view's draft which keys of the database a stored marker hides.
+    func noteFlush(of database: Database, in view: ProcedureView) {
+        let slot: Slot = view.draft.slot
+        let marker: FlushMarker? =
+            view.isOfCopy ? keyspace.committedFlush(of: database, in: slot) : keyspace.verifiedFlush(of: database, in: slot)
+        if let marker { view.draft.noteStoredFlush(of: database, at: marker.version) }
+    }
+
     /// Fills in the record as it is after all writes in the log.
     func read(_ entry: DraftEntry, into draft: Draft) {
-        let replica = replica(draft.slot)
+        let (slot, replica): (Slot, Replica) = (entry.slot, replica(draft.slot))
         if let earlier = view.snapshot?.entries[Array(entry.name)] {
             if let earlier { draft.fill(entry, with: earlier) }
             return
@@ -39,10 +51,10 @@ package final class WriteSets: ServingPart {
             return
         }
         // After a failed check the draft is discarded.
-        guard !view.verifiesEntries || integrity.verify(entry.name, in: replica),
-            !store.look(in: draft.slot, at: entry.name, { if let found = $0 { draft.fill(entry, with: found) } })
+        guard !view.verifiesEntries || integrity.verify(entry.name, in: slot),
+            !store.look(in: slot, at: entry.name, { if let found = $0 { draft.fill(entry, with: found) } })
         else { return }
-        if let found = keyspace.tableEntry(Array(entry.name), of: replica) { draft.fill(entry, with: found) }
+        if let found = keyspace.tableEntry(Array(entry.name), in: slot) { draft.fill(entry, with: found) }
     }
 
     private var showsPendingWrites: Bool { view.isOfCopy ? has(.showPendingOnCopies) : !has(.runOnTheTable) }
@@ -55,23 +67,27 @@ package final class WriteSets: ServingPart {
         let draft = view.draft
         guard !cold.isAttempting || cold.completeAttempt(of: draft, in: replica) else { return false }
         keyEvents.note(draft.events, draft.version, in: replica)
-        if blockedClients.areAny(in: replica.slot) {
-            draft.forEachChanged { blockedClients.noteChange(of: $0.name, in: replica.slot) }
+        if blockedClients.areAny(in: draft) {
+            draft.forEachChanged { if blockedClients.areAny(in: $0.slot) { blockedClients.noteChange(of: $0.name, in: $0.slot) } }
         }
         if draft.mayHaveQuietChanges {
             watchHistory.noteQuietChanges(of: draft)
         }
-        if draft.makesPages { watched.insert(replica.slot) }
-        let changesMarker: Bool = draft.flushVersion != .zero && keyspace.updateFlushMarker(in: draft, of: replica)
+        if draft.makesPages {
+            watched.insert(draft.slot)
+            if draft.isWide { draft.forEachChanged { watched.insert($0.slot) } }
+        }
+        let changesMarker: Bool =
+            draft.hasFlushes && draft.databasesUnderFlush.count { keyspace.updateFlushMarker(of: $0, in: draft, replica) } > 0
         guard mustSeeHeads(replica) else { return changesMarker }
         if !executor.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
-            executor.snapshots.keepPages(changedBy: draft) { keyspace.latestEntry($0, of: replica) }
+            executor.snapshots.keepPages(changedBy: draft, before: keyspace.latestEntry)
         }
         guard findsGarbage else { return changesMarker }
         let changesTimers: Bool = draft.updateTimers()
-        guard draft.noteGarbage() else { return changesMarker || changesTimers }
-        collector.note(replica.slot, behind: draft.version)
-        return true
+        let littered: [Slot] = draft.noteGarbage()
+        for slot in littered { collector.note(slot, behind: draft.version) }
+        return changesMarker || changesTimers || !littered.isEmpty
     }
 
     func showing<Result>(_ other: ProcedureView, _ body: () -> Result) -> Result {

@@ -41,7 +41,7 @@ final class AccessTracker: ServingPart {
     private func put(_ record: AccessRecord, inPart part: UInt8, of slot: Slot, at now: Timestamp) {
         if tables.isEmpty { tables = Array(repeating: nil, count: Slot.count) }
         if tables[slot.index] == nil { tables[slot.index] = AccessTable(of: slot) }
-        tables[slot.index]?.put(record, inPart: part, keys: replica(slot).keys, at: now)
+        tables[slot.index]?.put(record, inPart: part, keys: replicator.tally(of: slot).keys, at: now)
     }
 
     // MARK: Recording
@@ -84,7 +84,8 @@ final class AccessTracker: ServingPart {
 
     /// This node follows a leader in the slot.
     func noteFollowing(_ replica: Replica) {
-        if replica.isComplete, replica.keys > 0, !asked.contains(replica.slot) { wanted.insert(replica.slot) }
+        guard replica.isComplete, replica.keys > 0 else { return }
+        replica.forEachSlot { if replica.tally(of: $0).keys > 0, !asked.contains($0) { wanted.insert($0) } }
     }
 
     // MARK: Sharing with the other members

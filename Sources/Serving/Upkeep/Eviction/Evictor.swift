@@ -128,7 +128,9 @@ final class Evictor: ServingPart {
     private func isEvictable(_ item: DatabaseUsage) -> Bool {
         let policy: EvictionPolicy = parameters[item.database].policy
         guard policy.isVolatile else { return policy != .noEviction }
-        return item.database.slot.map { replica($0).tally.spaces.expiring > keyspace.committedFlush(in: $0)?.expiring ?? 0 }
+        return item.database.slot.map {
+            replicator.tally(of: $0).spaces.expiring > keyspace.committedFlush(of: item.database, in: $0)?.expiring ?? 0
+        }
             ?? zeroHasExpiringKeys
     }
 
@@ -265,16 +267,16 @@ final class Evictor: ServingPart {
     private func remove(_ victims: [Victim], of database: Database, in slot: Slot) -> Int {
         let replica: Replica = replica(slot)
         // A corrupt head could name the pages of another collection, and a corrupt expiry make a key volatile.
-        guard victims.allSatisfy({ keyspace.isIntact($0.name, in: replica) }), !integrity.hasCorruptEntry(replica), failure == nil
+        guard victims.allSatisfy({ keyspace.isIntact($0.name, in: slot) }), !integrity.hasCorruptEntry(replica), failure == nil
         else { return 0 }
         var changes: [LogEntry.KeyedChange] = victims.map { LogEntry.KeyedChange(key: $0.name, change: .delete) }
         if !has(.evictHeadsAlone) { changes += victims.compactMap { $0.pages?.garbageMarker(in: slot) } }
         for victim in victims where victim.hasTimer { changes.append(FieldTimer.removal(for: victim.name, in: slot)) }
         guard
-            let version = replicator.propose(changes.count == 1 ? .delete : .several(changes), key: victims[0].name, in: replica)
+            let version = replicator.propose(changes.count == 1 ? .delete : .several(changes), key: victims[0].name, in: slot)
         else { return 0 }
         if keyEvents.notesEvents {
-            keyEvents.note(victims.map { NameEvent(kind: .evicted, name: $0.name) }, version, in: replica)
+            keyEvents.note(victims.map { NameEvent(kind: .evicted, name: $0.name, slot: slot) }, version, in: replica)
         }
         for victim in victims where victim.isCollection {
             victim.name.withUnsafeBytes { blockedClients.noteChange(of: $0, in: slot) }

@@ -9,14 +9,14 @@ extension ProcedureView {
     func noteAccess(to entry: DraftEntry) {
         switch entry.kind {
         case .nothing: break
-        case .unread: service.accesses.noteOverwrite(of: entry.name, in: slot)
+        case .unread: service.accesses.noteOverwrite(of: entry.name, in: entry.slot)
         case .plain, .collection:
-            service.memory.noteAccess(to: entry.name, in: slot, writtenAt: draft.timestamp(of: entry))
+            service.memory.noteAccess(to: entry.name, in: entry.slot, writtenAt: draft.timestamp(of: entry))
         }
     }
 
     func touch(_ entry: DraftEntry) {
-        if entry.isThere { service.accesses.noteAccess(to: entry.name, in: slot, writtenAt: draft.timestamp(of: entry)) }
+        if entry.isThere { service.accesses.noteAccess(to: entry.name, in: entry.slot, writtenAt: draft.timestamp(of: entry)) }
     }
 
     func noteLookups(_ count: Int, misses: Int, in database: Database) {
@@ -24,6 +24,6 @@ extension ProcedureView {
     }
 
     func use(of entry: DraftEntry) -> KeyUse {
-        service.accesses.use(of: entry.name, in: slot, writtenAt: draft.timestamp(of: entry))
+        service.accesses.use(of: entry.name, in: entry.slot, writtenAt: draft.timestamp(of: entry))
     }
 }

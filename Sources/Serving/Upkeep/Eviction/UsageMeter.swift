@@ -28,7 +28,7 @@ struct UsageMeter {
         let usage: DatabaseUsage
     }
 
-    private static let oneSlotDatabases: [(database: Database, slot: Slot)] = ([.zeroInOneSlot] + Database.others).compactMap {
+    private static let oneSlotDatabases: [(database: Database, slot: Slot)] = Database.allInOneSlot.compactMap {
         database in database.slot.map { (database, $0) }
     }
     private static let neighborSampleMax: Int = 128
@@ -61,21 +61,24 @@ struct UsageMeter {
     /// The databases that have keys in the slots that this node leads.
     mutating func measure(_ host: ServingPart) -> [DatabaseUsage] {
         pending.removeAll { $0.version <= $0.replica.log.commit || $0.version.epoch != $0.replica.epoch }
-        if !garbageBytes.isEmpty { garbageBytes = garbageBytes.filter { host.replica($0.key).tally.spaces.garbage > 0 } }
+        if !garbageBytes.isEmpty { garbageBytes = garbageBytes.filter { host.replicator.tally(of: $0.key).spaces.garbage > 0 } }
         let census: SlotCensus = host.census
         let garbage: UInt64 = garbageBytes.reduce(0) { host.replica($1.key).leadership == nil ? $0 : $0 &+ $1.value }
         var zero: DatabaseUsage = DatabaseUsage(
             database: .zero, keys: census.counts.keysLed, bytes: census.counts.bytesLed.less(garbage))
         var all: [DatabaseUsage] = []
         for (database, slot) in Self.oneSlotDatabases where host.service.expirer.needingUpkeep.contains(slot) {
-            let replica: Replica = host.replica(slot)
-            guard replica.leadership != nil, case let keys = UInt64(replica.tally.spaces.keys), keys > 0 else { continue }
-            let bytes: UInt64 = replica.bytes.less(garbageBytes[slot] ?? 0).less(neighborBytes(in: replica, host))
+            let tally: Tally = host.replicator.tally(of: slot)
+            guard host.replica(slot).leadership != nil, case let keys = UInt64(tally.spaces.keys), keys > 0 else { continue }
+            let bytes: UInt64 = tally.bytes.less(garbageBytes[slot] ?? 0).less(neighborBytes(by: tally, host))
             (zero.keys, zero.bytes) = (zero.keys.less(keys), zero.bytes.less(bytes))
-            let flushed: FlushMarker? = host.keyspace.committedFlush(in: slot).flatMap { $0.keys > 0 ? $0 : nil }
+            let flushed: FlushMarker? = host.keyspace.committedFlush(of: database, in: slot).flatMap { $0.keys > 0 ? $0 : nil }
             guard keys > flushed?.keys ?? 0 else { continue }
             all.append(
                 DatabaseUsage(database: database, keys: keys.less(flushed?.keys ?? 0), bytes: bytes.less(flushed?.bytes ?? 0)))
+        }
+        for marker in host.keyQueries.flushesOfZeroLed where marker.keys > 0 {
+            (zero.keys, zero.bytes) = (zero.keys.less(marker.keys), zero.bytes.less(marker.bytes))
         }
         if zero.keys > 0 { all.insert(zero, at: 0) }
         for index in all.indices { all[index].bytes += all[index].keys * Tally.bytesPerKey }
@@ -83,24 +86,24 @@ struct UsageMeter {
         return all
     }
 
-    private mutating func neighborBytes(in replica: Replica, _ host: ServingPart) -> UInt64 {
-        let count: UInt64 = replica.tally.keysOfZero
+    private mutating func neighborBytes(by tally: Tally, _ host: ServingPart) -> UInt64 {
+        let (slot, count): (Slot, UInt64) = (tally.slot, tally.keysOfZero)
         guard count > 0 else { return 0 }
-        if let known = neighbors[replica.slot], host.now.since(known.measuredAt) < Self.neighborSampleAge {
+        if let known = neighbors[slot], host.now.since(known.measuredAt) < Self.neighborSampleAge {
             return known.keyBytes * count
         }
         var (keys, bytes, next): (Int, UInt64, [UInt8]?) = (0, 0, nil)
         repeat {
             var space: Space?
-            next = host.keyspace.walkNames(in: replica.slot, after: next, countMax: Self.neighborSampleMax - keys) { view in
-                space = Space(of: view.key, in: replica.slot)
+            next = host.keyspace.walkNames(in: slot, after: next, countMax: Self.neighborSampleMax - keys) { view in
+                space = Space(of: view.key, in: slot)
                 if space == nil, !OwnEntry.isName(view.key) { (keys, bytes) = (keys + 1, bytes + view.storedBytes) }
                 return space == nil
             }
-            if let space { next = space.end(in: replica.slot) }
+            if let space { next = space.end(in: slot) }
         } while next != nil && keys < min(Self.neighborSampleMax, Int(clamping: count))
         let keyBytes: UInt64 = bytes / UInt64(max(keys, 1))
-        neighbors[replica.slot] = (keyBytes, host.now)
+        neighbors[slot] = (keyBytes, host.now)
         return keyBytes * count
     }
 }

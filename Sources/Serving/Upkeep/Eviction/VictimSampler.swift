@@ -75,14 +75,14 @@ final class VictimSampler: ServingPart {
     /// About `count` distinct keys, the best victim first. Returns fewer or none if they are hard to find.
     func sample(_ count: Int, of database: Database, by policy: EvictionPolicy) -> [Victim] {
         (self.database, self.policy, found, wasReadInOrder) = (database, policy, [], false)
-        flushVersion = database.slot.flatMap { keyspace.verifiedFlush(of: replica($0)) }?.version ?? .zero
-        if flushVersion != .zero { wasHindered = true }
         if database.slot == nil { weighSlots() }
         let diskWorkMax: Int = diskWork + Self.diskWorkPerSampleMax
         var failuresLeft: Int = database.slot == nil ? count : Self.cursorsMax
         while found.count < count, failuresLeft > 0, let slot = database.slot ?? slotSampler.draw(using: &random) {
-            let (replica, before): (Replica, Int) = (replica(slot), found.count)
-            if admission.admitsEviction(in: replica) { draw(from: replica) } else { wasHindered = true }
+            let before: Int = found.count
+            flushVersion = keyspace.verifiedFlush(of: database, in: slot)?.version ?? .zero
+            if flushVersion != .zero { wasHindered = true }
+            if admission.admitsEviction(of: database, in: slot) { draw(from: slot) } else { wasHindered = true }
             if found.count == before { failuresLeft -= 1 }
             if diskWork >= diskWorkMax, found.count >= Self.costlySampleMin { break }
         }
@@ -100,19 +100,18 @@ final class VictimSampler: ServingPart {
 
     private func weighSlots() {
         slotSampler.update(slotSampler.total, at: now, replicator.ledSlots) { slot in
-            let replica: Replica = replica(slot)
-            return policy.isVolatile ? keyQueries.keyCounts(of: replica, at: wallTime).zero.expiring : replica.tally.keysOfZero
+            policy.isVolatile ? keyQueries.keyCounts(in: slot, at: wallTime).zero.expiring : replicator.tally(of: slot).keysOfZero
         }
     }
 
-    private func draw(from replica: Replica) {
+    private func draw(from slot: Slot) {
         let before: Int = found.count
-        let isInMemory: Bool = isAllInMemory(replica.slot)
+        let isInMemory: Bool = isAllInMemory(slot)
         for _ in 0..<Self.drawsMax where isInMemory && found.count == before {
-            if let name = randomName(in: replica) { consider(name, in: replica) }
+            if let name = randomName(in: slot) { consider(name, in: slot) }
         }
-        if found.count == before, !isInMemory || !policy.isVolatile { readRun(of: replica) }
-        if found.count == before, policy.isVolatile { readExpiries(of: replica) }
+        if found.count == before, !isInMemory || !policy.isVolatile { readRun(of: slot) }
+        if found.count == before, policy.isVolatile { readExpiries(of: slot) }
     }
 
     /// No entry has this name, which the store can tell only if all of the slot is in memory.
@@ -120,34 +119,32 @@ final class VictimSampler: ServingPart {
         Space.pages.name(of: [], in: slot).withUnsafeBytes { !cold.isCold($0, in: slot) }
     }
 
-    private func randomName(in replica: Replica) -> [UInt8]? {
-        let count: Int = Int(clamping: replica.keys) + Int(replica.tally.spaces.pages)
+    private func randomName(in slot: Slot) -> [UInt8]? {
+        let count: Int = Int(clamping: replicator.tally(of: slot).keys) + Int(replicator.tally(of: slot).spaces.pages)
         return readStore { () throws(StoreError) in
-            try store.randomKey(in: replica.slot, count: count) { Int.random(in: 0..<$0, using: &random) }
+            try store.randomKey(in: slot, count: count) { Int.random(in: 0..<$0, using: &random) }
         }
     }
 
     // MARK: Reading in order
 
-    private func readRun(of replica: Replica) {
-        let slot: Slot = replica.slot
+    private func readRun(of slot: Slot) {
         wasReadInOrder = true
         var state: Cursors = cursors.removeValue(forKey: slot) ?? Cursors()
         defer { cursors[slot] = state }
-        if state.names.count < min(Self.cursorsMax, 1 + Int(replica.keys / Self.keysPerCursor)) {
-            state.names.append(randomName(in: replica))
+        if state.names.count < min(Self.cursorsMax, 1 + Int(replicator.tally(of: slot).keys / Self.keysPerCursor)) {
+            state.names.append(randomName(in: slot))
         }
         state.next = (state.next + 1) % state.names.count
         let start: [UInt8]? = state.names[state.next]
-        var next: [UInt8]? = readRun(of: replica, after: start)
-        if next == nil, start != nil { next = readRun(of: replica, after: nil) }
+        var next: [UInt8]? = readRun(of: slot, after: start)
+        if next == nil, start != nil { next = readRun(of: slot, after: nil) }
         state.names[state.next] = next
-        if let next, replica.keys >= Self.keysPerCursor { _ = store.prepareChunk(of: slot, after: next) }
+        if let next, replicator.tally(of: slot).keys >= Self.keysPerCursor { _ = store.prepareChunk(of: slot, after: next) }
     }
 
     /// - Returns: the name after which to resume; nil after the database's last key.
-    private func readRun(of replica: Replica, after: [UInt8]?) -> [UInt8]? {
-        let slot: Slot = replica.slot
+    private func readRun(of slot: Slot, after: [UInt8]?) -> [UInt8]? {
         let wanted: Space? = database.slot == nil ? nil : .database
         let readsDisk: Bool = !isAllInMemory(slot)
         var (next, seenSpace): ([UInt8]?, Space?) = (after, wanted)
@@ -157,7 +154,7 @@ final class VictimSampler: ServingPart {
             next = keyspace.walkNames(in: slot, after: next, countMax: Self.runLength) { view in
                 if readsDisk { diskWork += 1 + (view.key.count + view.value.count) / Self.bytesPerDiskWork }
                 seenSpace = Space(of: view.key, in: slot)
-                if seenSpace == wanted { consider(view, in: replica) }
+                if seenSpace == wanted { consider(view, in: slot) }
                 return seenSpace == wanted
             }
             // The keys of a sharded database 0 sort both before and after the namespaces.
@@ -166,15 +163,14 @@ final class VictimSampler: ServingPart {
         return next
     }
 
-    private func readExpiries(of replica: Replica) {
-        let slot: Slot = replica.slot
-        let start: Timestamp = max(cursors[slot]?.expiry ?? replica.soonestExpiry, replica.soonestExpiry)
+    private func readExpiries(of slot: Slot) {
+        let start: Timestamp = max(cursors[slot]?.expiry ?? census.expiries.soonest(in: slot), census.expiries.soonest(in: slot))
         do {
             let expiries: [Expiry] = try store.expiries(in: slot, from: start, countMax: 4 * Self.runLength)
             let next: UInt64 = expiries.count < 4 * Self.runLength ? 0 : expiries[expiries.count - 1].at.milliseconds &+ 1
             cursors[slot, default: Cursors()].expiry = Timestamp(milliseconds: next)
             let before: Int = found.count
-            for expiry in expiries { consider(expiry.key, in: replica) }
+            for expiry in expiries { consider(expiry.key, in: slot) }
             if found.count - before < Self.runLength { fetchColdExpiries(in: slot) }
         } catch {
             replicator.fail(error)
@@ -192,17 +188,17 @@ final class VictimSampler: ServingPart {
     // MARK: Candidates
 
     /// Skips a cold entry.
-    private func consider(_ name: [UInt8], in replica: Replica) {
-        _ = name.withUnsafeBytes { store.look(in: replica.slot, at: $0) { if let view = $0 { consider(view, in: replica) } } }
+    private func consider(_ name: [UInt8], in slot: Slot) {
+        _ = name.withUnsafeBytes { store.look(in: slot, at: $0) { if let view = $0 { consider(view, in: slot) } } }
     }
 
-    private func consider(_ view: EntryView, in replica: Replica) {
-        let owner: Database? = Database(of: view.key, in: replica.slot)
+    private func consider(_ view: EntryView, in slot: Slot) {
+        let owner: Database? = Database(of: view.key, in: slot)
         guard owner == database || owner != nil && has(.evictNeighbors),
             view.expiry != nil || !policy.isVolatile, view.version >= flushVersion || has(.evictFlushedKeys),
-            replica.lastPending(of: view.key) == nil || has(.evictPastPendingWrites)
+            replica(slot).lastPending(of: view.key, in: slot) == nil || has(.evictPastPendingWrites)
         else { return }
-        let use: KeyUse = accesses.use(of: view.key, in: replica.slot, writtenAt: view.timestamp)
-        found.append(Victim(view, in: replica.slot, use, by: policy, random: random.next()))
+        let use: KeyUse = accesses.use(of: view.key, in: slot, writtenAt: view.timestamp)
+        found.append(Victim(view, in: slot, use, by: policy, random: random.next()))
     }
 }

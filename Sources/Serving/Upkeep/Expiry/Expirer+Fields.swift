@@ -12,13 +12,14 @@ extension Expirer {
     /// A damaged hash is tried again after this time, so that it does not hold up the expiries behind it.
     private static let retryMilliseconds: UInt64 = 10_000
 
-    func expireFields(timer: [UInt8], in replica: Replica, budget: Int) -> Int {
-        guard admission.admitsUpkeep(in: replica), replicator.hasRoom(replica), let version = replica.nextVersion else {
-            return 0
-        }
+    func expireFields(timer: [UInt8], in slot: Slot, budget: Int) -> Int {
+        let (replica, owner): (Replica, [UInt8]) = (replica(slot), FieldTimer.owner(of: timer, in: slot))
+        guard admission.admitsUpkeep(of: Database(of: owner, in: slot) ?? .zero, in: slot), replicator.hasRoom(replica),
+            let version = replica.nextVersion
+        else { return 0 }
         let factor: Int = replicator.isBeyondMemory ? Self.coldCostFactor : 1
-        let draft: Draft = writeSets.begin(version, of: replica).draft
-        let hash: DraftEntry = draft.entry(FieldTimer.owner(of: timer, in: replica.slot))
+        let draft: Draft = writeSets.begin(version, in: slot, of: replica).draft
+        let hash: DraftEntry = draft.entry(owner, in: slot)
         let removed: Int? =
             hash.fieldExpiry == nil
             ? 0 : executor.runner?.removeExpiredFields(of: hash, in: draft, countMax: max(budget / factor, 1))

@@ -57,40 +57,39 @@ package final class Expirer: ServingPart {
         // Most slots need nothing, which is seen without fetching their replicas from memory.
         for slot in round.next(Self.slotsPerTick, of: slots)
         where census.expiries.mayHaveExpired(slot, at: time) || needingUpkeep.contains(slot) || urgent.contains(slot) {
-            let replica: Replica = replica(slot)
-            noteUrgency(of: replica)
-            collector.notice(replica)
-            slotLocks.noticeLock(in: replica)
-            noticeExpired(in: replica)
+            noteUrgency(in: slot)
+            collector.notice(slot)
+            slotLocks.noticeLock(in: slot)
+            noticeExpired(in: slot)
         }
         for slot in urgent where census.expiries.mayHaveExpired(slot, at: wallTime) {
-            noticeExpired(in: replica(slot))
+            noticeExpired(in: slot)
         }
         if !fetching.isEmpty { removeFetched() }
         guard !queue.isEmpty else { return }
         var served = 0
         var left = Self.entriesMax
-        let batch = queue.prefix(Self.slotsMax).map(replica)
-        for replica in batch where left > 0 && fieldsLeft > 0 {
-            expiring.remove(replica.slot)
+        let batch = Array(queue.prefix(Self.slotsMax))
+        for slot in batch where left > 0 && fieldsLeft > 0 {
+            expiring.remove(slot)
             let share: Int = left / (batch.count - served)
-            left -= max(removeExpired(of: replica, share: share), fetchExpired(of: replica, share: share))
+            left -= max(removeExpired(in: slot, share: share), fetchExpired(in: slot, share: share))
             served += 1
         }
         queue.removeFirst(served)
-        for replica in batch.prefix(served) { noticeExpired(in: replica) }
+        for slot in batch.prefix(served) { noticeExpired(in: slot) }
     }
 
     /// - Returns: how many entries were asked for.
-    private func fetchExpired(of replica: Replica, share: Int) -> Int {
-        guard let coldStore, let soonest = coldStore.soonestColdExpiry(in: replica.slot), soonest <= wallTime,
-            admission.admitsUpkeep(in: replica), !has(.neverExpireCold)
+    private func fetchExpired(in slot: Slot, share: Int) -> Int {
+        guard let coldStore, let soonest = coldStore.soonestColdExpiry(in: slot), soonest <= wallTime,
+            admitsExpiry(in: slot), !has(.neverExpireCold)
         else { return 0 }
         let count: Int = min(max(share, 1), Self.fetchedMax - fetching.reduce(0) { $0 + $1.count })
         guard count > 0 else { return 0 }
-        coldStore.fetchExpired(in: replica.slot, through: wallTime, countMax: count)
-        expiring.insert(replica.slot)
-        fetching.append((replica.slot, count))
+        coldStore.fetchExpired(in: slot, through: wallTime, countMax: count)
+        expiring.insert(slot)
+        fetching.append((slot, count))
         return count
     }
 
@@ -100,64 +99,76 @@ package final class Expirer: ServingPart {
                 fetching.append(item)
                 continue
             }
-            let replica: Replica = replica(item.slot)
-            expiring.remove(replica.slot)
-            _ = removeExpired(of: replica, share: item.count)
-            noticeExpired(in: replica)
+            let slot: Slot = item.slot
+            expiring.remove(slot)
+            _ = removeExpired(in: slot, share: item.count)
+            noticeExpired(in: slot)
         }
     }
 
     /// Small slots are not urgent, because finding their expired entries reads the whole slot.
-    func noteUrgency(of replica: Replica) {
-        if replica.leadership != nil, replica.tally.expiresUrgently {
-            urgent.insert(replica.slot)
+    func noteUrgency(in slot: Slot) {
+        if case let replica = replica(slot), replica.leadership != nil, replica.tally(of: slot).expiresUrgently {
+            urgent.insert(slot)
         } else {
-            urgent.remove(replica.slot)
+            urgent.remove(slot)
         }
     }
 
-    private func noticeExpired(in replica: Replica) {
-        guard !expiring.contains(replica.slot), replica.soonestExpiry <= wallTime, admission.admitsUpkeep(in: replica) else {
+    /// Whether either of the slot's databases is free.
+    private func admitsExpiry(in slot: Slot) -> Bool {
+        admission.admitsUpkeep(of: .zero, in: slot) || Database(in: slot).map { admission.admitsUpkeep(of: $0, in: slot) } == true
+    }
+
+    private func noticeExpired(in slot: Slot) {
+        guard !expiring.contains(slot), census.expiries.soonest(in: slot) <= wallTime, admitsExpiry(in: slot) else {
             return
         }
-        expiring.insert(replica.slot)
-        queue.append(replica.slot)
+        expiring.insert(slot)
+        queue.append(slot)
     }
 
     /// - Returns: how many entries were looked at.
-    private func removeExpired(of replica: Replica, share: Int) -> Int {
-        guard admission.admitsUpkeep(in: replica) else { return 0 }
+    private func removeExpired(in slot: Slot, share: Int) -> Int {
+        guard admitsExpiry(in: slot) else { return 0 }
         return readStore { () throws(StoreError) in
-            var found = try store.expiries(in: replica.slot, from: replica.soonestExpiry, countMax: Self.shareMin)
+            var found = try store.expiries(in: slot, from: census.expiries.soonest(in: slot), countMax: Self.shareMin)
             if share > Self.shareMin, found.count == Self.shareMin, let last = found.last, last.at <= wallTime {
-                let count = min(share, store.expiryCount(in: replica.slot, through: wallTime))
-                found = try store.expiries(in: replica.slot, from: replica.soonestExpiry, countMax: max(count, Self.shareMin))
+                let count = min(share, store.expiryCount(in: slot, through: wallTime))
+                found = try store.expiries(in: slot, from: census.expiries.soonest(in: slot), countMax: max(count, Self.shareMin))
             }
-            for expiry in found.prefix(while: { $0.at <= wallTime }) { remove(expiry, from: replica) }
-            replica.soonestExpiry = min(found.first?.at ?? .max, coldStore?.soonestColdExpiry(in: replica.slot) ?? .max)
+            for expiry in found.prefix(while: { $0.at <= wallTime }) { remove(expiry, in: slot) }
+            census.setSoonestExpiry(min(found.first?.at ?? .max, coldStore?.soonestColdExpiry(in: slot) ?? .max), in: slot)
             return found.count
         } ?? 0
     }
 
-    private func remove(_ expiry: Expiry, from replica: Replica) {
-        // The pending write may be this same removal, or a newer value.
-        let isPending = replica.lastPending(of: expiry.key) != nil
-        guard !isPending || has(.removeNewerValues) else { return }
-        guard has(.expireCorruptEntries) || keyspace.isIntact(expiry.key, in: replica) else { return }
-        guard let entry = keyspace.tableEntry(expiry.key, of: replica), entry.expiry == expiry.at, failure == nil else { return }
-        if Space(of: expiry.key, in: replica.slot) == .timers {
-            if fieldsLeft > 0 { fieldsLeft -= expireFields(timer: expiry.key, in: replica, budget: fieldsLeft) }
+    private func remove(_ expiry: Expiry, in slot: Slot) {
+        if replica(slot).isWide, let database = Database(of: expiry.key, in: slot),
+            !admission.admitsEviction(of: database, in: slot)
+        {
             return
         }
-        if flushCollector.removeIfHidden(expiry.key, entry, of: replica) { return }
+        // The pending write may be this same removal, or a newer value.
+        let isPending = keyspace.lastPending(of: expiry.key, in: slot) != nil
+        guard !isPending || has(.removeNewerValues) else { return }
+        guard has(.expireCorruptEntries) || keyspace.isIntact(expiry.key, in: slot) else { return }
+        guard let entry = keyspace.tableEntry(expiry.key, in: slot), entry.expiry == expiry.at, failure == nil else { return }
+        if Space(of: expiry.key, in: slot) == .timers {
+            if fieldsLeft > 0 { fieldsLeft -= expireFields(timer: expiry.key, in: slot, budget: fieldsLeft) }
+            return
+        }
+        if flushCollector.removeIfHidden(expiry.key, entry, in: slot) { return }
         var head: CollectionHead? = entry.content.head
         if has(.expireHeadsAlone) { head?.id = nil }
         // A string needs no list of changes.
-        let changes: [LogEntry.KeyedChange] = head == nil ? [] : .removal(of: expiry.key, head, in: replica.slot)
-        guard let version = replicator.propose(changes.count > 1 ? .several(changes) : .delete, key: expiry.key, in: replica)
+        let changes: [LogEntry.KeyedChange] = head == nil ? [] : .removal(of: expiry.key, head, in: slot)
+        guard let version = replicator.propose(changes.count > 1 ? .several(changes) : .delete, key: expiry.key, in: slot)
         else { return }
-        if keyEvents.notesEvents { keyEvents.note([NameEvent(kind: .expired, name: expiry.key)], version, in: replica) }
-        if entry.isCollection { expiry.key.withUnsafeBytes { blockedClients.noteChange(of: $0, in: replica.slot) } }
+        if keyEvents.notesEvents {
+            keyEvents.note([NameEvent(kind: .expired, name: expiry.key, slot: slot)], version, in: replica(slot))
+        }
+        if entry.isCollection { expiry.key.withUnsafeBytes { blockedClients.noteChange(of: $0, in: slot) } }
         expiredKeys &+= 1
     }
 }

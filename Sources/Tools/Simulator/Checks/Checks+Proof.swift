@@ -4,10 +4,10 @@ import TorcReplication
 /// Whoever gives a copy up, as a node that leaves does with all, must know that it is needed no more.
 extension Checks {
     func noteEqual(_ replica: Replica, _ node: SimulatedNode) {
-        guard replica.holding == .whole, replica.heldEpoch == replica.epoch, let model = model(of: replica.slot),
-            replica.tally == model.tally(at: replica.log.commit)
+        guard replica.holding == .whole, replica.heldEpoch == replica.epoch,
+            replica.slots.allSatisfy({ replica.tally(of: $0) == model(of: $0)?.tally(at: replica.log.commit) })
         else { return }
-        equal.sawRightCopy(of: replica.slot, in: replica.epoch, at: node.member)
+        equal.sawRightCopy(of: replica.firstSlot, in: replica.epoch, at: node.member)
     }
 
     /// A member may return while the grant is on its way, so the leader answers only for those that it reaches now.
@@ -23,14 +23,15 @@ extension Checks {
     /// - Parameter epoch: that in which the turn began.
     func checkGivenUp(_ replica: Replica, at node: SimulatedNode, since epoch: Epoch) {
         guard let latest = replica.configuration, !latest.members.contains(node.member) else { return }
-        let known = (min(epoch, latest.epoch)...latest.epoch).compactMap { model(of: replica.slot)?.configurations[$0] }
+        let known = (min(epoch, latest.epoch)...latest.epoch).compactMap { model(of: replica.firstSlot)?.configurations[$0] }
         let lacks = known.filter { !$0.members.contains(node.member) }.map {
-            ($0, lacking(in: $0, replica.slot, for: node.member.node))
+            ($0, lacking(in: $0, replica.firstSlot, for: node.member.node))
         }
         guard !lacks.contains(where: { $0.1 == nil }), let (configuration, wrong) = lacks.last else { return }
         world.fail(
             .proof,
-            "\(node) gave up its copy of slot \(replica.slot) in \(configuration.words); no right copies are at \(wrong ?? [])")
+            "\(node) gave up its copy of slot \(replica.firstSlot) in \(configuration.words); no right copies are at \(wrong ?? [])"
+        )
     }
 
     /// The members without a right copy, where that is against the law.

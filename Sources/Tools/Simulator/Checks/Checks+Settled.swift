@@ -5,9 +5,12 @@ import TorcReplication
 extension Checks {
     /// What is not yet as it should be, in words; nil: all is.
     func unsettled(in world: World) -> String? {
-        misplaced(in: world) ?? expiring(in: world) ?? world.collections?.unsettled ?? world.relocations?.unsettled
-            ?? world.flushes?.unsettled ?? world.longCommands?.unsettled ?? world.channels?.unsettled
-            ?? world.cache?.unsettled ?? world.crossSlot?.unsettled ?? unsettledGateways(in: world)
+        if let problem = misplaced(in: world) ?? expiring(in: world) { return problem }
+        let problems: [String?] = [
+            world.collections?.unsettled, world.relocations?.unsettled, world.flushes?.unsettled, world.longCommands?.unsettled,
+            world.databaseLocks?.unsettled, world.channels?.unsettled, world.cache?.unsettled, world.crossSlot?.unsettled,
+        ]
+        return problems.compactMap(\.self).first ?? unsettledGateways(in: world)
     }
 
     /// Where the workload has ttls of days, they are some seconds longer than this.
@@ -94,7 +97,7 @@ extension Checks {
         if node.process?.replicator.reconfigurer.isEpochSpent(in: replica) == true {
             return "\(node) has not renewed the epoch of slot \(slot)"
         }
-        checkTable(of: replica, node)
+        checkTable(of: model.slot, replica, node)
         if rot.unrepaired(in: slot, at: node) != nil { return "\(node) has a copy of slot \(slot) that has rotted" }
         checkRequests(of: replica, node)
         guard replica.log.commit == model.committedEnd, replica.log.position == model.committedEnd else {
@@ -106,10 +109,10 @@ extension Checks {
     /// A reader has everything, and no part in the slot.
     private func unsettledReader(_ replica: Replica, _ model: SlotModel, _ node: SimulatedNode) -> String? {
         guard replica.isComplete, replica.log.commit == model.committedEnd else {
-            return "\(node), a reader, has slot \(replica.slot) up to \(replica.log.commit) of \(model.committedEnd)"
+            return "\(node), a reader, has slot \(model.slot) up to \(replica.log.commit) of \(model.committedEnd)"
         }
-        checkTable(of: replica, node)
-        return rot.unrepaired(in: replica.slot, at: node).map { "\(node) has a copy of slot \($0.slot) that has rotted" }
+        checkTable(of: model.slot, replica, node)
+        return rot.unrepaired(in: model.slot, at: node).map { "\(node) has a copy of slot \($0.slot) that has rotted" }
     }
 
     /// What the nodes say that they wait for.

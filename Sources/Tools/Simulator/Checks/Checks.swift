@@ -1,5 +1,6 @@
 import TorcModel
 import TorcReplication
+import TorcStore
 
 /// Looks at a node after each of its turns, from outside, and compares what it has with the omniscient model
 /// of each slot.
@@ -38,7 +39,7 @@ final class Checks {
     var stuck = StuckWatch()
     var history = HistoryWatch()
     var users = UsersWatch()
-    private var room = RoomWatch()
+    var room = RoomWatch()
     private var ages: AgeWatch
 
     init(_ world: World) {
@@ -106,7 +107,7 @@ final class Checks {
                 fail(models[index].see(entry, at: node.member))
             }
         }
-        for entry in node.disk.appended(to: replica.slot) {
+        for entry in node.disk.appended(to: replica.firstSlot) {
             fail(models[index].see(entry, at: node.member))
             if let problem = room.look(at: entry, in: replica, of: node) { world.fail(.full, problem) }
         }
@@ -115,7 +116,7 @@ final class Checks {
         for entry in newlyCommitted(replica, index, after: isSame ? last.commit : nil) {
             commit(entry, of: node, index)
         }
-        checkTable(of: replica, node)
+        checkTable(of: models[index].slot, replica, node)
         noteEqual(replica, node)
         if last.life == node.life, last.holding != .nothing, replica.holding == .nothing {
             checkGivenUp(replica, at: node, since: last.epoch)
@@ -128,7 +129,7 @@ final class Checks {
     /// An operator has the slot go on with a copy that is not complete: what it has is all that there is from now on.
     private func noteBeginningAnew(_ replica: Replica, _ node: SimulatedNode, _ index: Int) {
         guard let begun = replica.recoveredAt, begun.epoch == replica.epoch, replica.holding == .whole else { return }
-        models[index].beginAnew(with: node.disk.live.tables[replica.slot] ?? [:], at: begun.position, in: begun.epoch)
+        models[index].beginAnew(with: node.disk.live.tables[models[index].slot] ?? [:], at: begun.position, in: begun.epoch)
     }
 
     /// What is committed and still in the log, or was committed and trimmed in this very turn.
@@ -185,7 +186,7 @@ final class Checks {
         for index in models.indices where !models[index].hasLost {
             let replica = replicator.replica(models[index].slot)
             guard let end = ages.look(at: replica, index, of: replicator, at: world.now) else { continue }
-            world.fail(.age, "\(node), a reader, takes slot \(replica.slot) for younger than it is: it lacks \(end)")
+            world.fail(.age, "\(node), a reader, takes slot \(models[index].slot) for younger than it is: it lacks \(end)")
         }
     }
 
@@ -200,10 +201,11 @@ final class Checks {
     }
 
     private func lookAtDisk(of node: SimulatedNode) {
-        for slot in node.disk.takeTouched().sorted() {
+        let touched: [Slot] = node.disk.takeTouched().sorted()
+        for slot in world.settings.isOneShard && !touched.isEmpty ? world.slots : touched {
             guard let index = index(of: slot) else { continue }
             let had = durable[node.number][index].covers(models[index].committedEnd)
-            durable[node.number][index] = DurableSlot(slot, on: node.disk.safe)
+            durable[node.number][index] = DurableSlot(world.shard(of: slot), on: node.disk.safe)
             let has = durable[node.number][index].covers(models[index].committedEnd)
             noteReached(node, index)
             if had != has { checkCopies(index) }
@@ -358,9 +360,9 @@ final class Checks {
     // MARK: Tables
 
     /// Whoever has a whole table has exactly what the committed writes up to its place made.
-    func checkTable(of replica: Replica, _ node: SimulatedNode) {
-        guard replica.holding == .whole, let index = index(of: replica.slot) else { return }
-        let table = node.disk.live.tables[replica.slot] ?? [:]
+    func checkTable(of slot: Slot, _ replica: Replica, _ node: SimulatedNode) {
+        guard replica.holding == .whole, let index = index(of: slot) else { return }
+        let table = node.disk.live.tables[slot] ?? [:]
         let model = models[index]
         if table.count == model.summary(at: replica.log.commit).count,
             table.allSatisfy({ $0.value == model.entry(of: $0.key, at: replica.log.commit) })
@@ -370,52 +372,59 @@ final class Checks {
         for key in model.states.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             let wanted = model.entry(of: key, at: replica.log.commit)
             guard table[key] != wanted else { continue }
-            if let rot = rot.unrepaired(in: replica.slot, at: node), rot.key == key, rot.corrupt == table[key],
+            if let rot = rot.unrepaired(in: slot, at: node), rot.key == key, rot.corrupt == table[key],
                 rot.original == wanted
             {
                 continue
             }
             world.fail(
                 .table,
-                "\(node) has \(String(describing: table[key]?.version)) under a key of slot \(replica.slot) at "
+                "\(node) has \(String(describing: table[key]?.version)) under a key of slot \(slot) at "
                     + "\(replica.log.commit), not \(String(describing: wanted?.version))")
         }
         if table.keys.contains(where: { model.states[$0] == nil }) {
-            world.fail(.table, "\(node) has a key of slot \(replica.slot) that nobody wrote")
+            world.fail(.table, "\(node) has a key of slot \(slot) that nobody wrote")
         }
         checkTally(of: replica, model, node)
     }
 
     /// Equal positions, equal digests: that of the model.
     private func checkTally(of replica: Replica, _ model: SlotModel, _ node: SimulatedNode) {
+        let (slot, tally): (Slot, Tally) = (model.slot, replica.tally(of: model.slot))
         let wanted = model.tally(at: replica.log.commit)
-        guard replica.tally != wanted else { return rot.sawRightTally(of: replica.slot, at: node) }
-        if let rot = rot.unrepaired(in: replica.slot, at: node) {
+        // In a wide shard, one slot's tally may be right while the copy is still being repaired.
+        guard tally != wanted else { return replica.isWide && replica.isCorrupt ? () : rot.sawRightTally(of: slot, at: node) }
+        if let rot = rot.unrepaired(in: slot, at: node) {
             // A write that replaced the rotten entry subtracted that instead of the original.
             var skewed = wanted
             skewed.add(rot.original, key: rot.key)
             skewed.remove(rot.corrupt, key: rot.key)
-            if replica.tally == skewed { return }
+            // A start counts the slots of a wide shard again, with the rotten entry.
+            var recounted: Tally = wanted
+            recounted.remove(rot.original, key: rot.key)
+            recounted.add(rot.corrupt, key: rot.key)
+            if tally == skewed || replica.isWide && tally == recounted { return }
         }
         world.fail(
-            .digest, "\(node) counts \(replica.tally) in slot \(replica.slot) at \(replica.log.commit), not \(wanted)")
+            .digest, "\(node) counts \(tally) in slot \(slot) at \(replica.log.commit), not \(wanted)")
     }
 
     /// Whoever has a whole table remembers each committed write since the last one that was forgotten, with its
     /// answer: else one that comes again takes effect twice. Those of a primary's own clients come again only if its
     /// epoch ended before it committed them, which cannot be seen from outside.
     func checkRequests(of replica: Replica, _ node: SimulatedNode) {
-        guard replica.holding == .whole, let index = index(of: replica.slot) else { return }
+        let slot: Slot = replica.firstSlot
+        guard replica.holding == .whole, let index = index(of: slot) else { return }
         let state: RequestState = RequestState(
             life: node.life, generation: replica.generation,
             log: [replica.requestsForgotten, replica.log.commit, replica.log.position, models[index].committedEnd],
             count: replica.requests?.count ?? 0)
-        guard checkedRequests[node.number, default: [:]].updateValue(state, forKey: replica.slot) != state else { return }
+        guard checkedRequests[node.number, default: [:]].updateValue(state, forKey: slot) != state else { return }
         let committed = models[index].committed
         let known = (replica.requests?.remembered ?? []).filter { $0.version <= replica.log.commit }
         for request in known where committed[request.version]?.entry.remembered != request {
             world.fail(
-                .requests, "\(node) remembers \(request.request.words) as \(request.version) of slot \(replica.slot)")
+                .requests, "\(node) remembers \(request.request.words) as \(request.version) of slot \(slot)")
         }
         let forgotten = replica.requestsForgotten
         let versions = Set(known.map(\.version))
@@ -425,7 +434,7 @@ final class Checks {
                 && !versions.contains(version)
         }
         if let missing {
-            world.fail(.requests, "\(node) does not remember \(missing.entry.words) of slot \(replica.slot)")
+            world.fail(.requests, "\(node) does not remember \(missing.entry.words) of slot \(slot)")
         }
     }
 

@@ -2,7 +2,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// What a disk durably has of one slot: what a vow of its node may rely on.
+/// What a disk durably has of one shard: what a vow of its node may rely on.
 struct DurableSlot {
     private(set) var configuration: Configuration?
     private(set) var isWhole = false
@@ -13,14 +13,13 @@ struct DurableSlot {
 
     init() {}
 
-    init(_ slot: Slot, on disk: DiskState) {
-        let replica = Replica.asStored(
-            slot.shard, record: disk.meta[.shard(slot.shard)], progress: disk.meta[.progress(slot.shard)])
+    init(_ shard: ShardID, on disk: DiskState) {
+        let replica = Replica.asStored(shard, record: disk.meta[.shard(shard)], progress: disk.meta[.progress(shard)])
         configuration = replica?.configuration
         isWhole = replica?.holding == .whole
         accepted = replica?.acceptor.accepted
         isSealed = replica?.isSealed == true
-        position = max(replica?.log.position ?? .zero, disk.logEnd(of: slot))
+        position = max(replica?.log.position ?? .zero, disk.logEnd(of: shard.firstSlot))
     }
 
     /// Whether it knows `present` and nothing of a successor, and has all with which that begins.

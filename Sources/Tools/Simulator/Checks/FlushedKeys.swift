@@ -11,9 +11,11 @@ struct FlushedKeys {
     /// - Returns: what is wrong after that write.
     mutating func follow(_ write: LogEntry, in slot: Slot) -> String? {
         let name: [UInt8] = FlushMarker.name(in: slot)
-        if name.withUnsafeBytes(write.changes) { marker = write.entry(of: name).flatMap(FlushMarker.init) }
+        if name.withUnsafeBytes({ write.changes($0, in: slot) }) {
+            marker = write.entry(of: name, in: slot).flatMap(FlushMarker.init)
+        }
         if marker?.version == write.version { (hidden, live) = (hidden.union(live), []) }
-        write.forEachChange { key, new in
+        write.forEachChange(in: slot) { key, new in
             guard Space(of: key, in: slot) == .database else { return }
             hidden.remove(key)
             if new == nil { live.remove(key) } else { live.insert(key) }

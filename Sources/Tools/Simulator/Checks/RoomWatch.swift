@@ -18,8 +18,11 @@ struct RoomWatch {
             known.contains(member.node) && process.replicator.capacity.nodesOutOfSpace.contains(member.node)
                 && process.replicator.isReachable(member)
         }
-        return full.map { "\(node) gave \(entry.version) of slot \(replica.slot) to \($0.node), which has no room" }
+        return full.map { "\(node) gave \(entry.version) of slot \(replica.shard) to \($0.node), which has no room" }
     }
+
+    /// A node that hears of room may use it, even if the same turn brings news of the next shortage.
+    mutating func noteRoom(of other: NodeID, at node: SimulatedNode) { known[node.number]?.remove(other) }
 
     mutating func endTurn(of node: SimulatedNode) {
         known[node.number] = node.process.map { Set($0.replicator.capacity.nodesOutOfSpace) }
@@ -32,32 +35,36 @@ struct RoomWatch {
         var setsString: Bool = false
         var unstages: Bool = false
         // The pieces of a long command that adds nothing take room for a moment too.
-        let stagesEffects: Bool = entry.request.isOwn || SlotLock.name(in: replica.slot).withUnsafeBytes(entry.changes)
-        entry.forEachChange { name, new in
-            let space: Space? = Space(of: name, in: replica.slot)
+        let stagesEffects: Bool = entry.request.isOwn || entry.changesLock(of: replica.shard)
+        entry.forEachChange(of: replica.shard) { name, slot, new in
+            let space: Space? = Space(of: name, in: slot)
             if space == .staged, new != nil, stagesEffects { return }
             // A transaction took its room when it was prepared.
             if space == .lock, new == nil, node.process?.service.lockTable.lastUnlock(in: replica) == entry.version {
                 unstages = true
             }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
-            if new?.isCollection == false, space != .pages, Database(of: name, in: replica.slot) != CacheWorkload.database,
+            if new?.isCollection == false, space != .pages, Database(of: name, in: slot) != CacheWorkload.database,
                 new?.value != CollectionWorkload.stringValue
             {
                 setsString = true
             }
             if new == nil, space == .staged { unstages = true }
-            if let old = bytes(of: name, before: entry, in: replica, of: node) { growth += (new?.value.count ?? 0) - old }
+            if let old = bytes(of: name, in: slot, before: entry, in: replica, of: node) {
+                growth += (new?.value.count ?? 0) - old
+            }
         }
         return !unstages && (setsString || growth > 0)
     }
 
     /// Nil if the entry has been applied already, as it is at once in a slot with one member.
-    private func bytes(of name: [UInt8], before entry: LogEntry, in replica: Replica, of node: SimulatedNode) -> Int? {
+    private func bytes(of name: [UInt8], in slot: Slot, before entry: LogEntry, in replica: Replica, of node: SimulatedNode)
+        -> Int?
+    {
         guard replica.log.commit < entry.version else { return nil }
-        var bytes: Int = node.disk.live.tables[replica.slot]?[name]?.value.count ?? 0
+        var bytes: Int = node.disk.live.tables[slot]?[name]?.value.count ?? 0
         for earlier in replica.log.entries(after: replica.log.commit) where earlier.version < entry.version {
-            earlier.forEachChange { if $0 == name { bytes = $1?.value.count ?? 0 } }
+            earlier.forEachChange(in: slot) { if $0 == name { bytes = $1?.value.count ?? 0 } }
         }
         return bytes
     }

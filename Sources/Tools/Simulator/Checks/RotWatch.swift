@@ -29,6 +29,8 @@ struct RotWatch {
     /// How many entries have rotted so far.
     var count: Int { all.count }
 
+    var isEmpty: Bool { all.isEmpty }
+
     func mayRot(_ slot: Slot) -> Bool { !all.contains { $0.slot == slot && $0.repairedAt == nil } }
 
     mutating func add(_ rot: Rot) { all.append(rot) }
@@ -53,9 +55,11 @@ struct RotWatch {
     }
 
     /// Whether a rot in the slot that `report` names explains it.
-    func explains(_ report: String) -> Bool {
+    func explains(_ report: String, shard: (Slot) -> ShardID) -> Bool {
         guard report.contains("digest") || report.contains("checksum") else { return false }
-        return all.contains { $0.mayBeReported && (report.hasPrefix("slot \($0.slot) ") || report.hasPrefix("slot \($0.slot):")) }
+        return all.contains { rot in
+            rot.mayBeReported && [" ", ":"].contains { report.hasPrefix("slot \(shard(rot.slot))\($0)") }
+        }
     }
 
     /// That copy's tally is right; it is repaired once that is durable.

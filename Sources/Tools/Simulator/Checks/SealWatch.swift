@@ -24,21 +24,21 @@ struct SealWatch {
     ) -> String? {
         switch message {
         case .memberState(let state) where state.isSealed:
-            told[state.shard.slot] = Told(epoch: state.epoch, connection: connection)
-        case .accepted(let accepted) where toPrimary(accepted.shard.slot, accepted.epoch) == connection:
-            told[accepted.shard.slot] = Told(epoch: accepted.epoch, connection: connection)
+            told[state.shard.firstSlot] = Told(epoch: state.epoch, connection: connection)
+        case .accepted(let accepted) where toPrimary(accepted.shard.firstSlot, accepted.epoch) == connection:
+            told[accepted.shard.firstSlot] = Told(epoch: accepted.epoch, connection: connection)
         case .promise(let promise):
-            promised[promise.shard.slot] = (promise.epoch, promise.position)
-            guard let primary = toPrimary(promise.shard.slot, promise.epoch) else { return nil }
-            if primary == connection { told[promise.shard.slot] = Told(epoch: promise.epoch, connection: connection) }
-            guard told[promise.shard.slot] != Told(epoch: promise.epoch, connection: primary) else { return nil }
-            return "promises in epoch \(promise.epoch) of slot \(promise.shard.slot) before its primary knows"
+            promised[promise.shard.firstSlot] = (promise.epoch, promise.position)
+            guard let primary = toPrimary(promise.shard.firstSlot, promise.epoch) else { return nil }
+            if primary == connection { told[promise.shard.firstSlot] = Told(epoch: promise.epoch, connection: connection) }
+            guard told[promise.shard.firstSlot] != Told(epoch: promise.epoch, connection: primary) else { return nil }
+            return "promises in epoch \(promise.epoch) of slot \(promise.shard.firstSlot) before its primary knows"
         case .acknowledge(let list):
             for item in list {
-                guard let last = promised[item.shard.slot], last.epoch == item.epoch, item.position > last.position else {
+                guard let last = promised[item.shard.firstSlot], last.epoch == item.epoch, item.position > last.position else {
                     continue
                 }
-                return "acknowledges \(item.position) of slot \(item.shard.slot) after its promise"
+                return "acknowledges \(item.position) of slot \(item.shard.firstSlot) after its promise"
             }
         default: break
         }

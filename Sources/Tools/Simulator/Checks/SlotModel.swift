@@ -35,6 +35,8 @@ struct SlotModel {
     private(set) var committedEnd = Version.zero
     /// What each key held after each committed write of it; nil: nothing.
     private(set) var states: [[UInt8]: [(version: Version, entry: Entry?)]] = [:]
+    /// The stored locks of all the shard's slots, by which a long command may hold this one.
+    private var locks: [Slot: Entry] = [:]
     private var owners = PageOwners()
     private var flushed: FlushedKeys = FlushedKeys()
     private var requests: [RequestID: Version] = [:]
@@ -166,11 +168,12 @@ struct SlotModel {
             return (.once, "request \(entry.request.words) took effect \(twice)")
         }
         if let problem = removalProblem(entry) { return problem }
+        entry.forEachChange(of: ShardID(startingAt: slot)) { if Space(of: $0, in: $1) == .lock { locks[$1] = $2 } }
         var summary = summary(at: committedEnd)
         committedEnd = version
         // The entry of a command names no key. It is about the first one that it changes.
         var (subject, changesSubject): ([UInt8], Bool) = (entry.key, false)
-        entry.forEachChange { key, new in
+        entry.forEachChange(in: slot) { key, new in
             owners.change(key, in: slot, from: states[key]?.last?.entry, to: new)
             summary.replace(states[key]?.last?.entry, by: new, key: key)
             states[key, default: []].append((version, new))
@@ -188,21 +191,27 @@ struct SlotModel {
 
     /// The pages of a long command have their heads once all its effects are applied.
     private var hasStagedEffects: Bool {
-        guard let entry = states[SlotLock.name(in: slot)]?.last?.entry else { return false }
-        var reader: ByteReader = ByteReader(entry.value)
-        return (try? SlotLock(from: &reader)).map { $0.relocation == nil } ?? false
+        shardLocks.contains { entry in
+            var reader: ByteReader = ByteReader(entry.value)
+            return (try? SlotLock(from: &reader)).map { $0.relocation == nil } ?? false
+        }
+    }
+
+    /// This slot's own lock may come from a copy with which it began anew.
+    private var shardLocks: [Entry] {
+        locks.filter { $0.key != slot }.map(\.value) + [states[SlotLock.name(in: slot)]?.last?.entry].compactMap(\.self)
     }
 
     /// What a primary removes by itself has expired, was flushed, or is garbage (`PageOwners`).
     private func removalProblem(_ entry: LogEntry) -> (Failure.Law, String)? {
         // Or it takes a lock, or works one off (`RelocationWorkload`, `LongWorkload`).
-        guard entry.request.isOwn, case let lock = SlotLock.name(in: slot), states[lock]?.last?.entry == nil,
-            !lock.withUnsafeBytes(entry.changes)
-        else { return nil }
+        guard entry.request.isOwn, shardLocks.isEmpty, !entry.changesLock(of: ShardID(startingAt: slot)) else { return nil }
         var problem: (Failure.Law, String)?
-        entry.forEachChange { key, new in
+        entry.forEachChange(in: slot) { key, new in
             let (space, present) = (Space(of: key, in: slot), states[key]?.last?.entry)
-            if space == .flush || new == nil && (flushed.contains(key) || hasLost && states[FlushMarker.name(in: slot)] != nil) {
+            if space == .flush || space == .cutMark
+                || new == nil && (flushed.contains(key) || hasLost && states[FlushMarker.name(in: slot)] != nil)
+            {
                 return
             }
             guard space != .pages, space != .garbage, new != nil || present?.isExpired(at: entry.timestamp) != true else {
@@ -279,4 +288,12 @@ extension LogEntry {
 extension Member {
     /// With the number of its disk.
     var words: String { "\(node)/\(disk.rawValue % 1_000)" }
+}
+
+extension LogEntry {
+    func changesLock(of shard: ShardID) -> Bool {
+        var isFound: Bool = false
+        forEachKey(of: shard) { if Space(of: $0, in: $1) == .lock { isFound = true } }
+        return isFound
+    }
 }

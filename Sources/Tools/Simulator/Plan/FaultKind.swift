@@ -69,4 +69,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case across
     /// No fault: epochs, sequence numbers and tickets start near their limits.
     case aged
+    /// No fault: all slots are one shard.
+    case shard
 }

@@ -17,6 +17,7 @@ package struct WorldSettings: Sendable {
     package var hasCollections = false
     package var hasRelocations = false
     package var hasCrossSlot: Bool = false
+    package var isOneShard: Bool = false
     package var hasFlushes: Bool = false
     package var hasLongCommands: Bool = false
     /// Whether most keys are on disk only, so that requests are parked.

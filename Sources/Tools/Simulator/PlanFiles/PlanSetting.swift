@@ -24,6 +24,7 @@ struct PlanSetting {
             PlanSetting("hasCollections", \.settings.hasCollections),
             PlanSetting("hasRelocations", \.settings.hasRelocations),
             PlanSetting("hasCrossSlot", \.settings.hasCrossSlot),
+            PlanSetting("isOneShard", \.settings.isOneShard),
             PlanSetting("hasFlushes", \.settings.hasFlushes),
             PlanSetting("hasLongCommands", \.settings.hasLongCommands),
             PlanSetting("hasColdEntries", \.settings.hasColdEntries),

@@ -9,13 +9,13 @@ package struct DefectHunt: Sendable {
     package static let recordPath = "Tests/Seeds/defects.txt"
     /// Within so many seeds each defect must show.
     package static let seedsMax: UInt64 = 1_000
-    /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`
-    /// and `GatewayTests`.
+    /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
+    /// `OneShardTests` and `GatewayTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
         .keepCutsSecret, .keepCutNumbersSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero,
-        .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch,
+        .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch, .readShardsUnmarked,
     ]
 
     package let defect: Defect

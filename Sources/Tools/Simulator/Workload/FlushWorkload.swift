@@ -56,8 +56,14 @@ final class FlushWorkload: SideWorkload {
             guard case .written = outcomes[0] else { return start() }
             written.insert(value)
             guard clients.random.chance(permille: 500) else { return expect(key, value, in: order[0]) }
-            send([(.relocation(.whole(.swap(order[0], order[1]))), [])], in: order[0]) { [unowned self] outcomes in
-                if isAcknowledged(outcomes[0]) { expect(key, value, in: order[1]) } else { start() }
+            let swap: Relocation = .swap(order[0], order[1])
+            send([(world.settings.isOneShard ? .procedure(swap.procedure) : .relocation(.whole(swap)), [])], in: order[0]) {
+                [unowned self] outcomes in
+                if isAcknowledged(Relocation.outcome(ofProcedure: outcomes[0])) {
+                    expect(key, value, in: order[1])
+                } else {
+                    start()
+                }
             }
         }
     }

@@ -14,6 +14,8 @@ final class RelocationWorkload: SideWorkload {
     private var filled = 0
     /// Nil: the answer to a swap was lost, and nobody has looked since.
     private var isSwapped: Bool? = false
+    /// Swaps in a ring of one shard whose answers were lost. Each may still wait for a lock at the leader, and take effect after a look.
+    private var lateSwaps: Int = 0
     private var increments = (acknowledged: 0, sent: 0)
 
     init(_ world: World) {
@@ -49,9 +51,12 @@ final class RelocationWorkload: SideWorkload {
     private func relocate(_ relocation: Relocation, _ hear: @escaping (Outcome?) -> Void) {
         let submit = { [unowned self] (node: SimulatedNode, token: UInt64) -> Void in
             world.note("\(node) is asked \(relocation.commandName) (\(token))", node: node.number)
-            node.process?.coordinator.submit(.relocation(.whole(relocation)), key: [], consistency: .quorum, token: token)
+            let procedure: Procedure = relocation.procedure
+            let operation: Operation = world.settings.isOneShard ? .procedure(procedure) : .relocation(.whole(relocation))
+            let slot: Slot? = world.settings.isOneShard ? procedure.database.slot : nil
+            node.process?.coordinator.submit(operation, key: [], slot: slot, consistency: .quorum, token: token)
         }
-        clients.send(pause: .milliseconds(400), submit, hear: hear)
+        clients.send(pause: .milliseconds(400), submit) { hear(Relocation.outcome(ofProcedure: $0)) }
     }
 
     /// By the short way of plain commands.
@@ -65,7 +70,7 @@ final class RelocationWorkload: SideWorkload {
         relocate(.swap(Self.databases[0], Self.databases[1])) { [unowned self] in
             switch $0 {
             case .written: isSwapped?.toggle()
-            case .unknown, nil: isSwapped = nil
+            case .unknown, nil: (isSwapped, lateSwaps) = (nil, lateSwaps + (world.settings.isOneShard ? 1 : 0))
             default: break
             }
             checkColours(of: Self.databases.shuffled(using: &clients.random)[...])
@@ -83,7 +88,10 @@ final class RelocationWorkload: SideWorkload {
                 return checkColours(of: databases.dropFirst())
             }
             let isOther = entry.value != Array(String(database.number).utf8)
-            if isSwapped == !isOther { fail("database \(database.number) has another colour than the answers to its swaps say") }
+            if isSwapped == !isOther {
+                lateSwaps -= 1
+                if lateSwaps < 0 { fail("database \(database.number) has another colour than the answers to its swaps say") }
+            }
             isSwapped = isOther
             checkColours(of: databases.dropFirst())
         }

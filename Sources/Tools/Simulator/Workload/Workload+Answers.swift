@@ -65,7 +65,8 @@ extension Workload {
     }
 
     func checkRead(_ entry: Entry, _ model: SlotModel, _ item: AwaitedAnswer) {
-        guard let place = model.committed[entry.version], place.entry.entry(of: ledgers[item.ledger].key) == entry else {
+        guard let place = model.committed[entry.version], place.entry.entry(of: ledgers[item.ledger].key, in: model.slot) == entry
+        else {
             return world.fail(.uncommitted, "a read of slot \(model.slot) showed \(entry.version), not committed")
         }
         if item.plan.kind == .getInSession { return checkSession(place.keyIndex, item) }

@@ -83,7 +83,7 @@ struct DiskState {
 extension MetaKey {
     var slot: Slot? {
         switch self {
-        case .shard(let shard), .progress(let shard), .request(let shard, _): shard.slot
+        case .shard(let shard), .progress(let shard), .request(let shard, _): shard.firstSlot
         case .ring: nil
         }
     }
@@ -91,9 +91,9 @@ extension MetaKey {
     fileprivate var order: (Int, Slot, Version) {
         switch self {
         case .ring: (0, Slot(key: []), .zero)
-        case .shard(let shard): (1, shard.slot, .zero)
-        case .progress(let shard): (2, shard.slot, .zero)
-        case .request(let shard, let version): (3, shard.slot, version)
+        case .shard(let shard): (1, shard.firstSlot, .zero)
+        case .progress(let shard): (2, shard.firstSlot, .zero)
+        case .request(let shard, let version): (3, shard.firstSlot, version)
         }
     }
 }

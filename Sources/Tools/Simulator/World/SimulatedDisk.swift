@@ -89,7 +89,7 @@ package final class SimulatedDisk: Store {
 
     // Reads ahead take as long as the syncs under way, or a stall.
     package var isBehind: Bool { !waiting.isEmpty }
-    package func isPreparing(_ slot: Slot) -> Bool { !waiting.isEmpty }
+    package func isPreparing(where matches: (Slot) -> Bool) -> Bool { !waiting.isEmpty }
     package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { now >= stalledUntil }
 
     package func expiries(in slot: Slot, from: Timestamp, countMax: Int) -> [Expiry] {
@@ -106,7 +106,7 @@ package final class SimulatedDisk: Store {
 
     package func loadLogs(_ each: (ShardID, LogEntry) throws(StoreError) -> Void) throws(StoreError) {
         for slot in live.logs.keys.sorted() {
-            for entry in live.log(of: slot) { try each(slot.shard, entry) }
+            for entry in live.log(of: slot) { try each(ShardID(startingAt: slot), entry) }
         }
     }
 
@@ -132,10 +132,10 @@ package final class SimulatedDisk: Store {
 
     package func remove(key: [UInt8], in slot: Slot) { change(.remove(slot, key)) }
     package func append(_ entry: LogEntry, to shard: ShardID) {
-        change(.append(shard.slot, entry))
-        appended.append((shard.slot, entry))
+        change(.append(shard.firstSlot, entry))
+        appended.append((shard.firstSlot, entry))
     }
-    package func removeLogEntry(_ version: Version, of shard: ShardID) { change(.removeLogEntry(shard.slot, version)) }
+    package func removeLogEntry(_ version: Version, of shard: ShardID) { change(.removeLogEntry(shard.firstSlot, version)) }
     package func removeAll(in slot: Slot) { change(.removeAll(slot)) }
     package func setMeta(_ key: MetaKey, to value: [UInt8]?) { change(.setMeta(key, value)) }
 

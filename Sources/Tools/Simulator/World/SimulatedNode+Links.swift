@@ -138,6 +138,7 @@ extension SimulatedNode {
             writer.write(message)
             if !reader.isAtEnd || writer.bytes != bytes { world.fail(.wire, "\(message) changed on the wire") }
             world.trace(message, from: from, to: self)
+            if case .shortage(nil) = message { world.checks.room.noteRoom(of: from, at: self) }
             process?.onMessage(message, from: from)
         } catch {
             world.fail(.wire, "what \(from) sent to \(self) does not decode: \(error)")
@@ -238,7 +239,7 @@ extension SimulatedNode: NodeHost {
 
     package func note(_ notice: Notice) {
         if case .contradiction(let text) = notice {
-            if world.checks.rot.explains(text) {
+            if world.checks.rot.explains(text, shard: world.shard(of:)) {
                 world.skip(\.corruptionReports)
             } else {
                 world.fail(.contradiction, "\(self): \(text)")

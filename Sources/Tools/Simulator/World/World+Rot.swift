@@ -44,7 +44,8 @@ extension World {
     private func mayRot(_ slot: Slot, at node: SimulatedNode) -> Bool {
         guard let replica = node.process?.replicator.replica(slot) else { return false }
         return replica.isTrusted && replica.configuration == checks.model(of: slot)?.latest
-            && replica.configuration?.members.count ?? 0 >= 3 && replica.isMember(node.member) && checks.rot.mayRot(slot)
+            && replica.configuration?.members.count ?? 0 >= 3 && replica.isMember(node.member)
+            && replica.slots.allSatisfy(checks.rot.mayRot)
             && !nodes.contains { $0.process?.replicator.replica(slot).isCorrupt == true }
     }
 }

@@ -20,6 +20,7 @@ extension World {
         early?.start()
         channels?.start()
         longCommands?.start()
+        databaseLocks?.start()
         cache?.start()
         tracking?.start()
         crossSlot?.start()

@@ -22,7 +22,9 @@ extension World {
             promptSince = max(promptSince, now + settings.latency.upperBound * slowness)
         }
         for (number, slot) in checks.rot.affectedCopies {
-            if let replica = nodes[number].process?.replicator.replica(slot) { checks.checkTable(of: replica, nodes[number]) }
+            if let replica = nodes[number].process?.replicator.replica(slot) {
+                checks.checkTable(of: slot, replica, nodes[number])
+            }
         }
         checks.rot.review(in: self)
     }

@@ -24,6 +24,8 @@ package final class World {
     private(set) lazy var workload = Workload(self)
     private(set) lazy var collections = settings.hasCollections ? CollectionWorkload(self) : nil
     private(set) lazy var relocations = settings.hasRelocations ? RelocationWorkload(self) : nil
+    private(set) lazy var databaseLocks: DatabaseLockWorkload? =
+        settings.isOneShard && settings.hasLongCommands ? DatabaseLockWorkload(self) : nil
     private(set) lazy var longCommands: LongWorkload? = settings.hasLongCommands ? LongWorkload(self) : nil
     private(set) lazy var flushes: FlushWorkload? = settings.hasFlushes ? FlushWorkload(self) : nil
     private(set) lazy var early: AsyncWorkload? = settings.serving.alwaysAsync.map { AsyncWorkload(self, in: $0) }
@@ -36,7 +38,8 @@ package final class World {
     var measuringClients: SideClients?
     var sideClients: [SideClients] {
         [
-            collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, early?.clients, cache?.clients,
+            collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, databaseLocks?.clients,
+            early?.clients, cache?.clients,
             tracking?.clients, crossSlot?.clients, backups?.clients, measuringClients,
         ].compactMap { $0 }
     }
@@ -70,6 +73,9 @@ package final class World {
     /// A process keeps the node that it answers through, and is kept by it.
     deinit { for node in nodes { node.letGo() } }
 
+    /// The shard that has the slot.
+    func shard(of slot: Slot) -> ShardID { ShardID(startingAt: settings.isOneShard ? slots.min() ?? slot : slot) }
+
     private static func makeKeys(_ settings: WorldSettings) -> ([Slot], [[UInt8]]) {
         var slots: Set<Slot> = []
         var keys: [[UInt8]] = []
@@ -87,6 +93,7 @@ package final class World {
         if settings.hasCrossSlot { slots.formUnion(CrossSlotWorkload.slots) }
         if settings.hasRelocations { slots.formUnion(RelocationWorkload.databases.compactMap(\.slot)) }
         if settings.hasFlushes { slots.formUnion(FlushWorkload.databases.compactMap(\.slot)) }
+        if settings.isOneShard, settings.hasLongCommands { slots.formUnion(DatabaseLockWorkload.slots) }
         if settings.hasLongCommands { slots.insert(LongWorkload.database.slot(of: [])) }
         if settings.hasTracking { slots.insert(TrackingWorkload.database.slot(of: [])) }
         return (slots.sorted(), keys)

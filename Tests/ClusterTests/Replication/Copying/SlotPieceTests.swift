@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcTestShards
 import XCTest
 
 @testable import TorcCluster

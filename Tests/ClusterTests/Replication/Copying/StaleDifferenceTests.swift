@@ -26,6 +26,6 @@ final class StaleDifferenceTests: XCTestCase {
         pull.phase = .copying(after: nil, start: nil)
         pull.namedAt = .zero
         member.copier.onDifference(difference, for: replica, pull)
-        return member.tableEntry(key, of: replica) != nil
+        return member.tableEntry(key, in: replica.firstSlot) != nil
     }
 }

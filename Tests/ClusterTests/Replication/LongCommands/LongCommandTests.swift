@@ -46,7 +46,7 @@ final class LongCommandTests: XCTestCase {
 
     private func replica(_ host: TestHost) -> Replica? { host.node?.replicator.replica(slot) }
     private var phase: LongCommand.Phase? {
-        replica(hosts[0]).flatMap { hosts[0].node?.service.lockTable.longCommand(in: $0)?.phase }
+        replica(hosts[0]).flatMap { hosts[0].node?.service.lockTable.longCommand(at: $0.firstSlot)?.phase }
     }
 
     private func fill(_ count: Int) -> String {

@@ -1,6 +1,7 @@
 import Foundation
 import TorcBase
 import TorcModel
+import TorcTestShards
 import XCTest
 
 @testable import TorcCluster

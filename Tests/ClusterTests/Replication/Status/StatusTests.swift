@@ -23,7 +23,7 @@ final class StatusTests: XCTestCase {
                 replicator.reporter.advance(&walk, slotsMax: Slot.count)
                 let said = Set(walk.waiting.values.flatMap { $0.values.joined() })
                 let waiting = Set(
-                    replicator.configuredReplicas.filter { replicator.reporter.waiting(for: $0) != nil }.map(\.slot))
+                    replicator.configuredReplicas.filter { replicator.reporter.waiting(for: $0) != nil }.map(\.firstSlot))
                 XCTAssertEqual(said, waiting)
                 states.insert(waiting.isEmpty)
             }

@@ -1,0 +1,62 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcRedis
+
+/// Whole databases, and databases other than the procedure's own. Only a shard of several slots has more than one.
+extension Context {
+    /// Names that a walk handles between two checks of the procedure's limits.
+    package static let pageCount: Int = 512
+
+    /// Call this before using any key of another database.
+    package func enter(_ other: Database) throws(RedisFault) {
+        guard other != database else { return }
+        guard let view, draft.isWide, draft.holds(other.home(in: draft.shard)) else { throw .otherDatabase }
+        guard !view.enter(other) else { return }
+        yield()
+        throw RedisFault(.interrupted)
+    }
+
+    /// The lowest slot from that index on that may have keys of the database with a prefix.
+    package func slot(of database: Database, withPrefix prefix: [UInt8], from start: Int) -> Slot? {
+        guard let only = draft.isWide ? database.slot ?? Slot(ofKeysWithPrefix: prefix) : draft.slot else {
+            return view?.slotWithKeys(from: start)
+        }
+        return only.index >= start ? only : nil
+    }
+
+    /// Visits the names of the database's keys with a prefix, a page at a time.
+    package func forEachPage(
+        of database: Database, withPrefix prefix: [UInt8], _ body: ([[UInt8]], Slot) throws(RedisFault) -> Void
+    ) throws(RedisFault) {
+        var (next, after): (Slot?, [UInt8]?) = (slot(of: database, withPrefix: prefix, from: 0), nil)
+        while let slot = next, let view {
+            let page: NamePage = view.names(
+                withPrefix: database.name(of: prefix), in: slot, after: after, countMax: Self.pageCount)
+            try body(page.names.filter { Database(of: $0, in: slot) == database }, slot)
+            after = page.next
+            if after == nil { next = self.slot(of: database, withPrefix: prefix, from: slot.index + 1) }
+            if next != nil { try spend(after == nil ? 16 + 2 * page.names.count : stepsPerLook + 1) }
+        }
+    }
+
+    /// Data that changes its slot is written a second time, before the first copy's space comes back.
+    func willCopy() throws(RedisFault) {
+        if !hasRoom, let reason = view?.shortage(for: Write(.set([]), for: .forever)) { throw RedisFault(.full(reason)) }
+    }
+
+    /// The value of `source` as `target` can have it. A collection's pages lie in the slot of its head, so they may have to be copied.
+    /// - Parameter keepsSource: true if both keys will have it.
+    func content(_ content: Content, of source: DraftEntry, for target: DraftEntry, keepsSource: Bool) throws(RedisFault)
+        -> Content
+    {
+        guard let head = content.head, head.id != nil, keepsSource || source.slot != target.slot else { return content }
+        try willCopy()
+        try expect(bytes: Int(clamping: head.pageBytes))
+        guard let copy = view?.duplicate(content, from: source.slot, to: target.slot) else {
+            throw RedisFault(.procedureTooLarge)
+        }
+        try spend(bytes: Int(clamping: head.pageBytes))
+        return copy
+    }
+}
