@@ -59,6 +59,16 @@ final class CatchUpTests: XCTestCase {
         XCTAssertEqual(returned.node?.replicator.reporter.syncCounters.entriesTaken, 0)
     }
 
+    func test_member_thatLacksOnlyPendingWrites_getsThemHoweverLarge() throws {
+        let ring = try makeRing { $0.appendBytesMax = 100 }
+        for host in ring[1...] { nodes.kill(host) }
+        write(0..<5, [UInt8](repeating: 1, count: 1_000), at: ring[0])
+        let leader = try replica(at: ring[0])
+        XCTAssertEqual(leader.log.pendingCount, 5)
+        _ = try nodes.restart(ring[1])
+        XCTAssertTrue(nodes.run(until: { leader.keys == 5 }, within: .seconds(1)))
+    }
+
     /// The member misses an epoch's start, and the leader dies while it fetches that epoch's writes.
     /// - Returns: the most entries that it had not applied, and whether it had to replace its table.
     private func catchUpThroughAFailover(_ change: @escaping (inout ReplicatorSettings) -> Void) throws -> (Int, Bool) {
@@ -105,9 +115,10 @@ final class CatchUpTests: XCTestCase {
         let copy = try replica(at: returned)
         XCTAssertTrue(nodes.run(until: { copy.holding == .partial && copy.keys > 100 }))
         _ = nodes.ask(ring[0], .delete, Array("{key0}1000".utf8))
+        XCTAssertEqual(copy.holding, .partial)
         nodes.kill(ring[0])
         XCTAssertTrue(try self.copy(returned, equalsThatOf: ring[1]))
-        XCTAssertEqual(copy.keys, 199)
+        XCTAssertTrue(nodes.run(until: { copy.keys == 199 }))
         XCTAssertEqual(returned.node?.replicator.reporter.syncCounters.entriesKept, 0, "no key was compared twice")
     }
 }
