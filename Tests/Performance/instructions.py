@@ -110,18 +110,18 @@ def measure(ring, kinds, few, many, **flags):
     return counts
 
 
-def measure_reference(ring: CountedRing) -> dict[str, int]:
+def measure_reference(ring: CountedRing, entry: CountedNode, names: dict[int, str]) -> dict[str, int]:
     """Instructions of all nodes for a request of each load: the lesser of a second and a third run on the same keys.
 
     A busy machine splits a pipeline over more turns, which only ever adds instructions.
     """
-    generator, entry, counts = loads.Generator(), ring.nodes[0], {}
-    for database in (0, 1):
+    generator, counts = loads.Generator(), {}
+    for database, prefix in names.items():
         def send(load: loads.Load, database: int = database) -> int: return generator.run(load, REFERENCE, [entry], database)[1]
         for load in reference_loads.ALL: send(load)
         ring.count()
         for load in reference_loads.ALL * 2:
-            requests, name = send(load), f'db {database}: {load.name}'
+            requests, name = send(load), f'{prefix}: {load.name}'
             counts[name] = min(round(ring.count() / requests), counts.get(name, sys.maxsize))
     return counts
 
@@ -134,14 +134,26 @@ def measure_all():
     ring = CountedRing(3, '-failover-after', '60s')
     processes.until(lambda: ring.nodes[0].ask('EVAL', 'return 1', 1, 'key') == (':', b'1'), 60, 'the ring runs scripts')
     for database in (0, 1): reference_loads.prepare(ring.nodes[0], database, REFERENCE.keys)
-    counts |= measure(ring, SHARED, 8_000, 32_000, clients=48, pipeline=16) | measure_reference(ring)
+    counts |= measure(ring, SHARED, 8_000, 32_000, clients=48, pipeline=16)
+    counts |= measure_reference(ring, ring.nodes[0], {0: 'db 0', 1: 'db 1'})
+    ring.close()
+    return counts | measure_one_shard()
+
+
+def measure_one_shard() -> dict[str, int]:
+    ring = CountedRing(3, '-failover-after', '60s', '-sharding', 'never')
+    processes.until(lambda: ring.nodes[0].ask('EVAL', 'return 1', 1, 'key') == (':', b'1'), 60, 'the ring runs scripts')
+    follower = next(node for node in ring.nodes if node is not ring.leader('any'))
+    reference_loads.prepare(follower, 0, REFERENCE.keys)
+    ring.stop_clock()
+    counts = measure_reference(ring, follower, {0: 'db 0, one shard'})
     ring.close()
     return counts
 
 
 def compare(counts, limits):
     """Lines, and whether all is well."""
-    lines, is_well = [f'{"":30} {"measured":>10} {"limit":>10}'], True
+    lines, is_well = [f'{"":42} {"measured":>10} {"limit":>10}'], True
     for kind, count in counts.items():
         limit, slack = limits.get(kind), REFERENCE_SLACK if kind.startswith('db ') else SLACK
         verdict = 'no limit yet: -update makes it one'
@@ -152,7 +164,7 @@ def compare(counts, limits):
             elif change < -slack: verdict += ': -update makes this the limit'
             is_well = is_well and change <= slack
         else: is_well = False
-        lines.append(f'{kind:30} {count:10,} {limit or 0:10,}  {verdict}')
+        lines.append(f'{kind:42} {count:10,} {limit or 0:10,}  {verdict}')
     return lines, is_well
 
 

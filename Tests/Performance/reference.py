@@ -42,7 +42,7 @@ class Contest:
         for store in (*self.stores, self.floor): store.end()
 
     def is_written(self, store: object) -> bool:
-        if store is not self.torc:
+        if not isinstance(store, Torc):
             return all(b'aof_rewrite_in_progress:0' in server.ask('INFO', 'persistence')[1] for server in store.servers)
         pages = [urllib.request.urlopen(f'http://{processes.HOST}:{node.port}/metrics', timeout=10).read() for node in store.nodes]
         return all(re.search(rb'^torc_log_behind_bytes 0$', page, re.M) for page in pages)
