@@ -210,6 +210,26 @@ class Operating(Base):
         values = set(writer.mget(KEYS))
         self.assertEqual([len(values), None in values], [1, False], values)
 
+    def test_a_full_database_takes_nothing_from_another(self) -> None:
+        zero, one = self.client(leader()), self.client(database=1)
+        zero.set("a", 1)
+        one.set("ballast", "x" * 200_000)
+        script = zero.register_script("redis.call('select', 1) return redis.call('set', KEYS[1], 1)")
+        script(keys=["before"])
+        ring().order("RING", "db1.maxmemory=100kb")
+        self.addCleanup(ring().order, "RING", "db1.maxmemory=default")
+
+        def is_full() -> bool:
+            try:
+                return not one.set("probe", 1)
+            except redis.OutOfMemoryError:
+                return True
+
+        until(is_full, 20, "database 1 is full")
+        self.assertRaisesRegex(redis.ResponseError, "maxmemory", script, keys=["after"])
+        self.assertRaisesRegex(redis.ResponseError, "maxmemory", zero.copy, "a", "after", 1)
+        self.assertEqual([one.exists("after"), zero.set("b", 1)], [0, True])
+
     def test_json_commands_take_keys_of_any_slots(self) -> None:
         ask_json(follower(), type="COMMAND", command=["MSET", "a", "1", "b", "2"])
         self.assertEqual(self.client().mget("a", "b"), ["1", "2"])

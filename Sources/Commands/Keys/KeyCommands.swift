@@ -50,7 +50,10 @@ enum KeyCommands {
     private static func copy(_ context: Context) throws(RedisFault) {
         let options: CopyOptions = try CopyOptions(context.command)
         let other: Database? = options.database.flatMap { $0.number == context.database.number ? nil : $0 }
-        if let other { try context.enter(other) }
+        if let other {
+            try context.enter(other)
+            if let reason = context.view?.memoryRefusal(in: other) { throw RedisFault(.full(reason)) }
+        }
         let source: DraftEntry = try context.key(1)
         let target: DraftEntry = if let other { try context.entry(of: context[2], in: other) } else { try context.key(2) }
         guard source != target else { throw .sameObject }

@@ -10,7 +10,9 @@ extension Executor {
         guard replicator.acceptsAllData, command.database.slot ?? slot == slot, overrun != slot,
             !isTurnLong()
         else { return nil }
-        return memory.isAnyDatabaseFull && command.isWrite && evictor.isFull(command.database) ? nil : runner
+        guard memory.isAnyDatabaseFull, command.isWrite else { return runner }
+        // In a ring of one shard, a script may SELECT the database that is full.
+        return evictor.isFull(command.database) || service.isOneShard && command.script != nil ? nil : runner
     }
 
     /// Runs a command that writes.
