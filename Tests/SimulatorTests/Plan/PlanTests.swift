@@ -96,6 +96,10 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasColdEntries })
                 continue
             }
+            if kind == .shard {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isOneShard })
+                continue
+            }
             if kind == .loss {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.packetLossPermille > 0 })
                 continue
