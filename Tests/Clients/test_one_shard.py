@@ -210,6 +210,21 @@ class Operating(Base):
         values = set(writer.mget(KEYS))
         self.assertEqual([len(values), None in values], [1, False], values)
 
+    def test_a_backup_moves_data_to_a_default_ring_and_back(self) -> None:
+        other = Ring(settings.binaries, 3, storage="rocksdb")
+        self.addCleanup(other.close)
+        self.client().mset(dict.fromkeys(KEYS, "zero"))
+        self.client(database=1).rpush("list", *range(5_000))
+        for source, target in ((follower(), other.nodes[1]), (other.nodes[2], follower())):
+            path = os.path.join(processes.folder("torc-one-shard."), "backup")
+            code, _, errors = torc(source, "backup", path)
+            self.assertEqual(code, 0, errors)
+            self.client(source).flushall()
+            code, _, errors = torc(target, "restore", path)
+            self.assertEqual(code, 0, errors)
+            found = [self.client(target).mget(KEYS), self.client(target, 1).lindex("list", 4_321)]
+            self.assertEqual(found, [["zero"] * len(KEYS), "4321"])
+
     def test_a_full_database_takes_nothing_from_another(self) -> None:
         zero, one = self.client(leader()), self.client(database=1)
         zero.set("a", 1)
