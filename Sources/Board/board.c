@@ -13,6 +13,8 @@ static const unsigned char page[] = {
 #embed "page/login.js" suffix(,)
 #embed "page/verdict.js" suffix(,)
 #embed "page/colors.js" suffix(,)
+#embed "page/layer.js" suffix(,)
+#embed "page/band.js" suffix(,)
 #embed "page/ring.js" suffix(,)
 #embed "page/charts.js" suffix(,)
 #embed "page/nodes.js" suffix(,)

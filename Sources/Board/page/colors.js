@@ -11,6 +11,8 @@ const colors = {
     numbers: new Map(),
     /** By node, in the present theme. */
     known: new Map(),
+    /** The same as CSS strings, which the ring needs in each frame. */
+    strings: new Map(),
     theme: {},
 
     /** Reads the theme anew. */
@@ -24,6 +26,7 @@ const colors = {
         probe.remove();
         const chosen = document.documentElement.style.colorScheme;
         this.known.clear();
+        this.strings.clear();
         this.isDark = chosen ? chosen === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
     },
 
@@ -40,7 +43,10 @@ const colors = {
         return fromOKLCH(light + (this.isDark ? 0.06 : 0) + [0, 0.07, -0.07][round % 3], chroma, hue + round * 19);
     },
 
-    css(node, opacity = 1) { return `rgb(${this.of(node).join(' ')} / ${opacity})`; },
+    css(node) {
+        if (!this.strings.has(node)) this.strings.set(node, `rgb(${this.of(node).join(' ')})`);
+        return this.strings.get(node);
+    },
 };
 
 /** Colors of equal lightness look equally light: https://bottosson.github.io/posts/oklab/ */

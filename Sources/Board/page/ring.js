@@ -1,7 +1,7 @@
 /* The ring as a picture. Outside an arc for each node, as long as its part of the slots, with its load on top. Within them the slots in
    their order, each in the color of the node that leads it. What changes hands flies from one node to the other.
 
-   Drawn anew only while something moves. */
+   Frames run only while something moves, and redraw only the layers in which it moves. */
 
 const TAU = 2 * Math.PI;
 /** Half of the gap at the top, where slot 0 begins and the last one ends: a torc is open. */
@@ -10,23 +10,33 @@ const NAMES_BESIDE_MAX = 14;
 const NAME_SIZE_MIN = 7.5;
 /** Of more nodes the colors of single slots would be a gray noise: the band has one for each CELLS'th part of the ring then. */
 const COLORS_TOLD_APART = 24;
-const CELLS = 400;
 const SPARKS_MAX = 160;
 /** Names are turned by one of so many angles, since the browser renders the glyphs again for each new one. */
 const NAME_ANGLES = 72;
 /** An arc of a smaller angle is drawn with straight edges, which looks the same and is quicker. */
 const STRAIGHT_BELOW = 0.08;
+/** An animation ends this close to its goal, where the rest would not be visible. */
+const TOLERANCE = {share: 0.0008, load: 0.02, presence: 0.03};
 
 /** Where a part of the ring stands, from 0 to 1. */
 function angle(part) { return OPENING - TAU / 4 + part * (TAU - 2 * OPENING); }
+
+/** Moves a property of an arc towards its goal by the fraction `nearing`. Returns false if it was already there. */
+function approach(arc, property, nearing) {
+    const goal = arc.goal[property], left = goal - arc[property];
+    arc[property] = Math.abs(left) < TOLERANCE[property] ? goal : arc[property] + left * nearing;
+    return left !== 0;
+}
 
 const stillness = matchMedia('(prefers-reduced-motion: reduce)');
 
 class Ring {
     constructor(canvas, onPoint) {
         this.canvas = canvas;
-        this.pen = canvas.getContext('2d');
-        this.band = new Band();
+        const nodes = new Layer(canvas), loads = Layer.above(canvas), slots = Layer.above(loads.canvas);
+        /** `nodes` has the arcs and names, `traffic` the sparks and the way of a key. */
+        this.layers = {nodes, loads, slots, traffic: Layer.above(slots.canvas)};
+        this.band = new Band(slots);
         /** By the ids of nodes; `share`, `load` and `presence` move towards `goal`. */
         this.arcs = new Map();
         this.sparks = [];
@@ -109,7 +119,10 @@ class Ring {
 
     // Time
 
+    /** Redraws the ring in the next frame, and goes on until nothing moves. */
     wake() {
+        const {nodes, loads, traffic} = this.layers;
+        nodes.isStale = loads.isStale = traffic.isStale = true;
         if (this.frame) return;
         this.last = performance.now();
         this.frame = requestAnimationFrame(now => this.step(now));
@@ -118,17 +131,20 @@ class Ring {
     step(now) {
         const nearing = stillness.matches ? 1 : 1 - Math.exp(-Math.min(100, Math.max(0, now - this.last)) / 140);
         this.last = now;
-        let isMoving = false;
+        const {nodes, loads, traffic} = this.layers;
+        let hasMoved = false, hasLoadChanged = false;
         for (const [name, arc] of this.arcs) {
-            for (const [what, goal] of Object.entries(arc.goal)) {
-                const left = goal - arc[what];
-                arc[what] = Math.abs(left) < 0.0008 ? goal : arc[what] + left * nearing;
-                isMoving ||= arc[what] !== goal;
-            }
+            hasMoved = approach(arc, 'share', nearing) || hasMoved;
+            hasMoved = approach(arc, 'presence', nearing) || hasMoved;
+            hasLoadChanged = approach(arc, 'load', nearing) || hasLoadChanged;
             if (arc.goal.presence === 0 && arc.presence === 0) this.arcs.delete(name);
         }
+        nodes.isStale ||= hasMoved;
+        loads.isStale ||= hasMoved || hasLoadChanged;
+        // Before the filter, so that the last spark is erased.
+        traffic.isStale ||= this.sparks.length > 0 || (hasMoved && Boolean(this.way));
         this.sparks = this.sparks.filter(spark => now < spark.begin + 1000);
-        isMoving = this.band.paint(now) || isMoving || this.sparks.length > 0;
+        const isMoving = this.band.paint(now) || hasMoved || hasLoadChanged || this.sparks.length > 0;
         this.draw(now);
         this.frame = isMoving ? requestAnimationFrame(next => this.step(next)) : 0;
     }
@@ -141,9 +157,7 @@ class Ring {
         const scale = devicePixelRatio || 1;
         this.width = width;
         this.height = height;
-        this.canvas.width = Math.round(width * scale);
-        this.canvas.height = Math.round(height * scale);
-        this.scale = scale;
+        for (const layer of Object.values(this.layers)) layer.fit(width, height, scale);
         const number = state.cluster?.nodes.length ?? 0;
         this.hasNamesBeside = number <= NAMES_BESIDE_MAX;
         this.font = Math.max(11, Math.min(20, height / 42));
@@ -166,63 +180,80 @@ class Ring {
 
     /** In heights of a letter: what it takes of the width. */
     longestName() {
-        this.pen.font = `600 ${this.font}px system-ui, sans-serif`;
-        const widths = [...this.arcs.keys()].map(name => this.pen.measureText(name).width / this.font);
+        const {pen} = this.layers.nodes;
+        pen.font = `600 ${this.font}px system-ui, sans-serif`;
+        const widths = [...this.arcs.keys()].map(name => pen.measureText(name).width / this.font);
         return Math.min(9, Math.max(3.5, ...widths));
     }
 
     draw(now) {
-        const {pen, scale, radius} = this;
-        pen.setTransform(scale, 0, 0, scale, this.canvas.width / 2, this.canvas.height / 2);
-        pen.clearRect(-this.width, -this.height, 2 * this.width, 2 * this.height);
-        this.band.draw(pen, scale);
-        pen.globalAlpha = 1;
-        pen.lineWidth = 1;
-        pen.strokeStyle = colors.theme.line;
-        pen.beginPath();
-        pen.arc(0, 0, radius * 0.67, angle(0), angle(1));
-        pen.stroke();
+        const {nodes, loads, traffic} = this.layers;
+        if (nodes.isStale) this.placeArcs();
+        nodes.refresh(pen => this.drawNodes(pen));
+        loads.refresh(pen => this.drawLoads(pen));
+        traffic.refresh(pen => {
+            if (this.way) this.drawWay(pen, this.way);
+            for (const spark of this.sparks) this.drawSpark(pen, spark, (now - spark.begin) / 1000);
+        });
+    }
+
+    placeArcs() {
         const gap = Math.min(0.018, 1 / this.arcs.size);
         let part = 0;
-        for (const [name, arc] of this.arcs) {
+        for (const arc of this.arcs.values()) {
             arc.begin = angle(part) + gap / 2;
             part += arc.share;
             arc.end = Math.max(arc.begin + 0.002, angle(part) - gap / 2);
-            this.drawArc(name, arc);
         }
-        this.nameNodes();
-        if (this.way) this.drawWay(this.way);
-        for (const spark of this.sparks) this.drawSpark(spark, (now - spark.begin) / 1000);
     }
 
-    drawArc(name, arc) {
-        const {pen, radius} = this, isGone = isDead(arc.node);
-        pen.globalAlpha = arc.presence * (this.focus && this.focus !== name ? 0.3 : 1);
-        pen.fillStyle = colors.css(name);
-        if (isGone) {
+    drawNodes(pen) {
+        pen.lineWidth = 1;
+        pen.strokeStyle = colors.theme.line;
+        pen.beginPath();
+        pen.arc(0, 0, this.radius * 0.67, angle(0), angle(1));
+        pen.stroke();
+        for (const [name, arc] of this.arcs) this.drawArc(pen, name, arc);
+        this.nameNodes(pen);
+    }
+
+    drawArc(pen, name, arc) {
+        pen.globalAlpha = this.opacity(name, arc);
+        if (isDead(arc.node)) {
             pen.strokeStyle = colors.theme.bad;
             pen.lineWidth = 1.5;
             pen.setLineDash([4, 3]);
-            this.trace(arc, 0.825, 0.885);
+            this.trace(pen, arc, 0.825, 0.885);
             pen.stroke();
             pen.setLineDash([]);
             return;
         }
-        this.trace(arc, 0.82, 0.89);
-        pen.fill();
-        if (arc.load < 0.004) return;
-        pen.globalAlpha *= 0.45;
-        this.trace(arc, 0.90, 0.90 + 0.10 * arc.load);
+        pen.fillStyle = colors.css(name);
+        this.trace(pen, arc, 0.82, 0.89);
         pen.fill();
     }
 
-    trace({begin, end}, inner, outer) {
-        const {pen, radius} = this;
+    drawLoads(pen) {
+        for (const [name, arc] of this.arcs) {
+            if (isDead(arc.node) || arc.load < 0.004) continue;
+            pen.globalAlpha = 0.45 * this.opacity(name, arc);
+            pen.fillStyle = colors.css(name);
+            this.trace(pen, arc, 0.90, 0.90 + 0.10 * arc.load);
+            pen.fill();
+        }
+    }
+
+    opacity(name, arc) { return arc.presence * (this.focus && this.focus !== name ? 0.3 : 1); }
+
+    trace(pen, {begin, end}, inner, outer) {
+        const {radius} = this;
         pen.beginPath();
         if (end - begin < STRAIGHT_BELOW) {
-            for (const [at, part] of [[begin, inner], [end, inner], [end, outer], [begin, outer]]) {
-                pen.lineTo(Math.cos(at) * radius * part, Math.sin(at) * radius * part);
-            }
+            const x0 = Math.cos(begin) * radius, y0 = Math.sin(begin) * radius, x1 = Math.cos(end) * radius, y1 = Math.sin(end) * radius;
+            pen.moveTo(x0 * inner, y0 * inner);
+            pen.lineTo(x1 * inner, y1 * inner);
+            pen.lineTo(x1 * outer, y1 * outer);
+            pen.lineTo(x0 * outer, y0 * outer);
         } else {
             pen.arc(0, 0, radius * inner, begin, end);
             pen.arc(0, 0, radius * outer, end, begin, true);
@@ -230,20 +261,19 @@ class Ring {
         pen.closePath();
     }
 
-    nameNodes() {
-        const {pen} = this;
+    nameNodes(pen) {
         pen.textBaseline = 'middle';
         pen.font = `400 ${this.nameSize}px system-ui, sans-serif`;
         for (const [name, arc] of this.arcs) {
             const isUnwell = condition(arc.node) !== 'well';
             pen.globalAlpha = arc.presence * (this.focus && this.focus !== name ? 0.35 : 1);
-            if (this.hasNamesBeside) this.nameBeside(name, arc, isUnwell);
-            else if (this.nameSize >= NAME_SIZE_MIN) this.nameAlong(name, arc, isUnwell);
+            if (this.hasNamesBeside) this.nameBeside(pen, name, arc, isUnwell);
+            else if (this.nameSize >= NAME_SIZE_MIN) this.nameAlong(pen, name, arc, isUnwell);
         }
     }
 
-    nameBeside(name, arc, isUnwell) {
-        const {pen, font, radius} = this, middle = (arc.begin + arc.end) / 2, x = Math.cos(middle), y = Math.sin(middle);
+    nameBeside(pen, name, arc, isUnwell) {
+        const {font, radius} = this, middle = (arc.begin + arc.end) / 2, x = Math.cos(middle), y = Math.sin(middle);
         const reach = radius * 1.03 + font * 0.6;
         pen.textAlign = Math.abs(x) < 0.3 ? 'center' : x > 0 ? 'left' : 'right';
         const room = pen.textAlign === 'center' ? radius : this.width / 2 - Math.abs(x) * reach - 2;
@@ -259,23 +289,22 @@ class Ring {
     }
 
     /** Where there are many: as spokes. */
-    nameAlong(name, arc, isUnwell) {
-        const {pen} = this, middle = (arc.begin + arc.end) / 2, isLeft = Math.cos(middle) < 0;
+    nameAlong(pen, name, arc, isUnwell) {
+        const middle = (arc.begin + arc.end) / 2, isLeft = Math.cos(middle) < 0;
         const reach = this.radius * 1.02 + 4, turn = Math.round(middle / TAU * NAME_ANGLES) / NAME_ANGLES * TAU;
-        pen.save();
-        pen.translate(Math.cos(middle) * reach, Math.sin(middle) * reach);
-        pen.rotate(isLeft ? turn + TAU / 2 : turn);
+        this.layers.nodes.setOrigin(Math.cos(middle) * reach, Math.sin(middle) * reach, isLeft ? turn + TAU / 2 : turn);
         pen.textAlign = isLeft ? 'right' : 'left';
         if (isUnwell) pen.font = `600 ${this.nameSize}px system-ui, sans-serif`;
         pen.fillStyle = isUnwell ? colors.theme[isDead(arc.node) ? 'bad' : 'busy'] : colors.theme.muted;
         pen.fillText(this.shortName(name, this.font * 4.8), 0, 0);
-        pen.restore();
+        if (isUnwell) pen.font = `400 ${this.nameSize}px system-ui, sans-serif`;
     }
 
     shorten(text, room) {
-        if (this.pen.measureText(text).width <= room) return text;
+        const {pen} = this.layers.nodes;
+        if (pen.measureText(text).width <= room) return text;
         let length = text.length;
-        while (length > 1 && this.pen.measureText(`${text.slice(0, length)}…`).width > room) length -= 1;
+        while (length > 1 && pen.measureText(`${text.slice(0, length)}…`).width > room) length -= 1;
         return `${text.slice(0, length)}…`;
     }
 
@@ -302,20 +331,20 @@ class Ring {
         return arc ? (arc.begin + arc.end) / 2 : null;
     }
 
-    drawSpark({from, to, places}, time) {
+    drawSpark(pen, {from, to, places}, time) {
         const [one, other] = [this.arcs.get(from), this.arcs.get(to)];
         if (time <= 0 || time >= 1 || !one || !other) return;
         const [a, b, c] = this.curve(one.begin + (one.end - one.begin) * places[0], other.begin + (other.end - other.begin) * places[1]);
         const t = time * time * (3 - 2 * time), [x, y] = [0, 1].map(i => (1 - t) ** 2 * a[i] + 2 * t * (1 - t) * b[i] + t * t * c[i]);
-        this.pen.globalAlpha = Math.min(1, 5 * time, 5 * (1 - time));
-        this.pen.fillStyle = colors.css(t < 0.4 ? from : to);
-        this.pen.beginPath();
-        this.pen.arc(x, y, this.radius * 0.011 + 1, 0, TAU);
-        this.pen.fill();
+        pen.globalAlpha = Math.min(1, 5 * time, 5 * (1 - time));
+        pen.fillStyle = colors.css(t < 0.4 ? from : to);
+        pen.beginPath();
+        pen.arc(x, y, this.radius * 0.011 + 1, 0, TAU);
+        pen.fill();
     }
 
-    drawWay({slot, entry, members}) {
-        const {pen, radius} = this, [leader, ...copies] = members.map(name => this.middleOf(name));
+    drawWay(pen, {slot, entry, members}) {
+        const {radius} = this, [leader, ...copies] = members.map(name => this.middleOf(name));
         pen.globalAlpha = 1;
         const place = angle((slot + 0.5) / SLOTS);
         pen.strokeStyle = colors.theme.ink;
@@ -327,105 +356,22 @@ class Ring {
         if (leader == null) return;
         pen.lineWidth = 1.5;
         pen.setLineDash([2, 5]);
-        for (const copy of copies) if (copy != null) this.drawCurve(leader, copy, colors.css(members[0]));
+        for (const copy of copies) if (copy != null) this.drawCurve(pen, leader, copy, colors.css(members[0]));
         pen.setLineDash([]);
         pen.lineWidth = 3;
-        if (entry !== members[0] && this.middleOf(entry) != null) this.drawCurve(this.middleOf(entry), leader, colors.theme.ink);
+        if (entry !== members[0] && this.middleOf(entry) != null) this.drawCurve(pen, this.middleOf(entry), leader, colors.theme.ink);
         pen.fillStyle = colors.css(members[0]);
         pen.beginPath();
         pen.arc(Math.cos(leader) * radius * 0.66, Math.sin(leader) * radius * 0.66, 6, 0, TAU);
         pen.fill();
     }
 
-    drawCurve(from, to, color) {
+    drawCurve(pen, from, to, color) {
         const [a, b, c] = this.curve(from, to);
-        this.pen.strokeStyle = color;
-        this.pen.beginPath();
-        this.pen.moveTo(...a);
-        this.pen.quadraticCurveTo(...b, ...c);
-        this.pen.stroke();
-    }
-}
-
-/** The slots, in a band of pixels of which each knows its slot: so 16,384 of them change color within a frame. */
-class Band {
-    constructor() {
-        this.canvas = document.createElement('canvas');
-        this.pen = this.canvas.getContext('2d');
-        /** Red, green, blue and opacity of each slot: what it had, has, and is to have, from when on. */
-        this.old = new Uint8ClampedArray(4 * SLOTS);
-        this.now = new Uint8ClampedArray(4 * SLOTS);
-        this.next = new Uint8ClampedArray(4 * SLOTS);
-        this.begin = new Float64Array(SLOTS);
-        /** Slots whose color changes. */
-        this.busy = [];
-        this.isDone = true;
-    }
-
-    fit(inner, outer, scale) {
-        const [least, most] = [inner * scale, outer * scale], size = 2 * Math.ceil(most + 1), pixels = [], slots = [], cells = [], covers = [];
-        for (let y = 0; y < size; y += 1) {
-            for (let x = 0; x < size; x += 1) {
-                const [right, down] = [x + 0.5 - size / 2, y + 0.5 - size / 2], distance = Math.hypot(right, down);
-                const cover = Math.min(1, distance - least + 0.5, most - distance + 0.5);
-                if (cover <= 0) continue;
-                const turn = (Math.atan2(down, right) + TAU / 4 + TAU) % TAU, part = (turn - OPENING) / (TAU - 2 * OPENING);
-                if (part < 0 || part >= 1) continue;
-                pixels.push(y * size + x);
-                slots.push(Math.floor(part * SLOTS));
-                cells.push(Math.floor((Math.floor(part * CELLS) + 0.5) / CELLS * SLOTS));
-                covers.push(cover);
-            }
-        }
-        Object.assign(this, {pixels: new Uint32Array(pixels), slots: new Uint16Array(slots), cells: new Uint16Array(cells), covers: new Float32Array(covers)});
-        this.canvas.width = this.canvas.height = size;
-        this.image = this.pen.createImageData(size, size);
-        this.isDone = false;
-    }
-
-    /** - tints: of the leaders' places. */
-    set(leaders, tints, patience) {
-        const time = performance.now(), busy = new Set(this.busy);
-        for (let slot = 0, at = 0; slot < SLOTS; slot += 1, at += 4) {
-            const tint = tints[leaders[slot]] ?? [128, 128, 128, 50];
-            const {next} = this;
-            if (next[at] === tint[0] && next[at + 1] === tint[1] && next[at + 2] === tint[2] && next[at + 3] === tint[3]) continue;
-            for (let part = 0; part < 4; part += 1) {
-                this.old[at + part] = this.now[at + part];
-                next[at + part] = tint[part];
-            }
-            // Not all at once, and not in their order: each goes by itself.
-            this.begin[slot] = time + (slot * 7919 % 97) / 97 * patience;
-            busy.add(slot);
-        }
-        this.busy = [...busy];
-        if (busy.size) this.isDone = false;
-    }
-
-    /** Whether something still changes. */
-    paint(time) {
-        if (this.isDone || !this.image) return false;
-        const {old, now, next, begin, pixels, covers} = this, {data} = this.image, slots = this.isCoarse ? this.cells : this.slots;
-        this.busy = this.busy.filter(slot => {
-            const way = stillness.matches ? 1 : Math.min(1, Math.max(0, (time - begin[slot]) / 250));
-            for (let part = 4 * slot; part < 4 * slot + 4; part += 1) now[part] = old[part] + (next[part] - old[part]) * way;
-            return way < 1;
-        });
-        for (let index = 0; index < pixels.length; index += 1) {
-            const to = 4 * pixels[index], from = 4 * slots[index];
-            data[to] = now[from];
-            data[to + 1] = now[from + 1];
-            data[to + 2] = now[from + 2];
-            data[to + 3] = now[from + 3] * covers[index];
-        }
-        this.pen.putImageData(this.image, 0, 0);
-        this.isDone = this.busy.length === 0;
-        return !this.isDone;
-    }
-
-    draw(pen, scale) {
-        const size = this.canvas.width / scale;
-        pen.globalAlpha = 1;
-        if (size) pen.drawImage(this.canvas, -size / 2, -size / 2, size, size);
+        pen.strokeStyle = color;
+        pen.beginPath();
+        pen.moveTo(...a);
+        pen.quadraticCurveTo(...b, ...c);
+        pen.stroke();
     }
 }
