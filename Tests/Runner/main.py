@@ -75,11 +75,12 @@ def start_all(runner: Runner, folder: str) -> None:
     real = [job for job in jobs if job not in virtual and job.name not in ALONE]
     suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3', '-spread'], is_one_test=True)
     instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder], is_one_test=True)
+    model = Job('the model of splits and merges', [sys.executable, '-B', 'Tests/Models/shapes.py'], is_one_test=True)
     # Tests in real time have timeouts, so few run at once. The suite sends one command at a time, and mostly waits for syncs.
     runner.start([suite], workers=1)
     busy = runner.start([job for job in real if BUSY.match(job.name)], workers=1)
     runner.start([*(job for job in real if not BUSY.match(job.name)), instructions], workers=2, after=busy)
-    runner.start(longest_first(virtual), workers=min(CORES, 4), when_idle=True)
+    runner.start(longest_first([*virtual, model]), workers=min(CORES, 4), when_idle=True)
 
 
 def main() -> int:
