@@ -3,12 +3,20 @@ import TorcClient
 
 /// A plan as people read it.
 enum PlanTable {
+    private static let splitWarning: [String] = [
+        "the ring is one shard now, and would split into several; for applications this means:",
+        "  a pipeline in database 0 keeps its order only for each key, and MGET may see a part of an MSET",
+        "  commands, transactions and scripts on keys of several slots stay atomic, but are slower",
+        "  a transaction or script cannot SELECT another database, nor use MOVE, SWAPDB or FLUSHALL",
+    ]
+
     static func lines(of plan: TorcPlan) -> [String] {
         var lines = [summary(of: plan)]
         if plan.unknownSlots > 0 {
             let whom = plan.silent.isEmpty ? "" : "; no answer from \(plan.silent.joined(separator: ", "))"
             lines.append("\(plan.unknownSlots) slots count as empty: nobody said what they hold\(whom)")
         }
+        if plan.splitsRing { lines += splitWarning }
         if let leads = leads(of: plan) { lines.append(leads) }
         if !plan.moves.isEmpty {
             lines += Columns.lines(

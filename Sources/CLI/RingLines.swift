@@ -8,13 +8,13 @@ enum RingLines {
 
     // MARK: Settings
 
-    /// As RING takes them, and the layout, which cannot be changed.
+    /// As RING takes them, and `db0`, which cannot be changed.
     static func all(of settings: TorcSettings) -> [String] {
         let layout: DatabaseLayout = settings.hasSingleDatabaseZero ? .single : .sharded
         var lines: [String] = ["\(Parameter.replicas.text)=\(settings.replicas)"] + settings.assignments
         // Released programs print the layout as the fourth line.
         lines.insert("\(Parameter.layout.text)=\(layout)", at: min(3, lines.count))
-        return settings.isOneShard ? lines + ["sharding=never"] : lines
+        return lines + (settings.isOneShard ? ["sharding=never"] : settings.shardsAutomatically ? ["sharding=auto"] : [])
     }
 
     static func replicas(of settings: TorcSettings) -> [String] {
@@ -30,7 +30,7 @@ enum RingLines {
     static func lines(of change: SettingsChange, _ settings: TorcSettings) -> [String] {
         switch change {
         case .replicas: return ["each key is to have \(copies(settings.replicas)); \(progress)"]
-        case .parameter, .several: return all(of: settings)
+        case .parameter, .automaticSharding, .several: return all(of: settings)
         case .pin(let pin):
             guard let placed = settings.pins.first(where: { settings.isOneShard || $0.slot.number == pin.slot.index }) else {
                 return ["\(subject("slot \(pin.slot)", settings)) is to be where the rules say; \(progress)"]

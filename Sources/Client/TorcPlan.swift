@@ -44,6 +44,8 @@ public struct TorcPlan: Equatable, Sendable {
     /// Slots of which nobody said how much they hold, and who was asked for that.
     public let unknownSlots: UInt64
     public let silent: [String]
+    /// True if the ring is one shard now and would be several, which changes what applications may rely on.
+    public let splitsRing: Bool
     public let nodes: [Node]
     public let moves: [Move]
     public let leaders: [Lead]
@@ -61,6 +63,7 @@ public struct TorcPlan: Equatable, Sendable {
         bytes = tree["bytes"]?.count ?? 0
         seconds = tree["seconds"]?.count
         unknownSlots = tree["unknown_slots"]?.count ?? 0
+        splitsRing = tree["splits_ring"] == .boolean(true)
         silent = tree["silent"]?.elements.compactMap(\.text) ?? []
         self.nodes = nodes.map { Node(id: $0["id"]?.text ?? "", now: Load($0, ""), then: Load($0, "_then")) }
         self.moves = moves.map {

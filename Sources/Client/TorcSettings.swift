@@ -23,6 +23,8 @@ public struct TorcSettings: Equatable, Sendable {
     public let hasSingleDatabaseZero: Bool
     /// True if the ring was founded with `-sharding never`: all keys share one log and one leader.
     public let isOneShard: Bool
+    /// True if its sharding is `auto`: it is one shard while every node holds every key.
+    public let shardsAutomatically: Bool
     /// The bound in bytes of all databases together that have none of their own; 0: none.
     public let maxmemory: UInt64
     /// Of the databases that have none of their own.
@@ -51,7 +53,8 @@ extension TorcSettings: RingAnswer {
             change: tree["change"]?.count, replicas: Int(clamping: replicas), pins: pins.elements.compactMap { Pin($0) },
             keyspaceEvents: tree["notify_keyspace_events"]?.text ?? "", readLeases: tree["read_leases"] == .boolean(true),
             hasSingleDatabaseZero: tree[Parameter.layout.text]?.text == DatabaseLayout.single.rawValue,
-            isOneShard: tree["sharding"]?.text == "never", maxmemory: tree["maxmemory"]?.count ?? 0,
+            isOneShard: tree["sharding"]?.text == "never", shardsAutomatically: tree["sharding"]?.text == "auto",
+            maxmemory: tree["maxmemory"]?.count ?? 0,
             evictionPolicy: tree["maxmemory_policy"]?.text.flatMap(TorcEvictionPolicy.init) ?? .noEviction,
             scriptTimeLimit: .milliseconds(
                 tree["script_time_limit_ms"]?.count ?? Parameter.Name.scriptTimeLimit.spec.defaultValue),

@@ -29,8 +29,9 @@ enum NodeCommand {
                     Parameter.layout.text, "sharded|single", \.layout, .choice(of: DatabaseLayout.choices, named: \.rawValue),
                     Parameter.layout.help),
                 .value(
-                    "sharding", "always|never", \.sharding, .name,
-                    "whether a new ring has a log for each slot, or one log for all keys, as a single Redis; then further nodes are spares"
+                    "sharding", "auto|always|never", \.sharding, .name,
+                    "auto: a new ring has one log, as a single Redis, while every node has every key; always (and with "
+                        + "-redis-cluster): a log for each slot; never: one log at any size"
                 ),
                 .value(
                     "cluster-commands", "auto|yes|no", \.clusterCommands, .name,

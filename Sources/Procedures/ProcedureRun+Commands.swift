@@ -12,7 +12,7 @@ extension ProcedureRun {
         switch info.kind {
         case .data: try handle(info)
         case .node(let kind) where kind.isOfDatabase: try carryOut(onKeyspace: kind, RESPCommand(words))
-        case .node(.flushAll) where draft.isWide: try flushAll(RESPCommand(words))
+        case .node(.flushAll) where draft.spansRing: try flushAll(RESPCommand(words))
         case .session(.ping) where words.count > 2: throw .arity("ping")
         case .session(.ping) where words.count == 1: context.reply.simple("PONG")
         case .session(.ping), .session(.echo): context.reply.bulk(words[1])

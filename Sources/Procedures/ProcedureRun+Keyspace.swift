@@ -23,7 +23,7 @@ extension ProcedureRun {
         let prefix: [UInt8] = Self.literalPrefix(of: request.pattern ?? [])
         guard let view = try view(ofKeysFrom: prefix) else { return }
         if request.count > 4 * Context.pageCount, leaveLoop() { throw RedisFault(.procedureTooSlow) }
-        let spansSlots: Bool = draft.isWide && database == .zero && Slot(ofKeysWithPrefix: prefix) == nil
+        let spansSlots: Bool = draft.spansRing && database == .zero && Slot(ofKeysWithPrefix: prefix) == nil
         var next: Slot? = context.slot(of: database, withPrefix: prefix, from: spansSlots ? request.cursor.slot : 0)
         var after: [UInt8]? = next.flatMap { slot in
             spansSlots && slot.index != request.cursor.slot ? nil : request.cursor.mark.flatMap { view.resume(at: $0, in: slot) }
@@ -68,7 +68,7 @@ extension ProcedureRun {
     private func flush(_ command: RESPCommand) throws(RedisFault) {
         guard NodeCommand.isFlush(command) else { throw .syntax }
         guard try view(ofKeysFrom: []) != nil else { return }
-        guard database == .zero, !draft.isWide else {
+        guard database == .zero, !draft.spansRing else {
             draft.flush(database)
             return context.reply.ok()
         }
@@ -98,7 +98,7 @@ extension ProcedureRun {
         let slot: Slot? = database.slot ?? Slot(ofKeysWithPrefix: prefix)
         if view == nil {
             neededSlot = slot ?? Slot(key: [])
-        } else if slot.map(draft.holds) != true, slot != nil || !draft.isWide, draft.scope != .allSlots {
+        } else if slot.map(draft.holds) != true, slot != nil || !draft.spansRing, draft.scope != .allSlots {
             context.leaveSlot()
             throw .crossSlot
         }

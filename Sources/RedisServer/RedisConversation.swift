@@ -102,6 +102,9 @@ final class RedisConversation: Conversation {
         (session.layout, session.isOfCluster) = (clients.layout, redis.redirects)
         ahead.removeAll()
         ahead.database = session.database
+        // What is under way was sent by the rules of the other layout.
+        if !answers.isEmpty, job == nil, nextJob == nil { nextJob = Barrier() }
+        if seen != nil { followSession() }
     }
 
     var speaks: ProtocolKind { .resp }

@@ -19,6 +19,11 @@ package protocol ReplicationDelegate: AnyObject {
     func onStepDown(from leadership: Leadership)
     /// Return true to put off a planned change, and call `Replicator.step` when it may go ahead.
     func delaysTransfer(of replica: Replica) -> Bool
+    /// False while the shard has state that spans its slots, so that it can neither split nor merge.
+    func mayReshape(_ replica: Replica) -> Bool
+    /// The shards are about to close. What must hold for all slots of the new shards has to be appended now.
+    /// - Parameter firstSlots: the lowest slot of each new shard.
+    func willReshape(_ replicas: [Replica], into firstSlots: [Slot])
     /// False if anything waits for the shard or holds it, so that it must be stepped now and then.
     func isIdle(_ replica: Replica) -> Bool
     /// How many versions this node has issued outside its logs (`EpochBudget`).
@@ -29,6 +34,8 @@ package protocol ReplicationDelegate: AnyObject {
     /// This node is about to begin or cease to lead some shard.
     func onLeaderChange()
     func onNewEpoch(of replica: Replica)
+    /// Other shards have taken the slots of the `old` ones, which this node no longer uses.
+    func onReshape(from old: [Replica], to new: [Replica])
     /// This node is about to report its state to the shard's leader.
     func onFollow(_ replica: Replica)
 

@@ -36,6 +36,8 @@ extension ReplicationPart {
     var scrubber: Scrubber { replicator.scrubber }
     var antiEntropy: AntiEntropy { replicator.antiEntropy }
     var repairer: CopyRepairer { replicator.repairer }
+    var reshaper: Reshaper { replicator.reshaper }
+    var merger: Merger { replicator.merger }
     var bootstrap: Bootstrap { replicator.bootstrap }
 
     @inline(__always)

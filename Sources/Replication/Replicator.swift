@@ -46,6 +46,8 @@ package final class Replicator {
     package let reconfigurer: Reconfigurer
     package let forced: ForcedReconfiguration = ForcedReconfiguration()
     let spreader: ConfigurationSpreader
+    package let reshaper: Reshaper = Reshaper()
+    let merger: Merger = Merger()
     package let confirmations: Confirmations
     let copier: Copier
     let supplier: Supplier
@@ -131,8 +133,9 @@ package final class Replicator {
         readReplicas = ReadReplicas(settings)
         let parts: [ReplicationPart] = [
             paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
-            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter,
+            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger,
         ]
+        census.ringSlotCount = settings.slotCount
         for part in parts { part.attach(to: self) }
     }
 
@@ -165,14 +168,31 @@ package final class Replicator {
     func setConfiguration(_ configuration: Configuration, of replica: Replica) {
         let isFirst: Bool = !isConfigured(replica.shard)
         configurations.set(configuration, of: replica)
-        if isFirst, replica.isWide { claimSlots(for: replica) }
+        guard isFirst, let wide = replica.wide else { return }
+        claimSlots(for: replica)
+        wide.needsSplit = targets.divides(wide.slots)
+    }
+
+    /// Forgets shards whose slots are about to belong to others.
+    func remove(_ replicas: [Replica]) {
+        configurations.remove(replicas)
+        for replica in replicas {
+            replica.forEachSlot { replicasBySlot[$0.index] = nil }
+            shardsWithReplicas.remove(replica.shard)
+            census.settle(replica.shard)
+        }
+    }
+
+    /// The members that the shard should have, the leader first. One that has to split stays where it is until then.
+    package func targets(of replica: Replica) -> [Member] {
+        replica.needsSplit ? replica.configuration?.members ?? [] : targets[replica.firstSlot]
     }
 
     /// Replaces the replicas that were created before the shard's slots were known. They have no data, but requests may wait for them.
-    private func claimSlots(for replica: Replica) {
+    func claimSlots(for replica: Replica) {
         var replaced: [Replica] = []
         for slot in replica.slots where slot != replica.firstSlot {
-            if let old = exchange(&replicasBySlot[slot.index], with: replica) { replaced.append(old) }
+            if let old = exchange(&replicasBySlot[slot.index], with: replica), old !== replica { replaced.append(old) }
         }
         for old in replaced {
             shardsWithReplicas.remove(old.shard)
@@ -189,6 +209,8 @@ package final class Replicator {
     /// The ring records have changed.
     package func onTargets(_ targets: Targets) {
         self.targets = targets
+        for (shard, slots) in configurations.wideShards { replica(shard).wide?.needsSplit = targets.divides(slots) }
+        merger.onTargets()
         peers.setReadReplicas(targets.readers)
         census.onNewTargets(for: configurations.shards)
         for replica in configuredReplicas

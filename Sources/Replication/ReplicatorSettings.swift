@@ -50,6 +50,10 @@ package struct ReplicatorSettings: Sendable {
     package var sealedPatience = Duration.milliseconds(300)
     /// The period of the sweep over all shards.
     package var sweepInterval = Duration.seconds(5)
+    /// How long the targets must stay the same before shards are merged.
+    package var mergeAfter: Duration = .seconds(60)
+    /// Tests and the simulator use rings with fewer slots.
+    package var slotCount: Int = Slot.count
     package var pullTimeout = Duration.seconds(1)
     package var dropQueryInterval = Duration.milliseconds(200)
     /// How often the node compares its configurations with a random peer's.

@@ -56,6 +56,7 @@ protocol PartAccess {
 extension PartAccess {
     var lockTable: LockTable { service.lockTable }
     var admission: Admission { service.admission }
+    var keyLocks: KeyLocks { service.keyLocks }
     var parking: Parking { service.parking }
     var busyNotices: BusyNotices { service.busyNotices }
     var requestRuns: RequestRuns { service.requestRuns }

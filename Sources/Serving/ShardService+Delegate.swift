@@ -10,7 +10,10 @@ extension ShardService: ReplicationDelegate {
     }
 
     package func onConfirmationsChanged() { readPath.hurry() }
-    package func onResume(of replica: Replica) { admission.resume(replica) }
+    package func onResume(of replica: Replica) {
+        if replica.isWide { slotLocks.restoreLocks(of: replica) }
+        admission.resume(replica)
+    }
 
     package func onSuspend(of replica: Replica) {
         readPath.readmitReads(of: replica)
@@ -36,6 +39,24 @@ extension ShardService: ReplicationDelegate {
         let commands: [LongCommand] = longCommands.commands(in: replica)
         for command in commands { command.delaysTransfer = true }
         return !commands.isEmpty
+    }
+
+    /// A lock and a flush marker of database 0 mean something else in a ring of one shard than in one of several.
+    package func mayReshape(_ replica: Replica) -> Bool {
+        lockTable.lockedSlots(of: replica).isEmpty && replica.tally.spaces.locks == 0
+            && (keyspace.latestFlush(of: .zero, in: replica.firstSlot) == nil || replicator.has(.reshapeWhileFlushing))
+    }
+
+    package func willReshape(_ replicas: [Replica], into firstSlots: [Slot]) {
+        backupCuts.passMarks(of: replicas, to: firstSlots)
+    }
+
+    package func onReshape(from old: [Replica], to new: [Replica]) {
+        backupCuts.passSnapshots(of: old, to: new)
+        for replica in old {
+            keyEvents.discardEvents(of: replica)
+            admission.resume(replica)
+        }
     }
 
     package func isIdle(_ replica: Replica) -> Bool { admission.isIdle(replica) }

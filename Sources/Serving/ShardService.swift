@@ -12,13 +12,13 @@ package final class ShardService {
     package var parameters: Parameters = Parameters() {
         didSet { if parameters != oldValue { memory.onParametersChanged() } }
     }
-    /// True if all slots share a log. A node knows this before it has heard of any configuration.
-    package var isOneShard: Bool = false
+    package var layout: DatabaseLayout = .sharded
     /// Why the ring cannot yet do what needs that level; nil if it can.
     package var obstacle: (FeatureLevel) -> String? = { _ in nil }
 
     package let lockTable: LockTable = LockTable()
     package let admission: Admission
+    let keyLocks: KeyLocks
     package let parking: Parking
     let busyNotices: BusyNotices
     let requestRuns: RequestRuns
@@ -51,7 +51,8 @@ package final class ShardService {
         self.settings = settings
         self.replicator = replicator
         let queue: WaitQueue = WaitQueue()
-        admission = Admission(replicator, queue)
+        admission = Admission(replicator, queue, lockTable)
+        keyLocks = KeyLocks(replicator)
         parking = Parking(replicator, queue)
         busyNotices = BusyNotices(replicator)
         responder = Responder(replicator)
@@ -80,7 +81,8 @@ package final class ShardService {
         writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, earlyAnswers)
         requestRuns = RequestRuns(replicator, inPlaceReads, writePath, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
-            admission, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads, writePath, writeSets, earlyAnswers,
+            admission, keyLocks, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads, writePath, writeSets,
+            earlyAnswers,
             executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
             participant, backupCuts, expirer, collector, flushCollector, memory, evictor, accesses,
@@ -91,6 +93,13 @@ package final class ShardService {
     }
 
     deinit { replicator.delegate = nil }
+
+    /// True if all slots share a log, as far as this node knows.
+    package var isOneShard: Bool {
+        layout == .oneShard
+            || layout == .auto
+                && replicator.configurations.wideShards.first.map { replicator.replica($0.shard).spansRing } == true
+    }
 
     /// What STATUS shows of this node.
     package func status() -> NodeStatus {

@@ -8,14 +8,14 @@ import TorcModel
 ///     disk 9f86d081884c7d65
 ///     ring 60303ae22b998861        (once known)
 ///     db0 single                   (in such a ring only)
-///     sharding never               (in such a ring only, which has format 12)
+///     sharding auto                (or never; only such a ring has format 12)
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
     static let format = 11
     /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
     static let singleFormat: Int = 10
-    /// Format 11 in a ring of one shard, whose configurations and log entries name slots. No earlier program may open that.
+    /// Format 11 in a ring with wide shards, whose configurations and log entries name slots. No earlier program may open that.
     static let oneShardFormat: Int = 12
     /// Those from here on are read too (`DiskStore.format`).
     static let oldestFormat = 3
@@ -36,12 +36,12 @@ struct DataFolderRecord: Equatable, Sendable {
 
     var bytes: [UInt8] {
         var lines = [
-            "format \(layout == .oneShard ? Self.oneShardFormat : Self.format)", "node \(node)",
+            "format \(layout.hasWideShards ? Self.oneShardFormat : Self.format)", "node \(node)",
             "disk \(Hex.padded(disk.rawValue))",
         ]
         if let ring { lines.append("ring \(Hex.padded(ring.rawValue))") }
         if layout == .single { lines.append("db0 single") }
-        if layout == .oneShard { lines.append("sharding never") }
+        if let sharding = layout.sharding { lines.append("sharding \(sharding)") }
         lines += ["incarnation \(incarnation)", "created-by \(createdBy)"]
         return Array(lines.map { $0 + "\n" }.joined().utf8)
     }
@@ -67,8 +67,11 @@ struct DataFolderRecord: Equatable, Sendable {
             layout = .single
         }
         if format == Self.oneShardFormat {
-            guard try take("sharding") == "never", layout == .sharded else { throw .damaged("bad sharding") }
-            layout = .oneShard
+            let sharding: String = try take("sharding")
+            guard let wide = DatabaseLayout.allCases.first(where: { $0.sharding == sharding }), layout == .sharded else {
+                throw .damaged("bad sharding")
+            }
+            layout = wide
         }
         guard let node = NodeID(try take("node")) else { throw .damaged("bad node") }
         guard let disk = UInt64(try take("disk"), radix: 16), disk != 0 else { throw .damaged("bad disk") }

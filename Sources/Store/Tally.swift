@@ -20,6 +20,7 @@ package struct Tally: Equatable, Sendable {
         /// Timers of hash fields. Each has a TTL.
         package fileprivate(set) var timers: UInt32 = 0
         package fileprivate(set) var locks: UInt16 = 0
+        /// The decisions and intents of transactions.
         package fileprivate(set) var decisions: UInt16 = 0
         package fileprivate(set) var flushMarkers: UInt8 = 0
 
@@ -41,7 +42,7 @@ package struct Tally: Equatable, Sendable {
             switch space {
             case .scripts, .staged, .cutMark: break
             case .lock: locks &+= UInt16(truncatingIfNeeded: sign)
-            case .decisions: decisions &+= UInt16(truncatingIfNeeded: sign)
+            case .decisions, .intents: decisions &+= UInt16(truncatingIfNeeded: sign)
             case .flush: flushMarkers &+= UInt8(truncatingIfNeeded: sign)
             case .pages: pages &+= UInt32(truncatingIfNeeded: sign)
             case .garbage: garbage &+= UInt32(truncatingIfNeeded: sign)

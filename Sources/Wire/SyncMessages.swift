@@ -164,6 +164,8 @@ package struct CopyTail: Equatable, Sendable {
     package let forgotten: Version
     /// Nil: the sender does not say, as earlier programs do not.
     package let unmarked: UnmarkedRequests?
+    /// The encoded ids from before a recent split or merge, or empty. They are sent only together with `unmarked`.
+    package var inherited: [UInt8] = []
 
     package init(requests: [RememberedRequest], forgotten: Version, unmarked: UnmarkedRequests?) {
         self.requests = requests
@@ -177,20 +179,23 @@ extension CopyTail: WireFormat {
     package func write(to writer: inout ByteWriter) {
         // Earlier programs store each under its version: the next one takes its place.
         let version = requests.first?.version ?? forgotten
-        let words = unmarked.map { [$0.clients, $0.coordinators] } ?? []
+        // A third word says that `inherited` follows.
+        let words = unmarked.map { [$0.clients, $0.coordinators] + (inherited.isEmpty ? [] : [.zero]) } ?? []
         let heads = words.map { word in
             RememberedRequest(
                 request: RequestID(own: word), version: version, timestamp: Timestamp(milliseconds: 0), answer: BriefAnswer())
         }
         writer.write(heads + requests)
         writer.write(forgotten)
+        if words.count == 3 { writer.write(inherited) }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let requests: [RememberedRequest] = try reader.readArray(elementBytesMin: 34)
         let words = requests.prefix { $0.request.isOwn }.map { Version(rawValue: $0.request.number) }
         self.requests = Array(requests.dropFirst(words.count))
         forgotten = try reader.read()
-        unmarked = words.count == 2 ? UnmarkedRequests(clients: words[0], coordinators: words[1]) : nil
+        unmarked = words.count >= 2 ? UnmarkedRequests(clients: words[0], coordinators: words[1]) : nil
+        if words.count == 3 { inherited = try reader.readBytes(max: Limits.valueBytesMax) }
     }
 }
 

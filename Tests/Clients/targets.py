@@ -36,6 +36,15 @@ def ring():
 
 
 @functools.cache
+def sharded_ring():
+    """Four nodes, so that database 0 is spread over several shards."""
+    return Ring(settings.binaries, 4)
+
+
+def sharded_addresses(): return [node.address for node in sharded_ring().nodes] if is_torc() else addresses()
+
+
+@functools.cache
 def ring_on_disk():
     """Three nodes for tests that kill them, and start them again."""
     return Ring(settings.binaries, 3, '-fsync', 'everysec', storage='rocksdb')

@@ -41,6 +41,7 @@ class Async(unittest.TestCase):
             ring.await_settled()
             leader = ring.leader('db1')
             others, cache, durable = [node for node in ring.nodes if node is not leader], self.client(leader, 1), self.client(leader, 0)
+            durable.blpop(['nothing'], 0.2)  # The leader renews its contact only in a tick.
             return without_members(lambda: cache.set('k', 1), lambda: cache.get('k')) == [True, b'1']
         until(answers_early, 60, 'an early answer')
         # The first of these takes until its timeout, and by then the leader is out of contact.

@@ -133,7 +133,7 @@ class CacheTests(unittest.TestCase):
         Client(self.ring.nodes).insist([('FLUSHALL',)])
         self.ring.nodes[0].ask('CONFIG', 'RESETSTAT')
         leaders = {self.ring.leader(f'db{number}'): number for number in range(30, 45)}
-        stale, busy = list(leaders.values())[:2]
+        stale, busy = [*leaders.values(), 30][:2]  # with different leaders, if the ring has several
         queue = self.client(29, policy='noeviction')
         self.configure(maxmemory='200k', policy='allkeys-lru')
         self.fill(queue, 'job', 40)

@@ -14,7 +14,7 @@ import redis
 
 import settings
 import targets
-from caches.client import bring_back, reference_ring
+from caches.client import bring_back
 from processes import Ring, until
 from wire import Errand, Link, encode, exchange
 
@@ -40,10 +40,10 @@ class OnSharedRing(unittest.TestCase):
     def setUp(self): self.client().flushall()
 
     def client(self, number=0):
-        addresses = targets.addresses()
+        addresses = targets.sharded_addresses()
         return self.enterContext(redis.Redis(*addresses[number % len(addresses)], socket_timeout=120))
 
-    def link(self, address=None): return self.enterContext(contextlib.closing(Link(address or targets.addresses()[0])))
+    def link(self, address=None): return self.enterContext(contextlib.closing(Link(address or targets.sharded_addresses()[0])))
 
     def agree(self, *commands):
         """The commands, as one pipeline, have the replies that they have on Redis."""
@@ -105,7 +105,7 @@ class Replies(OnSharedRing):
     def test_no_reader_sees_a_part_of_a_large_mset_or_del(self):
         keys = [f'key:{n}' for n in range(20_000)]
         for database in (0, 1):
-            writer, reader = (self.enterContext(redis.Redis(*targets.addresses()[0], db=database, socket_timeout=120)) for _ in range(2))
+            writer, reader = (self.enterContext(redis.Redis(*targets.sharded_addresses()[0], db=database, socket_timeout=120)) for _ in range(2))
             for command in (('mset', *[word for key in keys for word in (key, 1)]), ('del', *keys)):
                 with concurrent.futures.ThreadPoolExecutor(1) as pool:
                     write = pool.submit(writer.execute_command, *command)
@@ -189,14 +189,14 @@ class Behaviour(OnSharedRing):
     def test_blocked_commands_do_not_poll(self):
         client = self.client()
         for stream in ('one', 'two'): client.xgroup_create(stream, 'group', mkstream=True)
-        before = counters(targets.ring().nodes)
+        before = counters(targets.sharded_ring().nodes)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             waiters = [pool.submit(self.client().xreadgroup, 'group', 'me', {'one': '>', 'two': '>'}, block=30_000),
                        pool.submit(self.client().xread, {'one': '$', 'two': '$'}, block=30_000),
                        pool.submit(self.client().blmove, 'source', 'target', 30)]
             self.await_blocked(3)
             self.assertIsNone(client.blpop(['a', 'b'], 0.5))
-            self.assertEqual((counters(targets.ring().nodes) - before)['transactions'], 4)
+            self.assertEqual((counters(targets.sharded_ring().nodes) - before)['transactions'], 4)
             client.xadd('two', {'a': 1}, id='1-1'), client.rpush('source', 'job')
             message = [[b'two', [(b'1-1', {b'a': b'1'})]]]
             self.assertEqual([waiter.result() for waiter in waiters], [message, message, b'job'])
@@ -211,7 +211,7 @@ class Behaviour(OnSharedRing):
         with concurrent.futures.ThreadPoolExecutor() as pool:
             workers = [pool.submit(work, self.client(number)) for number in range(3)]
             for start in range(0, count, 30):
-                with contextlib.closing(Link(targets.addresses()[0])) as link:
+                with contextlib.closing(Link(targets.sharded_addresses()[0])) as link:
                     pipeline(link, enqueue(start + 1))
                     pipeline(link, [command for n in range(start, start + 30) if n != start + 1 for command in enqueue(n)])
             self.assertEqual([worker.result() for worker in workers], [0, 0, 0])
@@ -244,10 +244,10 @@ class Behaviour(OnSharedRing):
         client, count = self.client(), 20_000
         pipeline(self.link(), [('hset', f'job:{n}', 'data', n) for n in range(count)])
         client.zadd('done', {f'job:{n}': n for n in range(count)})
-        before = counters(targets.ring().nodes)
+        before = counters(targets.sharded_ring().nodes)
         script = "for _, id in ipairs(redis.call('zrange', KEYS[1], 0, -1)) do redis.call('del', id) end return redis.call('del', KEYS[1])"
         self.assertEqual((client.eval(script, 1, 'done'), client.dbsize()), (1, 0))
-        self.assertLess((counters(targets.ring().nodes) - before)['runs'], 40)
+        self.assertLess((counters(targets.sharded_ring().nodes) - before)['runs'], 40)
 
     @unittest.skipUnless(targets.is_torc(), 'about Torc')
     def test_script_kill_ends_a_script_on_several_slots_and_undoes_it(self):
@@ -265,7 +265,7 @@ class Behaviour(OnSharedRing):
     @unittest.skipUnless(targets.is_torc(), 'about Torc')
     def test_a_json_batch_is_atomic_in_order_and_done_once(self):
         def ask(number, *requests):
-            with socket.create_connection(targets.addresses()[number], 20) as link, link.makefile() as lines:
+            with socket.create_connection(targets.sharded_addresses()[number], 20) as link, link.makefile() as lines:
                 link.sendall(''.join(json.dumps(request) for request in requests).encode())
                 return [json.loads(lines.readline()) for _ in requests]
 
@@ -298,7 +298,7 @@ class OnOwnRing(unittest.TestCase):
         else: return sum(map(int, client.pipeline().mget(self.ACCOUNTS).execute()[0]))
 
     def test_no_reader_sees_another_sum_while_nodes_are_killed_and_paused(self):
-        ring = self.enterContext(contextlib.closing(reference_ring(settings.binaries)))
+        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 4, '-fsync', 'always', storage='rocksdb')))
         redis.Redis(*ring.nodes[0].address).mset(dict.fromkeys(self.ACCOUNTS, 1000))
         over, done, sums = threading.Event(), collections.Counter(), set()
 
@@ -314,12 +314,12 @@ class OnOwnRing(unittest.TestCase):
             before = done.copy()
             until(lambda: all((done - before)[node.name, kind] >= 20 for node in nodes for kind in kinds), 60, lambda: f'work goes on: {done - before}')
         kinds = ('script', 'multi', 'read')
-        with concurrent.futures.ThreadPoolExecutor(9) as pool:
+        with concurrent.futures.ThreadPoolExecutor(12) as pool:
             try:
                 workers = [pool.submit(keep, node, kind) for node in ring.nodes for kind in kinds]
                 for number in range(settings.amount(3, 24)):
                     await_progress(ring.nodes)
-                    victim = ring.nodes[number % 3]
+                    victim = ring.nodes[number % 4]
                     if number % 2: victim.process.send_signal(signal.SIGSTOP)
                     else: victim.end(signal.SIGKILL)
                     began = time.monotonic()

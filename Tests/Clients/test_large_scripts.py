@@ -160,7 +160,8 @@ class Walks(Case):
         client = self.client(0)
         client.mset(dict.fromkeys(('a1{u}', '{}a', '{ua', '{u}a'), 1))
         for pattern in ('*', 'a*{u}', '{}*', '{u*'):
-            with self.subTest(pattern): self.assertEqual(client.eval(PAGE, 0, 0, 'MATCH', pattern), [b'0', sorted(client.keys(pattern))])
+            cursor, keys = client.eval(PAGE, 0, 0, 'MATCH', pattern)
+            with self.subTest(pattern): self.assertEqual([cursor, sorted(keys)], [b'0', sorted(client.keys(pattern))])
 
     def test_collections_are_scanned_in_pages(self):
         client, members = self.client(1), [b'member%d' % number for number in range(2000)]

@@ -1,4 +1,4 @@
-"""A ring that was founded with -sharding never: three nodes on disk, beside redis-server."""
+"""A ring of one shard: three nodes on disk, beside redis-server."""
 
 import concurrent.futures
 import functools

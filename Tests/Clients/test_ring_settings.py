@@ -15,7 +15,7 @@ CHOICES = {'notify-keyspace-events': ('xE', ''), 'read-leases': ('yes', 'no'), '
 class RingSettingsTests(GuardedCase):
     def stored(self, node):
         pairs = (line.split('=') for line in self.torc(node, 'RING').splitlines())
-        return {name: value for name, value in pairs if name not in ('replicas', 'db0')}
+        return {name: value for name, value in pairs if name not in ('replicas', 'db0', 'sharding')}
 
     def client(self, node): return self.enterContext(redis.Redis(*node.address, decode_responses=True))
 

@@ -51,10 +51,10 @@ def message(reply): return [item[1].decode() for item in tree(reply)[1][2:]]
 
 
 def events(link):
-    """Without the replicas that a busy machine takes down for a moment."""
+    """Those of `mymaster`, without the replicas that a busy machine takes down for a moment."""
     while True:
         channel, text = message(link.replies.next() or exchange([Errand(link, [], 1)], 30)[0][0])
-        if not (channel.endswith('sdown') and text.startswith('slave ')): yield [channel, text]
+        if 'mymaster' in text and not (channel.endswith('sdown') and text.startswith('slave ')): yield [channel, text]
 
 
 def shape(reply):

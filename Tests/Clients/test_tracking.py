@@ -240,7 +240,7 @@ class Invalidations(Case):
 
     def test_an_invalidation_never_overtakes_the_reply_that_it_outdates(self):
         """A slow command of another slot holds the reply back while the key is written."""
-        ring = targets.ring()
+        ring = targets.sharded_ring()
         slow = next(key for key in map(str, range(100)) if ring.leader(key) is not ring.leader('{tracked}'))
         for node in ring.nodes:
             key = fresh()

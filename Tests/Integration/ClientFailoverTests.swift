@@ -45,7 +45,7 @@ final class ClientFailoverTests: IntegrationTestCase {
     }
 
     func test_repl_leaderStops_goesOnWithItsSuccessor() throws {
-        let ring = try TestRing(3, in: self)
+        let ring = try TestRing(4, in: self)
         // Without a word of the others it would wait for half of that.
         let terminal = try startREPL(ring, ["-timeout", "60s"])
         let client = try ring.client(0)
@@ -62,7 +62,7 @@ final class ClientFailoverTests: IntegrationTestCase {
     }
 
     func test_repl_leaderDies_itsKeysAreServed() throws {
-        let ring = try TestRing(3, in: self)
+        let ring = try TestRing(4, in: self)
         let terminal = try startREPL(ring)
         ring.kill(2)
         for number in 0..<30 {

@@ -39,17 +39,25 @@ final class DistributionTests: IntegrationTestCase {
         XCTAssertEqual(try ring.client(3).getAll(entries.map(\.key)).count, 400)
     }
 
-    func test_threeNodes_threeReplicas_allHoldAllAndLeadAThird() throws {
-        let ring = try TestRing(3, in: self)
+    func test_threeNodes_threeReplicas_allHoldAllAndOneLeads() throws {
+        let status = try statusWithKeys(TestRing(3, in: self))
+        XCTAssertEqual(status.nodes.map { $0.leads ?? 0 }.sorted(), [0, 0, RingStatus.slots])
+    }
+
+    func test_threeNodes_withAShardForEachSlot_allHoldAllAndLeadAThird() throws {
+        for node in try statusWithKeys(TestRing(3, flags: ["-sharding", "always"], in: self)).nodes {
+            XCTAssertLessThanOrEqual(Double(node.leads ?? 0), Double(RingStatus.slots) / 3 * 1.15, node.id)
+        }
+    }
+
+    private func statusWithKeys(_ ring: TestRing) throws -> RingStatus {
         try ring.client(2).setAll((0..<300).map { ("k\($0)", "v") })
         let status = try poll("every node has every key") { () -> RingStatus? in
             let status = try ring.client(1).status()
             return status.keys == ["server1": 300, "server2": 300, "server3": 300] ? status : nil
         }
         XCTAssertEqual(status.ring.replicas, 3)
-        for node in status.nodes {
-            XCTAssertEqual(node.targets, RingStatus.slots)
-            XCTAssertLessThanOrEqual(Double(node.leads ?? 0), Double(RingStatus.slots) / 3 * 1.15, node.id)
-        }
+        for node in status.nodes { XCTAssertEqual(node.targets, RingStatus.slots) }
+        return status
     }
 }

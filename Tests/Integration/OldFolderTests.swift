@@ -69,15 +69,14 @@ final class OldFolderTests: IntegrationTestCase {
         }
     }
 
-    /// A node reports how far its log is synced on each tick. Only a tick removes expired keys, so their removal proves one.
+    /// A node reports how far its log is synced on each tick. It has had several by the time that these keys have expired.
     private func waitUntilServer3ReportsItsDisk(_ ring: TestRing) throws {
         let client = try ring.client(2)
         try client.set(keys[0], "new", consistency: "all")
-        // Enough for server3 to lead some.
         let requests = (0..<30).map { #"{"type":"SET","key":"brief-\#($0)","value":"v","ttl":0.2}"# }
         try client.pipeline(requests) { XCTAssertTrue($1.isSuccess, $1.error ?? "") }
-        try poll(until: "server3 has removed the expired keys", every: .milliseconds(100)) {
-            try client.status().node("server3")?.keys == keys.count
+        try poll(until: "all nodes have removed the expired keys", every: .milliseconds(100)) {
+            try client.status().nodes.allSatisfy { $0.keys == keys.count }
         }
     }
 

@@ -64,7 +64,10 @@ final class ReaderTests: IntegrationTestCase {
         let ring = try ring(["-max-lag", "1s"])
         XCTAssertTrue(try ring.client(0).set("key", "value").isSuccess)
         let reader = try ring.client(3)
-        try poll(until: "the reader has the key", within: .seconds(20)) { try reader.get("key", consistency: "one") == "value" }
+        try poll(until: "the reader answers from its copy", within: .seconds(20)) {
+            let answer = try reader.ask(LineClient.getRequest("key", consistency: "one"))
+            return answer.isSuccess && answer.node == ring[3].id
+        }
         for index in 0..<3 { ring[index].process.signal(SIGSTOP) }
         try poll(until: "the reader knows that it is behind", within: .seconds(20)) {
             let answer = try reader.ask(LineClient.getRequest("key", consistency: "one"))

@@ -51,8 +51,9 @@ final class SyncTests: IntegrationTestCase {
         let slot = Slot(key: key)
         let rotten = try change(slot, key, at: "server2")
         try ring.restart(1)
-        try ring[1].waitUntilItSays("slot \(slot) holds what was not written so")
-        try ring[1].waitUntilItSays("slot \(slot) is mended")
+        // Messages name a shard by its lowest slot.
+        try ring[1].waitUntilItSays("slot 0 holds what was not written so")
+        try ring[1].waitUntilItSays("slot 0 is mended")
         try ring[1].waitUntilReady()
         try ring.waitUntilSettled()
         XCTAssertEqual(try ring.client(1).get("key-7", consistency: "one"), "value")

@@ -131,7 +131,7 @@ def measure_all():
     ring = CountedRing(1, '-replicas', '1')
     counts = measure(ring, LONE, FEW, MANY, clients=1, pipeline=16)
     ring.close()
-    ring = CountedRing(3, '-failover-after', '60s')
+    ring = CountedRing(3, '-failover-after', '60s', '-sharding', 'always')
     processes.until(lambda: ring.nodes[0].ask('EVAL', 'return 1', 1, 'key') == (':', b'1'), 60, 'the ring runs scripts')
     for database in (0, 1): reference_loads.prepare(ring.nodes[0], database, REFERENCE.keys)
     counts |= measure(ring, SHARED, 8_000, 32_000, clients=48, pipeline=16)
@@ -141,7 +141,7 @@ def measure_all():
 
 
 def measure_one_shard() -> dict[str, int]:
-    ring = CountedRing(3, '-failover-after', '60s', '-sharding', 'never')
+    ring = CountedRing(3, '-failover-after', '60s')
     processes.until(lambda: ring.nodes[0].ask('EVAL', 'return 1', 1, 'key') == (':', b'1'), 60, 'the ring runs scripts')
     follower = next(node for node in ring.nodes if node is not ring.leader('any'))
     reference_loads.prepare(follower, 0, REFERENCE.keys)

@@ -15,7 +15,6 @@ sys.path.insert(0, os.path.join(os.path.dirname(HERE), 'Clients'))
 import alone  # noqa: E402
 import asynchronous  # noqa: E402
 import chart  # noqa: E402
-import one_shard  # noqa: E402
 import processes  # noqa: E402
 import reference  # noqa: E402
 import scenes  # noqa: E402
@@ -27,7 +26,7 @@ from stores import Redis8, Valkey  # noqa: E402
 
 # What docs/performance.md shows.
 PAGE = {'reference': reference.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
-SCENES = PAGE | scenes.ALL | {'async': asynchronous.scene, 'one-shard': one_shard.scene, 'security': security.scene}
+SCENES = PAGE | scenes.ALL | {'async': asynchronous.scene, 'security': security.scene}
 
 
 def output(*command):

@@ -29,6 +29,9 @@ BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|queues|sentinel_clien
 # Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page, and
 # BullMQ's patience with a long script.
 ALONE = ('Integration.PauseTests', 'clients.test_board', 'clients.test_long_commands')
+# A ring of three is one shard. These run again with a shard for each slot, as an upgraded ring has.
+PER_SLOT = ('backup', 'caches', 'collections', 'cross_slot', 'databases', 'differential', 'introspection', 'large_scripts', 'plan', 'pubsub',
+            'redis_72', 'relocation', 'retries', 'scripts', 'tracking', 'transactions', 'waiting', 'whole_ring')
 CORES = len(os.sched_getaffinity(0))
 
 
@@ -46,7 +49,9 @@ def swift_classes(folder: str) -> list[Job]:
 
 def client_modules(folder: str) -> list[Job]:
     names = sorted(os.path.basename(path).removesuffix('.py') for path in glob.glob('Tests/Clients/test_*.py'))
-    return [Job(f'clients.{name}', ['scripts/test-clients', '-short', '-seed', '1', '-bin', folder, '-only', name]) for name in names]
+    command = ['scripts/test-clients', '-short', '-seed', '1', '-bin', folder, '-only']
+    return [*(Job(f'clients.{name}', [*command, name]) for name in names),
+            *(Job(f'clients.test_{name}, -sharding always', ['env', 'TORC_SHARDING=always', *command, f'test_{name}']) for name in PER_SLOT)]
 
 
 def unit_jobs(folder: str) -> list[Job]:

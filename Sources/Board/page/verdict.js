@@ -76,13 +76,19 @@ function calmVerdict(cluster) {
     const well = number === 1 ? 'One node, and it is well' : `All ${count(number)} nodes are well`;
     if (cluster.slots.under_replicated) return shortageVerdict(cluster, well, number);
     if (warnings) return {tone: 'busy', title: `${well}, but ${warnings === 1 ? 'one thing needs' : 'some things need'} a look.`, text: 'The warnings below say what to do.'};
-    const text = safety(copies);
+    const text = [safety(copies), sharding(cluster)].join(' ').trim();
     if (number === 1) return {tone: 'good', title: `${well}.`, text: 'It has the only copy of each key, as -replicas 1 asks.'};
     if (keysOfRing(cluster) === 0) return {tone: 'good', title: 'The ring is ready, and empty.', text: `All ${count(number)} nodes are well. ${text}`};
     return {tone: 'good', title: `${well}.`, text};
 }
 
 /** All nodes are well, but keys have fewer copies than `replicas`. */
+function sharding({ring, nodes}) {
+    if (!ring.shards) return '';
+    const leader = nodes.find(node => node.leads);
+    return ring.shards > 1 ? `The keys are in ${count(ring.shards)} shards.` : `The ring is one shard${leader ? `, led by ${leader.id}` : ''}.`;
+}
+
 function shortageVerdict({ring, slots}, well, number) {
     const keys = slots.under_replicated === SLOTS ? 'all keys' : `${percent(slots.under_replicated / SLOTS)} of the keys`;
     const missing = ring.replicas - number;

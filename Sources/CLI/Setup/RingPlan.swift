@@ -21,8 +21,9 @@ struct RingPlan {
     private(set) var nodes: [Node] = []
 
     init(layout: DatabaseLayout, masterName: String) {
-        settings = [
-            "db0 = \"\(layout)\"", "sentinel-name = [\"\(masterName)\"]",
+        settings = layout == .single ? ["db0 = \"single\""] : []
+        settings += [
+            "sentinel-name = [\"\(masterName)\"]",
             "cluster-commands = \"no\"    # so that no client takes the ring for a Redis Cluster", "",
             "secret-file = \"/etc/torc/ring.secret\"",
             "password-file = \"/etc/torc/password\"", "tls-cert = \"/etc/torc/node.crt\"", "tls-key = \"/etc/torc/node.key\"",

@@ -20,9 +20,9 @@ extension RingNode {
         let epoch: FirstEpoch? = planFirstEpoch()
         foundingPlan = epoch?.plan
         if let epoch {
-            replicator.bootstrap.found(slots, asOneShard: layout == .oneShard, members: epoch.members(of:))
+            replicator.bootstrap.found(slots, asOneShard: layout.hasWideShards, members: epoch.members(of:))
         } else {
-            replicator.bootstrap.found(slots, asOneShard: layout == .oneShard)
+            replicator.bootstrap.found(slots, asOneShard: layout.hasWideShards)
         }
         store.setMeta(.ring, to: RingMemory(replicas: replicas, records: foundingPlan?.records ?? [], history: nil).bytes)
         service.endTurn()
@@ -210,7 +210,10 @@ extension RingNode {
                         + "torc RING cluster-commands=\(clusterCommands.rawValue)"))
             clusterCommands = .auto
         }
-        replicatedSettings.reset(to: .founding(replicas: settings.replicas, settings.layout, clusterCommands))
+        let layout: DatabaseLayout = (founding?.cofounders(now: now) ?? []).reduce(settings.layout) {
+            $0.joined(with: $1.layout) ?? $0
+        }
+        replicatedSettings.reset(to: .founding(replicas: settings.replicas, layout, clusterCommands))
     }
 
     /// Called on a restart. A crash may have come after the data folder named the ring and before the store had its settings. The
@@ -223,7 +226,8 @@ extension RingNode {
     }
 
     private func noteIgnoredLayoutFlag() {
-        guard layout != settings.layout, layout != .oneShard || settings.layout != .sharded else { return }
-        host.note(.info("this ring was founded with \(layout.flags), so \(settings.layout.flags) does not apply"))
+        guard layout != settings.layout else { return }
+        let (own, ring): (String, String) = (settings.layout.flag(against: layout), layout.flag(against: settings.layout))
+        host.note(.info("this ring \(layout == .auto ? "has" : "was founded with") \(ring), so \(own) does not apply"))
     }
 }

@@ -154,8 +154,10 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         membershipSeed = seeds.next()
         let outbox = LinkRouter(host)
         router = outbox
+        var replication: ReplicatorSettings = settings.replication
+        replication.slotCount = settings.slots?.count ?? Slot.count
         replicator = Replicator(
-            member: settings.member, store: store, outbox: outbox, settings: settings.replication,
+            member: settings.member, store: store, outbox: outbox, settings: replication,
             seed: seeds.next(), now: now)
         service = ShardService(replicator, settings: settings.serving)
         coordinator = Coordinator(service: service, outbox: outbox, replies: replies, origin: origin)
@@ -254,7 +256,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         (layout, placementRules) = (sharedSettings?.layout ?? .sharded, replicatedSettings.placementRules)
         replicator.confirmations.usesLeases =
             sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
-        service.isOneShard = layout == .oneShard
+        service.layout = layout
         service.parameters = sharedSettings?.parameters ?? Parameters()
         if settings.serving.alwaysAsync == nil {
             service.earlyAnswers.asyncDatabases = AsyncDatabases(service.parameters, in: layout)

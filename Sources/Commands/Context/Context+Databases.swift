@@ -3,7 +3,7 @@ import TorcEngine
 import TorcModel
 import TorcRedis
 
-/// Whole databases, and databases other than the procedure's own. Only a shard of several slots has more than one.
+/// Whole databases, and databases other than the procedure's own. Only a ring of one shard lets it use more than one.
 extension Context {
     /// Names that a walk handles between two checks of the procedure's limits.
     package static let pageCount: Int = 512
@@ -11,7 +11,7 @@ extension Context {
     /// Call this before using any key of another database.
     package func enter(_ other: Database) throws(RedisFault) {
         guard other != database else { return }
-        guard let view, draft.isWide, draft.holds(other.home(in: draft.shard)) else { throw .otherDatabase }
+        guard let view, draft.spansRing, draft.holds(other.home(in: draft.shard)) else { throw .otherDatabase }
         guard !view.enter(other) else { return }
         yield()
         throw RedisFault(.interrupted)
@@ -19,7 +19,7 @@ extension Context {
 
     /// The lowest slot from that index on that may have keys of the database with a prefix.
     package func slot(of database: Database, withPrefix prefix: [UInt8], from start: Int) -> Slot? {
-        guard let only = draft.isWide ? database.slot ?? Slot(ofKeysWithPrefix: prefix) : draft.slot else {
+        guard let only = draft.spansRing ? database.slot ?? Slot(ofKeysWithPrefix: prefix) : draft.slot else {
             return view?.slotWithKeys(from: start)
         }
         return only.index >= start ? only : nil

@@ -109,7 +109,7 @@ package final class Context {
             }
             return isRead ? draft.entry(key, in: slot) : draft.unread(key, in: slot)
         }
-        let slot: Slot = draft.isWide ? database.slot ?? draft.slot : draft.slot
+        let slot: Slot = draft.spansRing ? database.slot ?? draft.slot : draft.slot
         return withUnsafeTemporaryAllocation(byteCount: Space.prefixBytes + key.count, alignment: 1) { name in
             Space.database.writeName(of: key, in: slot, to: name)
             return isRead ? draft.entry(Bytes(name), in: slot) : draft.unread(Bytes(name), in: slot)

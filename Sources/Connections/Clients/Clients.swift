@@ -19,6 +19,7 @@ package final class Clients {
     package var willHandOver: () -> Void = {}
     package let loop: Loop
     /// The ring's layout. It is settled before `access` lets any request at a key, but connections may be older than that.
+    /// It is never `auto`: such a ring changes between `oneShard` and `sharded`.
     package var layout: DatabaseLayout = .sharded {
         didSet {
             guard layout != oldValue else { return }

@@ -49,7 +49,7 @@ extension RingHistory.Item {
         case .node(let record): node = record
         case .replicas(let count): replicas = count
         case .pin(let place): pin = place
-        case .parameter, .level: break
+        case .parameter, .level, .automaticSharding: break
         }
         object.addObject("node", node) { $0.write(to: &$1) }
         object.add("replicas", replicas)
@@ -74,7 +74,7 @@ extension RingSettings {
                 object.add(Parameter(key, parameters[key] ?? key.defaultValue))
             }
         }
-        if layout == .oneShard { object.add("sharding", "never") }
+        if let sharding = layout.sharding { object.add("sharding", sharding) }
     }
 }
 

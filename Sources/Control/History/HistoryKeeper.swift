@@ -194,6 +194,7 @@ extension RingHistory.State {
         case .pin(let pin): settings?.pins.contains(pin) == true
         case .parameter(let parameter): settings?.parameters.contains(parameter) == true
         case .level(let level): settings?.level ?? .one >= level
+        case .automaticSharding: settings?.layout == .auto
         }
     }
 }

@@ -45,6 +45,8 @@ package struct MovePlan: Equatable, Sendable {
     private(set) var received: [NodeID: Int] = [:]
     /// Slots whose size no node has reported. They count as empty.
     package private(set) var unknownSlots = 0
+    /// True if the ring is one shard now, and would no longer be.
+    package private(set) var splitsRing: Bool = false
     /// The nodes that did not report their sizes.
     package internal(set) var silent: [NodeID] = []
     /// The estimated duration, or nil if the transfer rate is unlimited.
@@ -72,6 +74,9 @@ package struct MovePlan: Equatable, Sendable {
             guard let leader = wanted.first else { continue }
             move(size, from: present, to: wanted)
             if leader != present[0] { transferLeadership(item.shard.firstSlot, from: present[0].node, to: leader.node) }
+        }
+        if let slots = configurations.first?.configuration.slots, slots.count == configurations.count {
+            splitsRing = targets.divides(slots)
         }
         moves.sort { ($0.from?.text ?? "", $0.to?.text ?? "") < ($1.from?.text ?? "", $1.to?.text ?? "") }
         leads.sort { ($0.from, $0.to) < ($1.from, $1.to) }

@@ -61,8 +61,10 @@ package final class ReplicatedSettings {
             local.end(failing: obstacle)
             return false
         }
-        let old: Int = replicas
+        let (old, oldLayout): (Int, DatabaseLayout) = (replicas, current?.layout ?? .sharded)
         current = new
+        // Each peer must know of `sharding=auto` before this node tells it of a merge.
+        if new.layout != oldLayout, local.isInRing { broadcast() }
         onChange(true)
         if old != new.replicas { local.note(.info("each key is to have \(new.replicas) copies in this ring, not \(old)")) }
         return true

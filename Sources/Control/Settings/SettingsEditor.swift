@@ -19,11 +19,17 @@ package final class SettingsEditor {
 
     private var replicas: Int { settings.replicas }
 
-    /// For STATUS, if the ring has too few nodes for its number of copies.
+    /// For STATUS, if the ring has too few nodes for its number of copies, or only its pins keep it from being one shard.
     package var warnings: [String] {
         let nodes = local.ring.records.count(where: \.takesPlaces)
-        guard settings.current?.areChanged == true, nodes < replicas, let shortfall = shortfall(for: replicas) else { return [] }
-        return ["each key is to have \(replicas) copies, but \(shortfall)"]
+        var found: [String] = []
+        if settings.current?.areChanged == true, nodes < replicas, let shortfall = shortfall(for: replicas) {
+            found.append("each key is to have \(replicas) copies, but \(shortfall)")
+        }
+        if settings.placementRules.isSplitByPins(nodes: nodes) {
+            found.append("slots are pinned to different nodes, which splits the ring into shards: UNPIN some to get one again")
+        }
+        return found
     }
 
     package func change(_ change: SettingsChange, _ completion: @escaping (AdministrationAnswer) -> Void) {
@@ -62,6 +68,10 @@ package final class SettingsEditor {
                 reason: "\(shortfall); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
         case .pin(let pin): try check(pin)
         case .parameter: break
+        case .automaticSharding:
+            guard settings.current?.layout == .single else { return }
+            throw RefusedChange(
+                reason: "this ring has -db0 single, which cannot change: restore a backup into a new ring; nothing was changed")
         case .several(let changes): for part in changes { try check(part) }
         }
     }
@@ -77,6 +87,8 @@ package final class SettingsEditor {
         case .parameter(let parameter):
             guard !(history.state.settings?.parameters ?? Parameters()).contains(parameter) else { return }
             record(.parameter(parameter), parameter.summary, in: &history)
+        case .automaticSharding:
+            if history.state.settings?.layout != .auto { record(.automaticSharding, "sharding is auto", in: &history) }
         case .several(let changes): for part in changes { try write(part, into: &history) }
         }
     }
@@ -126,7 +138,7 @@ extension SettingsChange {
     fileprivate var affectsWrites: Bool {
         switch self {
         case .replicas, .pin: false
-        case .parameter: true
+        case .parameter, .automaticSharding: true
         case .several(let changes): changes.contains(where: \.affectsWrites)
         }
     }

@@ -75,7 +75,7 @@ final class Continuations: CoordinatorPart {
         guard case .wait(let wait) = next else { return }
         var since: Version = .zero
         if case .written(let version, _, _) = outcome, positions.isEmpty { since = version }
-        let maySpan: Bool = item.procedure.spansSlots || coordinator.service.isOneShard
+        let maySpan: Bool = item.procedure.spansSlots || coordinator.service.layout.hasWideShards
         let slots: [Slot] = maySpan ? Set(wait.lines.map { item.procedure.database.slot(of: $0.name) }).sorted() : [item.slot]
         for slot in slots { addWaiter(to: item, in: slot, since: positions[slot] ?? since) }
         item.isCancelled = abandoned[item.token] != nil

@@ -60,9 +60,12 @@ extension Coordinator {
 
     func complete(_ request: RequestInFlight, with outcome: Outcome, servedBy node: NodeID) {
         if let onEnd = request.onEnd { return onEnd(outcome) }
-        guard request.isProcedure else { return replies.complete(request.token, with: outcome, servedBy: node) }
         let name: ClientRequest? =
             request.request.isNamed ? ClientRequest(id: request.request, isRetry: request.openSends > 1) : nil
+        if case .refused(.otherSlot) = outcome, case .batch = request.operation, spansSlots(request.operation, in: request.slot) {
+            return crossSlot.begin(request.operation, in: request.slot, request.consistency, token: request.token, as: name)
+        }
+        guard request.isProcedure else { return replies.complete(request.token, with: outcome, servedBy: node) }
         conclude(request.token, request.operation, in: request.slot, request.consistency, with: outcome, servedBy: node, as: name)
     }
 }

@@ -45,6 +45,11 @@ package final class Coordinator: LocalCoordinator {
     private(set) var stalled: [ShardID: Set<UInt64>] = [:]
     /// Requests that were handed back and are tried again soon.
     private var retryAt: [UInt64: Instant] = [:]
+    var serial: SerialResends = SerialResends()
+    /// `ShardService.isOneShard` as of the last change of configurations.
+    private var wasOneShard: Bool = false
+    /// Called when the ring has become one shard, or several.
+    package var onShapeChange: () -> Void = {}
     var calls = SampledTimes<UInt64>()
     /// Until then, a request that arrives may have been sent long ago.
     private var doubtsUntil = Instant.zero
@@ -106,9 +111,16 @@ package final class Coordinator: LocalCoordinator {
             let outcome: Outcome = isRetry ? .unknown(reason) : .unavailable(reason)
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
-        if spansShards(operation, in: slot) {
-            let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
-            return crossSlot.begin(operation, in: slot, consistency, token: token, as: name)
+        var operation: Operation = operation
+        if spansSlots(operation, in: slot) {
+            guard goesToAnchor(operation, isNamed: request != nil) else {
+                let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
+                return crossSlot.begin(operation, in: slot, consistency, token: token, as: name)
+            }
+            if service.layout == .auto, case .procedure(var procedure) = operation {
+                procedure.spansSlots = false
+                operation = .procedure(procedure)
+            }
         }
         if case .relocation(.whole(let relocation)) = operation { return crossSlot.relocate(relocation, token: token) }
         if case .get = operation, !hasWaiting(in: slot, before: token),
@@ -164,6 +176,7 @@ package final class Coordinator: LocalCoordinator {
     /// Sends the request if it can, and then the requests that were stalled behind it.
     func dispatch(_ number: UInt64, _ request: RequestInFlight) {
         endRetry(number)
+        guard !serial.holds(number) else { return }
         guard !isBehindAnother(number, request) else { return stall(number, request) }
         if send(number, request), request.isInOrder { resumeStalled(in: request.slot) }
     }
@@ -189,6 +202,7 @@ package final class Coordinator: LocalCoordinator {
 
     private func stall(_ number: UInt64, _ request: RequestInFlight) {
         request.target = nil
+        guard !serial.holds(number) else { return endStall(number, request) }
         guard request.isInOrder, case let shard = replicator.shard(of: request.slot), request.stalledIn != shard else { return }
         // This node may have learned since that the slot is in another shard.
         endStall(number, request)
@@ -261,7 +275,7 @@ package final class Coordinator: LocalCoordinator {
             // Nothing was done there. Unless the request went elsewhere too, the next attempt counts as the first.
             request.openSends -= 1
             if request.openSends == 0 { request.firstEpoch = nil }
-            replicator.epochs.adopt(configuration, of: replicator.replica(request.slot))
+            replicator.epochs.adopt(configuration, of: replicator.replica(request.slot), from: node)
             retry(number)
         case .again:
             guard request.target == node else { return }
@@ -328,11 +342,25 @@ package final class Coordinator: LocalCoordinator {
         if crossSlot.isAnyComputing { crossSlot.pollThreads() }
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
+        if !serial.isEmpty { resend(serial.takeDue(isInFlight: inFlight.contains)) }
         guard replicator.isAnyReconfigured else { return }
+        if wasOneShard != service.isOneShard { followShape() }
         let changed: SlotSet = replicator.configurations.slots(of: replicator.takeReconfigured())
         routes.remove(changed)
         continuations.onRoutesChanged()
         resend(inFlight.numbers { changed.contains($0.slot) })
+    }
+
+    private func followShape() {
+        wasOneShard = service.isOneShard
+        onShapeChange()
+        guard !wasOneShard, !replicator.has(.resendTogetherAfterSplit) else { return }
+        let open: [UInt64] = inFlight.numbers { $0.onEnd == nil && $0.isInOrder }
+        serial.begin(open.compactMap { number in inFlight[number].map { (number, $0.token) } })
+        // A long pipeline takes longer one request at a time. The shards remember ids for longer than this.
+        for number in open where serial.holds(number) {
+            inFlight[number]?.deadline = nextDeadline + replicator.settings.requestTimeout * 2
+        }
     }
 
     private func tellOutcomes() {
@@ -396,6 +424,7 @@ package final class Coordinator: LocalCoordinator {
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
-        continuations.isAnyDue ? replicator.now : service.nextTurnAt.orEarlier(crossSlot.pollAt).map { max(replicator.now, $0) }
+        continuations.isAnyDue || serial.isAnyDue(isInFlight: inFlight.contains)
+            ? replicator.now : service.nextTurnAt.orEarlier(crossSlot.pollAt).map { max(replicator.now, $0) }
     }
 }

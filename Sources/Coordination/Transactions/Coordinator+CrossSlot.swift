@@ -3,15 +3,23 @@ import TorcModel
 
 extension Coordinator {
     /// True for a procedure or batch of database 0 that names keys of several slots, and for MOVE and COPY to another database.
-    /// A shard of several slots runs all of these by itself.
-    func spansShards(_ operation: Operation, in slot: Slot) -> Bool {
-        guard !service.isOneShard else { return false }
-        return switch operation {
+    func spansSlots(_ operation: Operation, in slot: Slot) -> Bool {
+        switch operation {
         case .procedure(let procedure): procedure.spansSlots
         case .batch(let items): !operation.isOf(slot) && items.allSatisfy { Database(of: $0.key, in: slot) == .zero }
         case .relocation(.whole(.move)), .relocation(.whole(.copy)): true
         default: false
         }
+    }
+
+    /// Whether an operation on several slots goes to the leader of its first one, like any other. If that cannot run it, it becomes a
+    /// transaction across shards afterwards.
+    ///
+    /// Where shards split and merge, a write that its client may send again always goes there first. So every attempt finds out which
+    /// way the first one took.
+    func goesToAnchor(_ operation: Operation, isNamed: Bool) -> Bool {
+        guard service.layout.hasWideShards, !operation.isStep else { return false }
+        return service.isOneShard || isNamed && operation.isWrite && !replicator.has(.retryPastTheAnchor)
     }
 
     /// Calls `submit` if its writes to these slots will be appended in one batch and commit together, as they do at a lone node.

@@ -137,6 +137,7 @@ final class CrossSlotDriver {
     private func send(_ whole: SlotFetch, skipping done: Int = 0, to slot: Slot, by steps: StepSender) {
         var fetch: SlotFetch = whole
         (fetch.ticket, fetch.isBrief) = (held[slot]?.ticket, requests.first?.isRelocation == true)
+        fetch.isShared = replicator.replica(slot).isWide && !requests.contains { $0.operation.isWrite }
         fetch.names = Array(whole.names.dropFirst(done).prefix(Self.namesPerFetchMax))
         steps.add(.crossSlot(.fetch(fetch)), to: slot) { [self, fetch] outcome in
             guard case .answer(.fetched(let answer)) = outcome else { return note(failure: outcome, of: steps) }
@@ -306,7 +307,7 @@ final class CrossSlotDriver {
         coordinator.ask(
             .crossSlot(.decide(home.version, effects, others: decision.others, reply: record)), of: [], in: home.slot,
             consistency: level,
-            as: name.map(Self.nameOfDecision)
+            as: name.map { ClientRequest(id: $0.id.ofDecision, isRetry: $0.isRetry) }
         ) { [self] outcome in
             switch outcome {
             case .written(let version, let timestamp, .reply(let kept)) where kept != record:
@@ -371,12 +372,6 @@ final class CrossSlotDriver {
     }
 
     // MARK: Resent requests
-
-    /// The client's own id may have been used up at the same slot, by the refusal that made this a cross-slot transaction.
-    private static func nameOfDecision(_ name: ClientRequest) -> ClientRequest {
-        let origin: UInt64 = RequestID.originOfClient(name.id.origin ^ 0x5A5A_5A5A_5A5A_5A5A)
-        return ClientRequest(id: RequestID(origin: origin, number: name.id.number), isRetry: name.isRetry)
-    }
 
     /// The ticket distinguishes this attempt's decision from an earlier one.
     private static func record(of answer: WriteAnswer, ticket: Version) -> [UInt8] {

@@ -44,6 +44,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
         let slot: Slot = if case .relocation(.whole(let relocation)) = operation { relocation.slots[0] } else { slot }
         let request: CrossSlotRequest = CrossSlotRequest(
             operation: operation, slot: slot, consistency: consistency, token: token, name: operation.isWrite ? name : nil)
+        coordinator.serial.onEscalated(token)
         // The inquiry replaced a procedure whose leaders kept failing, and found that the procedure had been refused.
         if case .procedure(let procedure) = operation, procedure.isInquiry {
             return conclude(request, with: .unavailable("the leader of slot \(slot) went away"))
@@ -67,6 +68,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
 
     /// - Parameter positions: the log position of each slot.
     func conclude(_ request: CrossSlotRequest, with outcome: Outcome, positions: [Slot: Version] = [:]) {
+        coordinator.serial.onConcluded(request.token)
         if case .relocation(.whole(let relocation)) = request.operation, outcome == .refused(.relocationTooLarge) {
             return relocate(relocation, token: request.token)
         }

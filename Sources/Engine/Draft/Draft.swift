@@ -23,8 +23,10 @@ package final class Draft {
     private let read: (DraftEntry, Draft) -> Void
     /// The slot that routed the request.
     package private(set) var slot = Slot(key: [])
-    /// True in a shard of several slots, which are then `slots`. Otherwise every entry is in `slot`.
+    /// True in a wide shard, whose changes name their slots.
     package private(set) var isWide: Bool = false
+    /// True if the shard is the whole ring. Otherwise commands may use only `slot`.
+    package private(set) var spansRing: Bool = false
     private var slots: SlotSet = SlotSet()
     package private(set) var version = Version.zero
     /// It stands still.
@@ -66,13 +68,13 @@ package final class Draft {
         end()
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
-        (idVersion, isWide, scope, isGuess, mayHaveQuietChanges) = (version, false, .slot, false, false)
+        (idVersion, isWide, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, false, .slot, false, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }
 
-    /// Call this right after `begin` in a shard of several slots.
-    package func widen(to slots: SlotSet) { (self.slots, isWide) = (slots, true) }
+    /// Call this right after `begin` in a wide shard.
+    package func widen(to slots: SlotSet, spansRing: Bool) { (self.slots, isWide, self.spansRing) = (slots, true, spansRing) }
 
     /// For a long command, while other writes of the shard have been appended.
     package func advance(to version: Version) { self.version = max(self.version, version) }
@@ -80,11 +82,11 @@ package final class Draft {
     package var shard: ShardID { ShardID(startingAt: isWide ? slots.first(from: 0) ?? slot : slot) }
 
     @inline(__always)
-    package func holds(_ other: Slot) -> Bool { other == slot || isWide && slots.contains(other) }
+    package func holds(_ other: Slot) -> Bool { other == slot || spansRing && slots.contains(other) }
 
     /// Where a request's name lies: a key of the sharded database 0 in the slot that it hashes to, and anything else in `slot`.
     @inline(__always)
-    package func slot(of name: UnsafeRawBufferPointer) -> Slot { isWide ? slotInWideShard(of: name) : slot }
+    package func slot(of name: UnsafeRawBufferPointer) -> Slot { spansRing ? slotInWideShard(of: name) : slot }
 
     @inline(never)
     private func slotInWideShard(of name: UnsafeRawBufferPointer) -> Slot {
@@ -108,7 +110,7 @@ package final class Draft {
 
     package var hasPages: Bool { entries.contains { Space(of: $0.name, in: $0.slot) == .pages } }
 
-    var entries: some Sequence<DraftEntry> { sequence(state: first) { exchange(&$0, with: $0?.cell.pointee.next) } }
+    package var entries: some Sequence<DraftEntry> { sequence(state: first) { exchange(&$0, with: $0?.cell.pointee.next) } }
 
     package var memoryBytes: Int { memory.bytes + journal.memory.bytes }
 

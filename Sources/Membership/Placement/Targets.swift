@@ -31,6 +31,8 @@ package struct Targets: Equatable, Sendable {
     private let table: [Int32]
     private let places: [Int]
     private let leaderships: [Int]
+    /// By slot, a number for each combination of leader and members. Empty unless the ring should have a shard for each.
+    private let groups: [UInt16]
 
     /// `replicas` is clamped to `1...Configuration.membersMax`.
     package init(ring: Ring, replicas: Int) { self.init(ring: ring, PlacementRules(replicas: replicas)) }
@@ -43,7 +45,7 @@ package struct Targets: Equatable, Sendable {
         ringDigest = ring.digest
         self.rules = rules
         guard !records.isEmpty else {
-            (relaxed, table, places, leaderships) = (Relaxed(), [], [], [])
+            (relaxed, table, places, leaderships, groups) = (Relaxed(), [], [], [], [])
             return
         }
 
@@ -62,8 +64,9 @@ package struct Targets: Equatable, Sendable {
             (slot: pin.slot.index, nodes: pin.nodes.compactMap { node in records.firstIndex { $0.node == node } })
         }
         let placement = Placement(nodes: nodes, circle: circle, slots: Slot.count, replicas: replicas, pins: pins)
-        guard !rules.isOneShard else {
-            let row: [Int32] = Array(placement.table.prefix(replicas))
+        if let slot = rules.commonSlot(nodes: records.count) {
+            let row: [Int32] = Array(placement.table.dropFirst(slot * replicas).prefix(replicas))
+            groups = []
             (relaxed, table) = (Relaxed(), Array(repeatElement(row, count: Slot.count).joined()))
             places = records.indices.map { row.contains(Int32($0)) ? Slot.count : 0 }
             leaderships = records.indices.map { row[0] == $0 ? Slot.count : 0 }
@@ -71,6 +74,43 @@ package struct Targets: Equatable, Sendable {
         }
         (relaxed, table) = (placement.relaxed, placement.table)
         (places, leaderships) = (placement.places, placement.leaderships)
+        groups = rules.layout == .auto ? Self.groups(in: placement.table, replicas: replicas) : []
+    }
+
+    private static func groups(in table: [Int32], replicas: Int) -> [UInt16] {
+        var numbers: [[Int32]: UInt16] = [:]
+        return stride(from: 0, to: table.count, by: replicas).map { start in
+            let combination: [Int32] = [table[start]] + table[(start + 1)..<(start + replicas)].sorted()
+            let number: UInt16 = numbers[combination] ?? UInt16(numbers.count)
+            numbers[combination] = number
+            return number
+        }
+    }
+
+    /// True if shards should split and merge until they follow `group(of:)`.
+    package var shapesShards: Bool { rules.layout == .auto && !members.isEmpty }
+
+    /// The same number for all slots that should share a shard.
+    package func group(of slot: Slot) -> Int { groups.isEmpty ? 0 : Int(groups[slot.index]) }
+
+    /// Whether the slots belong into different shards.
+    package func divides(_ slots: SlotSet) -> Bool {
+        guard !groups.isEmpty, let first = slots.first(from: 0).map(group) else { return false }
+        return slots.contains { group(of: $0) != first }
+    }
+
+    /// The slots by the shard that they belong into, in the order of the lowest slots.
+    package func parts(of slots: SlotSet) -> [SlotSet] {
+        var (parts, indices): ([SlotSet], [Int: Int]) = ([], [:])
+        for slot in slots {
+            let index: Int = indices[group(of: slot)] ?? parts.count
+            if index == parts.count {
+                indices[group(of: slot)] = index
+                parts.append(SlotSet())
+            }
+            parts[index].insert(slot)
+        }
+        return parts
     }
 
     package func areOf(_ ring: Ring, _ rules: PlacementRules) -> Bool { ringDigest == ring.digest && self.rules == rules }

@@ -5,7 +5,7 @@ import TorcBase
 extension CrossSlotStep: WireFormat {
     package func write(to writer: inout ByteWriter) {
         switch self {
-        case .fetch(let fetch): writer.write(kind: 1, fetch)
+        case .fetch(let fetch): writer.write(kind: fetch.isShared ? 7 : 1, fetch)
         case .renew(let owner): writer.write(kind: 2, owner)
         case .validate(let ticket): writer.write(kind: 3, ticket)
         case .release(let ticket): writer.write(kind: 4, ticket)
@@ -32,6 +32,10 @@ extension CrossSlotStep: WireFormat {
             self = try .decide(
                 reader.read(), reader.read(), others: reader.readArray(elementBytesMin: SlotLock.ID.wireBytes),
                 reply: reader.readBool() ? reader.readBytes(max: Limits.valueBytesMax) : nil)
+        case 7:
+            var fetch: SlotFetch = try reader.read()
+            fetch.isShared = true
+            self = .fetch(fetch)
         default: throw .invalid("step of a transaction")
         }
     }

@@ -24,6 +24,8 @@ package struct SlotFetch: Equatable, Sendable {
     package var wantsLongValues: Bool = false
     /// True if requests that wait for the slot keep their deadlines, since the transaction has no long work to do.
     package var isBrief: Bool = false
+    /// True if the transaction only reads, so that other readers may share its locks. Only a wide shard understands it.
+    package var isShared: Bool = false
     package var watches: [Watch] = []
     package var walk: Walk?
     /// Where the walk has stopped before.

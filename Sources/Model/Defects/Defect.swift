@@ -151,6 +151,22 @@ package enum Defect: String, CaseIterable, Sendable {
     case readShardsUnmarked = "read-shards-unmarked"
     case reopenForgottenCuts = "reopen-forgotten-cuts"
 
+    // Key locks
+    case servePastKeyLocks = "serve-past-key-locks"
+    case runPastKeyLocks = "run-past-key-locks"
+    case shareKeyLocks = "share-key-locks"
+    case forgetIntents = "forget-intents"
+    case prepareAcrossCuts = "prepare-across-cuts"
+    // Splits and merges
+    case reshapeWithoutTheBase = "reshape-without-the-base"
+    case reshapeWithoutRequestIDs = "reshape-without-request-ids"
+    case reshapeWhileFlushing = "reshape-while-flushing"
+    case reshapeWithoutCutMarks = "reshape-without-cut-marks"
+    case retryPastTheAnchor = "retry-past-the-anchor"
+    case resendTogetherAfterSplit = "resend-together-after-split"
+    case uniteWithoutTheParts = "unite-without-the-parts"
+    case thawEarly = "thaw-early"
+    case mergeWithoutTallies = "merge-without-tallies"
     // Long commands
     case servePastLongCommands = "serve-past-long-commands"
     case passOwnLongCommands = "pass-own-long-commands"

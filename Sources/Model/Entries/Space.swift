@@ -32,6 +32,8 @@ package enum Space: UInt8, Sendable {
     case timers = 11
     /// The slot's `CutMark`, if it has one.
     case cutMark = 12
+    /// The prepared transactions that lock only their keys (`SlotLock.ID.nameOfIntent`).
+    case intents = 13
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -102,7 +104,7 @@ extension Slot {
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
         case .replies, .pages, .garbage: true
-        case .flush, .lock, .staged, .decisions, .timers, .cutMark: false
+        case .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents: false
         }
     }
 }

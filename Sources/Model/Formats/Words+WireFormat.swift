@@ -39,14 +39,21 @@ extension Configuration: WireFormat {
     /// The byte after the base says what follows.
     private static let repairFollows: UInt8 = 1
     private static let slotsFollow: UInt8 = 2
+    private static let reshapingFollows: UInt8 = 4
 
     package func write(to writer: inout ByteWriter) {
         writer.write(epoch)
         writer.write(members)
         writer.write(base)
-        writer.write((repair == nil ? 0 : Self.repairFollows) | (slots == nil ? 0 : Self.slotsFollow))
+        writer.write(
+            (repair == nil ? 0 : Self.repairFollows) | (slots == nil ? 0 : Self.slotsFollow)
+                | (reshaping == nil ? 0 : Self.reshapingFollows))
         if let repair { writer.write(repair) }
-        for word in slots?.words ?? [] { writer.write(word) }
+        if let slots {
+            writer.write(slots)
+            writer.write(shapeEpoch)
+        }
+        if let reshaping { writer.write(reshaping) }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let epoch = try reader.readUInt32()
@@ -58,18 +65,18 @@ extension Configuration: WireFormat {
         let base: Version = try reader.read()
         guard base.epoch < max(epoch, 1) else { throw .invalid("base") }
         let extras: UInt8 = try reader.readUInt8()
-        guard extras <= Self.repairFollows | Self.slotsFollow else { throw .invalid("configuration") }
+        guard extras <= Self.repairFollows | Self.slotsFollow | Self.reshapingFollows else { throw .invalid("configuration") }
         let repair: Repair? = extras & Self.repairFollows == 0 ? nil : try reader.read()
         guard repair.map({ $0.after < epoch && base.epoch <= $0.after }) ?? true else { throw .invalid("repair") }
-        let slots: SlotSet? = extras & Self.slotsFollow == 0 ? nil : try Self.readSlots(from: &reader)
-        self.init(epoch: epoch, members: members, base: base, repair: repair, slots: slots)
-    }
-
-    private static func readSlots(from reader: inout ByteReader) throws(DecodeError) -> SlotSet {
-        var words: [UInt64] = emptyIDSetWords
-        for index in words.indices { words[index] = try reader.readUInt64() }
-        guard let slots = SlotSet(words: words), slots.count > 1 else { throw .invalid("slots") }
-        return slots
+        let slots: SlotSet? = extras & Self.slotsFollow == 0 ? nil : try reader.read() as SlotSet
+        let shapeEpoch: Epoch = slots == nil ? 0 : try reader.readUInt32()
+        let reshaping: Reshaping? = extras & Self.reshapingFollows == 0 ? nil : try reader.read() as Reshaping
+        if let reshaping, repair != nil || !reshaping.fits(slots, epoch: epoch, base: base) {
+            throw .invalid("change of shape")
+        }
+        self.init(
+            epoch: epoch, members: members, base: base, repair: repair, slots: slots, shapeEpoch: shapeEpoch, reshaping: reshaping
+        )
     }
 }
 

@@ -38,6 +38,10 @@ package struct RequestID: Hashable, Sendable {
         isOfPrimary ? RequestID(origin: origin & ~RequestID.primaryBit, number: number) : self
     }
 
+    /// The id under which a cross-slot transaction of this client request is decided. The request's own id may have been used up at
+    /// the same slot, by the refusal that made it a transaction.
+    package var ofDecision: RequestID { RequestID(origin: Self.originOfClient(origin ^ 0x5A5A_5A5A_5A5A_5A5A), number: number) }
+
     /// Whether a primary made it for itself. No client may use such an id.
     package var isOwn: Bool { origin == 0 }
 }

@@ -49,7 +49,7 @@ extension Parameter {
         "copies of each key in a new ring; torc REPLICAS changes it")
     package static let layout: Spec = Spec(
         "db0", .choice(DatabaseLayout.choices.map(\.rawValue)), 0, .founding, .four,
-        "where a new ring keeps database 0: spread over all nodes, or in one slot, as a single Redis")
+        "where a new ring keeps database 0: in all slots, so that it can grow, or in one slot")
 
     package enum Scope: Sendable {
         case ring, database

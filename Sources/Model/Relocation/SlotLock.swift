@@ -16,6 +16,11 @@ package struct SlotLock: Equatable, Sendable {
         package var nameOfDecision: [UInt8] {
             withUnsafeBytes(of: version.rawValue.bigEndian) { Space.decisions.name(of: $0, in: slot) }
         }
+
+        /// Where a transaction that locks only its keys stores its lock. A slot may have many of these.
+        package var nameOfIntent: [UInt8] {
+            withUnsafeBytes(of: version.rawValue.bigEndian) { Space.intents.name(of: $0, in: slot) }
+        }
     }
 
     ///     open ──▶ committed: keys that leave are removed, staged ones put in place ──▶ (gone)

@@ -36,17 +36,23 @@ package enum Operation: Equatable, Sendable {
 }
 
 extension Operation {
-    /// Whether all its keys are in `slots`, which include `anchor`, and a shard of several slots can serve it. Such a shard takes no
-    /// part in transactions across shards.
+    /// Whether all its keys are in `slots`, which include `anchor`.
     package func isOf(_ slots: SlotSet, anchor: Slot) -> Bool {
         func isHeld(_ name: [UInt8]) -> Bool { Space(of: name, in: anchor) == nil && slots.contains(Slot(key: name)) }
         func isHeld(_ item: KeyedWrite) -> Bool { item.isOf(anchor) || isHeld(item.key) }
         switch self {
-        case .get, .write, .query: return isOf(anchor)
+        case .get, .write, .query, .relocation, .crossSlot: return isOf(anchor)
         case .procedure(let procedure):
             return procedure.database.slot ?? anchor == anchor && procedure.expectations.allSatisfy(isHeld)
         case .batch(let items): return items.allSatisfy(isHeld)
-        case .relocation, .crossSlot: return false
+        }
+    }
+
+    /// True for the steps of transactions across slots and of relocations.
+    package var isStep: Bool {
+        switch self {
+        case .relocation, .crossSlot: true
+        case .get, .query, .write, .batch, .procedure: false
         }
     }
 }

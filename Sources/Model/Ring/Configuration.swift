@@ -11,26 +11,41 @@ package struct Configuration: Hashable, Sendable {
     package let base: Version
     private let extras: Extras
 
-    /// Most configurations have neither, and take no room for them.
+    /// Most configurations have none of these, and take no room for them.
     private indirect enum Extras: Hashable {
         case none
-        case some(Repair?, SlotSet?)
+        case some(Repair?, SlotSet?, Epoch, Reshaping?)
     }
 
     /// How it came about without a majority of the members before; nil: as always.
-    package var repair: Repair? { if case .some(let repair, _) = extras { repair } else { nil } }
-    /// The shard's slots, if it has several. Otherwise its `ShardID` names the only one.
-    package var slots: SlotSet? { if case .some(_, let slots) = extras { slots } else { nil } }
+    package var repair: Repair? { if case .some(let repair, _, _, _) = extras { repair } else { nil } }
+    /// The shard's slots. Nil if it was founded with one slot, which the `ShardID` names.
+    package var slots: SlotSet? { if case .some(_, let slots, _, _) = extras { slots } else { nil } }
+    /// The epoch of the split or merge that gave the shard its slots; 0 if it was founded with them.
+    package var shapeEpoch: Epoch { if case .some(_, _, let epoch, _) = extras { epoch } else { 0 } }
+    package var reshaping: Reshaping? { if case .some(_, _, _, let reshaping) = extras { reshaping } else { nil } }
 
-    package init(epoch: Epoch, members: [Member], base: Version, repair: Repair? = nil, slots: SlotSet? = nil) {
+    package init(
+        epoch: Epoch, members: [Member], base: Version, repair: Repair? = nil, slots: SlotSet? = nil, shapeEpoch: Epoch = 0,
+        reshaping: Reshaping? = nil
+    ) {
         self.epoch = epoch
         self.members = members
         self.base = base
-        extras = repair == nil && slots == nil ? .none : .some(repair, slots)
+        extras = repair == nil && slots == nil && reshaping == nil ? .none : .some(repair, slots, shapeEpoch, reshaping)
+    }
+
+    /// A later configuration of the same shard.
+    package func successor(
+        epoch next: Epoch? = nil, members: [Member], base: Version, repair: Repair? = nil, reshaping: Reshaping? = nil
+    ) -> Configuration {
+        Configuration(
+            epoch: next ?? epoch + 1, members: members, base: base, repair: repair, slots: slots, shapeEpoch: shapeEpoch,
+            reshaping: reshaping)
     }
 
     /// The epoch that it follows.
-    package var predecessor: Epoch { repair?.after ?? (epoch == 0 ? 0 : epoch - 1) }
+    package var predecessor: Epoch { repair?.after ?? parts.first?.epoch ?? (epoch == 0 ? 0 : epoch - 1) }
 
     package var primary: Member { members[0] }
 

@@ -54,6 +54,10 @@ package struct IDSet<Element: SmallID>: Sendable, Hashable {
         count = words.reduce(0) { $0 + $1.nonzeroBitCount }
     }
 
+    package func intersection(_ other: IDSet) -> IDSet { IDSet(words: zip(words, other.words).map(&)) ?? IDSet() }
+
+    package func isSubset(of other: IDSet) -> Bool { zip(words, other.words).allSatisfy { $0 & ~$1 == 0 } }
+
     /// The lowest id whose index is at least `start`.
     package func first(from start: Int) -> Element? {
         var index: Int = start >> 6

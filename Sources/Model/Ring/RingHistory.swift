@@ -22,6 +22,8 @@ package struct RingHistory: Equatable, Sendable {
         case parameter(Parameter)
         /// The ring has used what needs this level, so nodes below it are kept out from then on.
         case level(FeatureLevel)
+        /// Shards split and merge from then on.
+        case automaticSharding
     }
 
     package struct Item: Equatable, Sendable {
@@ -65,6 +67,10 @@ package struct RingHistory: Equatable, Sendable {
             case .level(let used):
                 let level: FeatureLevel = max(used, settings?.level ?? .two)
                 settings?.level = level
+            case .automaticSharding:
+                let level: FeatureLevel = max(SettingsChange.automaticSharding.level, settings?.level ?? .two)
+                settings?.level = level
+                settings?.layout = .auto
             }
             settings?.number = item.number
         }
@@ -114,13 +120,15 @@ package struct RingHistory: Equatable, Sendable {
         let isFounding: Bool = items.isEmpty && later == .founding(replicas: later.replicas, later.layout, clusterCommands)
         let choices: String =
             (later.layout == .single
-                ? "database 0 is in one slot, " : later.layout == .oneShard ? "all slots are one shard, " : "")
+                ? "database 0 is in one slot, " : later.layout == .oneShard ? "sharding is never, " : "")
             + (clusterCommands == .auto ? "" : "cluster-commands is \(clusterCommands.rawValue), ")
         let words: String =
             isFounding
             ? "\(choices)and each key has \(later.replicas) \(later.replicas == 1 ? "copy" : "copies")"
             : "the history was set back; its settings are those of change \(later.number)"
-        items = [Item(number: number + 1, time: time, change: .replicas(later.replicas), words: words)]
+        // A new ring's history begins with change 1. Release 0.2.0 began that of `-db0 single` with 2.
+        let first: UInt64 = isFounding && later.layout.hasWideShards ? number : number + 1
+        items = [Item(number: first, time: time, change: .replicas(later.replicas), words: words)]
     }
 
     private mutating func add(_ item: Item) {
@@ -185,6 +193,7 @@ extension RingHistory.Item: WireFormat {
         case .level(let level):
             writer.write(UInt8(7))
             writer.write(level.rawValue)
+        case .automaticSharding: writer.write(UInt8(8))
         }
         writer.write(words)
     }
@@ -202,6 +211,7 @@ extension RingHistory.Item: WireFormat {
         case 5: change = .parameter(Parameter(.init(.readLeases), try reader.readUInt8() != 0 ? 1 : 0))
         case 6: change = .parameter(try reader.read())
         case 7: change = .level(FeatureLevel(rawValue: try reader.readUInt8()))
+        case 8: change = .automaticSharding
         default: throw .invalid("change")
         }
         words = try reader.readString(max: Self.wordsBytesMax)

@@ -28,8 +28,7 @@ package struct RingSettings: Equatable, Sendable {
     package internal(set) var pins: [Pin]
     /// The highest level that any change has needed. It never falls, and nodes below it are not let in.
     package internal(set) var level: FeatureLevel = .two
-    /// Chosen when the ring was founded; no change touches it.
-    package private(set) var layout: DatabaseLayout = .sharded
+    package internal(set) var layout: DatabaseLayout = .sharded
     package internal(set) var parameters: Parameters = Parameters()
 
     /// The first settings of a ring with database 0 in one slot.
@@ -41,7 +40,7 @@ package struct RingSettings: Equatable, Sendable {
 
     /// The first settings of a new ring. Nil if both choices are the defaults: that ring has none until its history begins.
     package static func founding(replicas: Int, _ layout: DatabaseLayout, _ clusterCommands: ClusterCommands) -> RingSettings? {
-        guard clusterCommands != .auto || layout == .oneShard else {
+        guard clusterCommands != .auto || layout.hasWideShards else {
             return layout == .single ? foundingSingle(replicas: replicas) : nil
         }
         var settings: RingSettings = RingSettings(number: 1, replicas: replicas)
@@ -51,9 +50,9 @@ package struct RingSettings: Equatable, Sendable {
         return settings
     }
 
-    /// True if an operator has changed something. The founding takes change 1, and change 2 where it made settings itself.
-    /// The first use of level five takes another.
-    package var areChanged: Bool { number > (layout == .single ? 2 : 1) + (level >= .five ? 1 : 0) }
+    /// True if an operator has changed something. The founding takes change 1. In a ring with a shard for each slot, it also takes
+    /// change 2 where it made settings itself, and the first use of level five takes another.
+    package var areChanged: Bool { number > (layout.hasWideShards ? 1 : (layout == .single ? 2 : 1) + (level >= .five ? 1 : 0)) }
 
     package init(number: UInt64, replicas: Int, pins: [Pin] = []) {
         self.number = number

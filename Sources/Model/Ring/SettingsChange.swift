@@ -5,6 +5,8 @@ package enum SettingsChange: Equatable, Sendable {
     /// No nodes: the slot is to be where the rules of placement say.
     case pin(RingSettings.Pin)
     case parameter(Parameter)
+    /// `sharding=auto`. There is no way back.
+    case automaticSharding
     /// Changes that `RING` takes as `name=value`, made in one step.
     case several([SettingsChange])
 
@@ -14,6 +16,7 @@ package enum SettingsChange: Equatable, Sendable {
         case .replicas: Parameter.replicas.level
         case .pin: .two
         case .parameter(let parameter): parameter.key.name.spec.level
+        case .automaticSharding: .six
         case .several(let changes): changes.map(\.level).max() ?? .two
         }
     }
@@ -28,6 +31,7 @@ extension SettingsChange {
         switch self {
         case .replicas(let count, let whenPossible): "REPLICAS \(count)" + (whenPossible ? " -when-possible" : "")
         case .parameter(let parameter): "RING \(parameter.assignment)"
+        case .automaticSharding: "RING sharding=auto"
         case .several(let changes): (["RING"] + changes.map(\.assignment)).joined(separator: " ")
         case .pin(let pin) where pin.nodes.isEmpty: "UNPIN \(pin.slot)"
         case .pin(let pin): "PIN \(pin.slot) \(pin.nodes.map(\.text).joined(separator: " "))"
@@ -62,6 +66,10 @@ extension SettingsChange {
         } catch { throw BadCommand("\(error.reason); nothing was changed") }
         let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
         if parts.count == 2, parts[0].lowercased() == Parameter.replicas.text { return try read(["REPLICAS", parts[1]]) }
+        if parts.count == 2, parts[0].lowercased() == "sharding" {
+            guard parts[1].lowercased() != "auto" else { return .automaticSharding }
+            throw BadCommand("sharding can only be changed to auto, not to \(parts[1]); nothing was changed")
+        }
         let names: [String] = Parameter.Name.ofRing.map(\.text) + Parameter.Name.ofDatabase.map { "dbN.\($0.text)" }
         throw BadCommand(
             "it is replicas=N or name=value for one of \(names.joined(separator: ", ")), not \(word); nothing was changed")

@@ -77,7 +77,8 @@ extension AdminOperation {
     /// Those of the ring, or with `database` those of that one.
     private static func parameters(_ target: HTTPTarget) throws(HTTPFault) -> SettingsChange {
         let isOfDatabase: Bool = target.parameters.contains { $0.name == "database" }
-        let names: [String] = (isOfDatabase ? Parameter.Name.ofDatabase : Parameter.Name.ofRing).map(\.text)
+        let names: [String] =
+            isOfDatabase ? Parameter.Name.ofDatabase.map(\.text) : Parameter.Name.ofRing.map(\.text) + ["sharding"]
         let query: HTTPQuery = try HTTPQuery(target, known: ["database"] + names)
         let prefix: String = isOfDatabase ? "db\(try query.database().number)." : ""
         let words: [String] = names.compactMap { name in query.text(name).map { "\(prefix)\(name)=\($0)" } }

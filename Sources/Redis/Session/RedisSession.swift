@@ -65,7 +65,7 @@ package struct RedisSession: ~Copyable {
     package var isNoEvict: Bool = false
     package var isNoTouch: Bool = false
     package internal(set) var database = Database.zero
-    /// The ring's layout. It can change only while the node is in no ring, when nothing is queued or watched.
+    /// The ring's layout. Database 0 changes its form only while the node is in no ring, when nothing is queued or watched.
     package var layout: DatabaseLayout = .sharded { didSet { database = layout.resolve(database) } }
     package var consistency = Consistency.quorum { didSet { updateTakesPlain() } }
     package internal(set) var isReadOnly = false

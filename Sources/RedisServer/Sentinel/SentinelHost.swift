@@ -17,5 +17,6 @@ package protocol SentinelHost: RingView {
     func isReachable(_ member: Member) -> Bool
     /// The member that should lead the slot according to placement.
     func targetLeader(of slot: Slot) -> Member?
-    func pinnedNodes(of slot: Slot) -> [NodeID]
+    /// The pin of the slot, or in a ring of one shard all pins.
+    func pins(placing slot: Slot) -> [RingSettings.Pin]
 }

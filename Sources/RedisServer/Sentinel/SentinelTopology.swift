@@ -132,9 +132,12 @@ package final class SentinelTopology {
             return take(RedisFault("NOGOODSLAVE No suitable replica to promote"))
         }
         // An operator's pin of several nodes keeps them all.
-        let pinned: [NodeID] = node.pinnedNodes(of: slot)
+        let pins: [RingSettings.Pin] = node.pins(placing: slot)
+        let pinned: [NodeID] = pins.first?.nodes ?? []
         let others: [NodeID] = pinned.count > 1 ? pinned.filter { $0 != next } : []
-        node.change(.pin(RingSettings.Pin(slot: slot, nodes: [next] + others))) { answer in
+        // All pins change together, since pins that differ would split the ring.
+        let slots: [Slot] = pins.isEmpty ? [slot] : pins.map(\.slot)
+        node.change(SettingsChange(all: slots.map { .pin(RingSettings.Pin(slot: $0, nodes: [next] + others)) })) { answer in
             switch answer {
             case .done, .told: take(nil)
             case .refused(let reason), .unknown(let reason): take(RedisFault("ERR \(reason)"))

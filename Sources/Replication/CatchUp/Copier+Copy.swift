@@ -180,6 +180,7 @@ extension Copier {
             store.setMeta(.request(replica.shard, old.version), to: nil)
         }
         replica.forgetRequests(through: tail.forgotten, unmarked: tail.unmarked)
+        replica.inheritedRequests = tail.inherited.isEmpty ? nil : try? InheritedRequests(tail.inherited)
         if has(.copyWithoutRequestIDs) { return }
         for request in tail.requests {
             replica.remember(request, now: now) { _ in }

@@ -59,8 +59,9 @@ package final class Copier: ReplicationPart {
 
     /// The leader invites this node to become a learner.
     func onLearn(_ invitation: ShardConfiguration, from node: NodeID) {
-        let replica = replica(invitation.shard)
-        epochs.adopt(invitation.configuration, of: replica)
+        epochs.adopt(invitation.configuration, of: replica(invitation.shard), from: node)
+        let replica: Replica = replica(invitation.shard)
+        guard replica.epoch >= invitation.configuration.epoch else { return reshaper.postpone(invitation, from: node) }
         guard replica.epoch == invitation.configuration.epoch else {
             return spreader.reconcile(replica, epoch: invitation.configuration.epoch, with: node)
         }
@@ -75,7 +76,7 @@ package final class Copier: ReplicationPart {
     func wantsPull(_ replica: Replica) -> Bool {
         guard replica.configuration != nil else { return false }
         if let accept = replica.acceptor.parked, replica.isHeld {
-            return replica.log.position < accept.value.base
+            return replica.log.position < accept.value.predecessorEnd
         }
         if replica.hasGap { return true }
         let isInvited = replica.invitedEpoch == replica.epoch && replicator.targets.wantCopy(of: replica.firstSlot, at: me)
@@ -246,7 +247,7 @@ package final class Copier: ReplicationPart {
         guard isLast else { return fetchMore(of: replica, from: source) }
         replica.hasGap = false
         // This source does not reach the proposed base either: another may.
-        if let accept = replica.acceptor.parked, replica.log.position < accept.value.base {
+        if let accept = replica.acceptor.parked, replica.log.position < accept.value.predecessorEnd {
             return failPull(of: replica)
         }
         replica.pullAttempts = 0

@@ -12,7 +12,7 @@ package struct ConfigurationIndex {
     package private(set) var shards = ShardSet()
     /// The slots of those shards.
     package private(set) var slots: SlotSet = SlotSet()
-    /// The slots of each shard that has several.
+    /// The slots of each wide shard.
     package private(set) var wideShards: [(shard: ShardID, slots: SlotSet)] = []
     /// By slot; empty while every shard has one slot.
     private var shardsBySlot: [ShardID] = []
@@ -48,6 +48,23 @@ package struct ConfigurationIndex {
         wideShards.append((shard, several))
         if shardsBySlot.isEmpty { shardsBySlot = Slot.all.map(ShardID.init(startingAt:)) }
         for slot in several { shardsBySlot[slot.index] = shard }
+    }
+
+    /// Forgets shards whose slots are about to belong to others.
+    mutating func remove(_ replicas: [Replica]) {
+        var gone: SlotSet = SlotSet()
+        for replica in replicas {
+            guard shards.contains(replica.shard), let configuration = replica.configuration else { continue }
+            led.remove(replica.shard, from: configuration.primary)
+            let count: Int = (slotCounts[configuration.members] ?? 0) - replica.slotCount
+            slotCounts[configuration.members] = count > 0 ? count : nil
+            shards.remove(replica.shard)
+            changed.remove(replica.shard)
+            gone.formUnion(replica.slots)
+        }
+        wideShards.removeAll { gone.contains($0.shard.firstSlot) }
+        slots = slots.intersection(gone.complement)
+        knownDigests = nil
     }
 
     @inline(__always)

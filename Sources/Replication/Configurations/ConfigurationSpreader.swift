@@ -49,9 +49,19 @@ package final class ConfigurationSpreader: ReplicationPart {
         guard !peer.skipsNextDigests else { return peer.skipsNextDigests = false }
         let own = replicator.configurationDigests()
         guard digests.count == own.count else { return }
+        guard replicator.configurations.wideShards.isEmpty else { return own == digests ? () : send(table, to: node) }
         let isListed: Bool = !peer.differingGroups.isEmpty
         peer.differingGroups = own.indices.filter { own[$0] != digests[$0] }
         if !isListed, !peer.differingGroups.isEmpty { lagging.append(peer) }
+    }
+
+    /// All configurations. A node follows splits and merges only by such a message (`Reshaper`).
+    private var table: PeerMessage { .configurations(replicator.configuredReplicas.compactMap(\.shardConfiguration)) }
+
+    /// Tells all nodes of a split or merge, before any message of the new shards.
+    func spreadTable() {
+        let message: PeerMessage = table
+        for node in replicator.connectedPeers + replicator.peers.gateways { send(message, to: node) }
     }
 
     /// Once a turn. A joining node lacks all groups, and sending 16,384 configurations at once would stall the clients.
@@ -76,13 +86,16 @@ package final class ConfigurationSpreader: ReplicationPart {
     }
 
     func onConfigurations(_ list: [ShardConfiguration], from node: NodeID) {
+        if list.contains(where: { $0.configuration.slots != nil }) { reshaper.adopt(table: list, from: node) }
         var later: [ShardConfiguration] = []
+        var answered: ShardSet = ShardSet()
         for item in list {
             let known = replica(item.shard)
-            if let configuration = known.configuration, configuration.epoch > item.configuration.epoch {
-                later.append(ShardConfiguration(shard: item.shard, configuration: configuration))
+            if known.epoch > item.configuration.epoch {
+                if !answered.contains(known.shard), let own = known.shardConfiguration { later.append(own) }
+                answered.insert(known.shard)
             } else if known.epoch < item.configuration.epoch {
-                epochs.adopt(item.configuration, of: known)
+                epochs.adopt(item.configuration, of: known, from: node)
             } else if item.configuration.primary.node == node, known.isComplete {
                 replicator.declare(known)
             }

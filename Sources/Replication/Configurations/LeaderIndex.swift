@@ -20,7 +20,7 @@ package struct LeaderIndex {
         shardsByLeader[new, default: ShardSet()].insert(shard)
     }
 
-    private mutating func remove(_ shard: ShardID, from leader: Member) {
+    mutating func remove(_ shard: ShardID, from leader: Member) {
         shardsByLeader[leader]?.remove(shard)
         guard shardsByLeader[leader]?.isEmpty == true else { return }
         shardsByLeader[leader] = nil

@@ -17,6 +17,6 @@ struct MemberLists {
         Configuration(
             epoch: configuration.epoch, members: shared(configuration.members), base: configuration.base,
             repair: configuration.repair,
-            slots: configuration.slots)
+            slots: configuration.slots, shapeEpoch: configuration.shapeEpoch, reshaping: configuration.reshaping)
     }
 }

@@ -11,14 +11,21 @@ package final class Epochs: ReplicationPart {
     package private(set) var reconfigurationTimes = ReconfigurationTimes()
 
     /// `configuration` was decided. Decisions arrive in any order and any number of times.
-    package func adopt(_ configuration: Configuration, of replica: Replica) {
-        // A redirect may come before this node knows that the slot is one of several.
-        let replica: Replica = configuration.slots?.first(from: 0).map(replicator.replica) ?? replica
+    /// - Parameter node: where the news came from. It is asked for all its configurations if the shard has split or merged.
+    package func adopt(_ configuration: Configuration, of replica: Replica, from node: NodeID? = nil) {
+        // A redirect names a slot, which need not be the first of its shard.
+        let replica: Replica = configuration.shard.map(self.replica) ?? replica
         guard configuration.epoch > replica.epoch else { return }
-        guard replica.epoch == 0 ? isUnclaimed(configuration.slots) : configuration.slots == replica.wide?.slots else {
-            return notice(
-                .contradiction("a configuration of shard \(replica.shard) has other slots than the earlier ones; it is ignored"))
+        if replica.configuration.map(configuration.hasShape) ?? (configuration.slots == nil && !replica.isWide) {
+            return enter(configuration, replica)
         }
+        if configuration.slots?.count == settings.slotCount {
+            return reshaper.adopt(table: [ShardConfiguration(shard: replica.shard, configuration: configuration)], from: node)
+        }
+        reshaper.askForTable(node)
+    }
+
+    func enter(_ configuration: Configuration, _ replica: Replica) {
         guard !replicator.isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)
         bootstrap.startEmptyIfFirst(configuration, of: replica)
@@ -28,7 +35,9 @@ package final class Epochs: ReplicationPart {
         replica.previousMembers = replica.configuration?.members ?? []
         if let leader = replica.configuration?.primary { failover.noteProgress(from: leader) }
         replicator.setConfiguration(configuration, of: replica)
-        replica.bases.add(configuration.base, of: configuration.epoch, after: configuration.predecessor)
+        // A union continues no single log.
+        replica.bases.add(
+            configuration.base, of: configuration.epoch, after: configuration.parts.isEmpty ? configuration.predecessor : 0)
         replica.forgetSuccession()
         if has(.loseRequestIDs) { replica.requests = nil }
         replica.floor = .zero
@@ -57,13 +66,9 @@ package final class Epochs: ReplicationPart {
         attend(replica)
     }
 
-    private func isUnclaimed(_ slots: SlotSet?) -> Bool {
-        slots?.contains(where: replicator.configurations.slots.contains) != true
-    }
-
     /// Ends this node's leadership, proposal and pull of the old epoch.
     /// - Returns: when the shard was closed, if this is a planned change.
-    private func stepDown(_ replica: Replica) -> Instant? {
+    func stepDown(_ replica: Replica) -> Instant? {
         var closedSince: Instant?
         if let leadership = replica.leadership {
             if case .closing(_, let since) = leadership.phase {
@@ -151,7 +156,7 @@ package final class Epochs: ReplicationPart {
     /// previous epoch can commit nothing more.
     func openIfPossible(_ replica: Replica) {
         guard let leadership = replica.leadership, leadership.phase == .opening, replica.isComplete,
-            !replica.isSealed, replicator.isTimeKnown, let configuration = replica.configuration
+            !replica.isSealed, replicator.isTimeKnown, let configuration = replica.configuration, !replica.isRetired
         else { return }
         let complete = leadership.flows.filter {
             $0.isDeclared && configuration.members.contains($0.member)

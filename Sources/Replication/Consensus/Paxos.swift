@@ -50,7 +50,7 @@ package final class Paxos: ReplicationPart {
 
     private func mayPropose(_ members: [Member], for replica: Replica) -> Bool {
         replica.isComplete && replica.isMember(me) && replica.proposer.proposal == nil && replica.epoch < EpochBudget.lastEpoch
-            && members.count <= Configuration.membersMax && areDistinct(members)
+            && merger.mayVote(in: replica) && members.count <= Configuration.membersMax && areDistinct(members)
     }
 
     private func areDistinct(_ members: [Member]) -> Bool {
@@ -67,8 +67,9 @@ package final class Paxos: ReplicationPart {
         leadership.hasProposed = true
         activeCount += 1
         watch(replica)
-        let value = Configuration(
-            epoch: replica.epoch + 1, members: members, base: replica.log.position, slots: replica.wide?.slots)
+        let value: Configuration =
+            merger.union(into: replica, leadership)
+            ?? configuration.successor(members: members, base: replica.log.position, reshaping: leadership.reshaping)
         let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byLeader: me, now: now)
         let accept = Accept(shard: replica.shard, epoch: replica.epoch, ballot: ballot, value: value, holder: me)
         onAccept(accept, from: me.node)
@@ -109,12 +110,14 @@ package final class Paxos: ReplicationPart {
         let bound = has(.ignoreAcceptedValues) ? nil : promises.bound
         guard proposal.lost.isEmpty else {
             let repaired = forced.rules.successor(
-                of: configuration, by: proposal, bound: bound, furthest: base, source: replica.recoverySource)
+                of: configuration, by: proposal, bound: bound, furthest: base, source: replica.recoverySource,
+                above: replica.repairFloor)
             if repaired == nil { notice(.error("epoch \(configuration.epoch) is too high for another repair")) }
             return repaired
         }
-        return bound
-            ?? Configuration(epoch: configuration.epoch + 1, members: proposal.members, base: base, slots: configuration.slots)
+        // Only a node that has the parts of a union could enter it.
+        return bound.map { merger.holdsDonors(of: $0) ? $0 : nil }
+            ?? configuration.successor(members: proposal.members, base: base)
     }
 
     func onAccepted(_ accepted: Accepted, from member: Member) {
@@ -125,6 +128,7 @@ package final class Paxos: ReplicationPart {
         replica.leadership?.flow(to: member)?.accepted = proposal.ballot
         guard let value = proposal.decided else { return }
         let former = replica.leadership?.flows.filter { $0.accepted == proposal.ballot && !$0.isAhead }.map(\.member) ?? []
+        guard !value.changesShape else { return reshaper.onDecided(value) }
         epochs.adopt(value, of: replica)
         spreader.spread(value, of: replica.shard)
         spreader.forgetIntroduction(replica.shard)
@@ -155,7 +159,9 @@ package final class Paxos: ReplicationPart {
         guard prepare.epoch == replica.epoch else {
             return spreader.reconcile(replica, epoch: prepare.epoch, with: node)
         }
-        guard replica.isComplete, replica.isMember(me), prepare.ballot.round < Ballot.roundMax else { return }
+        guard replica.isComplete, replica.isMember(me), prepare.ballot.round < Ballot.roundMax, merger.mayVote(in: replica) else {
+            return
+        }
         if let leader = replica.configuration?.primary { failover.noteProgress(from: leader) }
         guard !hasRejected(prepare.ballot, of: replica, from: node) else { return }
         seal(replica, for: prepare.ballot)
@@ -195,10 +201,11 @@ package final class Paxos: ReplicationPart {
         }
         guard let configuration = replica.configuration, replica.isMember(me),
             forced.rules.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
+            merger.mayVote(in: replica), merger.holdsDonors(of: accept.value),
             !hasRejected(accept.ballot, of: replica, from: node)
         else { return }
         // A member may accept only if it durably holds the shard up to the base.
-        guard replica.isComplete, replica.log.position >= accept.value.base || has(.acceptWithoutTheBase) else {
+        guard replica.isComplete, replica.log.position >= accept.value.predecessorEnd || has(.acceptWithoutTheBase) else {
             replica.acceptor.park(accept)
             return attend(replica)
         }
@@ -221,7 +228,7 @@ package final class Paxos: ReplicationPart {
 
     func retryParkedAccept(of replica: Replica) {
         guard let parked = replica.acceptor.parked, replica.isComplete else { return }
-        guard replica.log.position >= parked.value.base else { return watch(replica) }
+        guard replica.log.position >= parked.value.predecessorEnd else { return watch(replica) }
         if let accept = replica.acceptor.takeParked() { onAccept(accept, from: accept.ballot.proposer.node) }
     }
 
@@ -236,7 +243,8 @@ package final class Paxos: ReplicationPart {
         if !replica.isSealed, configuration.primary != me, failover.suspects(configuration.primary) {
             failover.failOverIfAgreed(replica, from: configuration.primary)
         }
-        guard replica.mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
+        let mustReopen: Bool = replica.mustReopen || replica.isRetired && replica.leadership != nil
+        guard mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
         // After a start, 16,384 shards may be waiting. `scheduleWaiting` steps each in its turn, so they need no step in every
         // tick.
         if startsLeft == 0, waiting.contains(replica.shard) { return }
@@ -246,7 +254,7 @@ package final class Paxos: ReplicationPart {
         else {
             return
         }
-        if replica.isSealed || replica.mustReopen || heardSealed == true {
+        if replica.isSealed || mustReopen || heardSealed == true {
             propose(failover.successors(of: configuration), for: replica)
         }
     }

@@ -17,6 +17,17 @@ extension Replica {
     /// epoch ends.
     func mustRemember(_ entry: LogEntry) -> Bool { !entry.request.isOfPrimary || entry.version.epoch < epoch }
 
+    package func findRequest(_ request: RequestID) -> RememberedRequest? {
+        requests?.find(request) ?? inheritedRequests?.find(request)
+    }
+
+    /// Whether the marks of the forgotten ids pass the test.
+    package func testMarks(_ test: (RequestTable) -> Bool) -> Bool {
+        guard let requests else { return false }
+        guard let inherited = inheritedRequests, inherited.position == requests.forgotten else { return test(requests) }
+        return inherited.anyMarks(test)
+    }
+
     /// The version of the last request that was forgotten.
     package var requestsForgotten: Version { requests?.forgotten ?? .zero }
 
@@ -28,6 +39,8 @@ extension Replica {
 
     /// The requests to send with a copy of the table at `version`.
     func requestTail(through version: Version) -> CopyTail {
-        requests?.tail(through: version) ?? CopyTail(requests: [], forgotten: .zero, unmarked: nil)
+        var tail: CopyTail = requests?.tail(through: version) ?? CopyTail(requests: [], forgotten: .zero, unmarked: nil)
+        tail.inherited = inheritedRequests?.bytes ?? []
+        return tail
     }
 }

@@ -49,6 +49,12 @@ package final class RequestTable {
         coordinators = RequestMarks(unmarked: unmarked?.coordinators ?? forgotten)
     }
 
+    /// The table that a copy has brought.
+    convenience init(_ tail: CopyTail, now: Instant) {
+        self.init(forgotten: tail.forgotten, unmarked: tail.unmarked)
+        for request in tail.requests { remember(request, now: now) { _ in } }
+    }
+
     package var unmarked: UnmarkedRequests {
         UnmarkedRequests(clients: clients.unmarked, coordinators: coordinators.unmarked)
     }
@@ -61,7 +67,7 @@ package final class RequestTable {
     package var markCount: Int { max(clients.count, coordinators.count) }
 
     /// All that the store keeps for the next start: marks and remembered requests, versions ascending.
-    package var kept: [RememberedRequest] { (clients.all + coordinators.all).sorted { $0.version < $1.version } + remembered }
+    package var kept: [RememberedRequest] { marks + remembered }
 
     /// Whether the request is still stored, in full or as a mark.
     package func keeps(_ request: RequestID, of version: Version) -> Bool {
@@ -153,6 +159,24 @@ package final class RequestTable {
         index = nil
         clients.undo(after: version)
         coordinators.undo(after: version)
+    }
+
+    /// The version of a remembered request, oldest first.
+    func version(at index: Int) -> Version { requests.name(at: index).version }
+
+    var marks: [RememberedRequest] { (clients.all + coordinators.all).sorted { $0.version < $1.version } }
+
+    /// The table as it would be if it had forgotten all but its latest `count` ids.
+    func tail(latest count: Int) -> CopyTail {
+        let start: Int = max(requests.count - count, 0)
+        var highest: [UInt64: (number: UInt64, index: Int)] = [:]
+        for index in 0..<start {
+            let id: RequestID = requests.name(at: index).request
+            if id.number >= highest[id.origin]?.number ?? 0 { highest[id.origin] = (id.number, index) }
+        }
+        return CopyTail(
+            requests: marks + (highest.values.map(\.index).sorted() + Array(start..<requests.count)).map { requests[$0] },
+            forgotten: start == 0 ? forgotten : version(at: start - 1), unmarked: unmarked)
     }
 
     /// The table as of `version`, for a copy.

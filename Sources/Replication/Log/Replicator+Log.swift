@@ -101,6 +101,12 @@ extension Replicator {
         boundBacklog()
     }
 
+    /// Puts entries into the table that may never commit, for a copy that is no longer whole.
+    func applyPending(of replica: Replica) {
+        check(replica.holding == .partial, "a whole copy has only committed writes")
+        for entry in replica.log.entries(after: replica.log.commit) { applyChanges(of: entry, to: replica) }
+    }
+
     /// Whether this node leads the shard without other members or learners.
     func isAlone(_ replica: Replica) -> Bool {
         replica.memberCount == 1 && replica.leadership?.flows.isEmpty == true
@@ -278,7 +284,7 @@ extension Replicator {
         replica.holding = .nothing
         replica.heldEpoch = 0
         replica.log = ShardLog()
-        replica.requests = nil
+        (replica.requests, replica.inheritedRequests) = (nil, nil)
         replica.resetTallies()
         delegate?.onDrop(of: replica)
         integrity.forgetScrub(of: replica)

@@ -27,6 +27,7 @@ extension ForcedReconfiguration {
         replica.log = ShardLog(at: max(position, replica.log.position, replica.floor))
         let end = replica.log.position
         replica.forgetRequests(through: end, unmarked: UnmarkedRequests(clients: end, coordinators: end))
+        replica.inheritedRequests = nil
         for request in requests { replicator.remember(request, in: replica) }
         integrity.forgetScrub(of: replica)
         integrity.acceptTable(replica)
@@ -48,7 +49,8 @@ extension ForcedReconfiguration {
 
     /// All members are lost and this node was not one of them, so no vote is needed.
     func decideAlone(_ replica: Replica, _ configuration: Configuration) {
-        guard replica.recoverySource == me, let value = rules.successor(of: configuration, base: replica.log.position)
+        guard replica.recoverySource == me,
+            let value = rules.successor(of: configuration, base: replica.log.position, above: replica.repairFloor)
         else { return }
         epochs.adopt(value, of: replica)
         spreader.spread(value, of: replica.shard)

@@ -68,6 +68,9 @@ package final class ForcedReconfiguration: ReplicationPart {
                 guard order != replica.repairOrder || now >= replica.orderValidUntil else { continue }
                 replica.orderValidUntil = end
                 replica.repairOrder = order
+                if replica.isWide || replicator.targets.shapesShards {
+                    replica.repairFloor = replicator.configurations.highestEpoch
+                }
                 repeatsOrdersUntil = now + Self.repetitionMax
                 // A later order without a source does not undo an earlier order's choice of copy.
                 replica.recoverySource = order.kind == .beginAnew ? order.source : replica.recoverySource

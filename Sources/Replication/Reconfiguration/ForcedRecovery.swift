@@ -6,6 +6,7 @@ import TorcWire
 final class ForcedRecovery: SparseState {
     var orderValidUntil = Instant.zero
     var order: RepairOrder?
+    var floor: Epoch = 0
     var recoverySource: Member?
     var pullSource: Member?
     var recoveredAt: (epoch: Epoch, position: Version)?
@@ -26,6 +27,12 @@ extension Replica {
     var repairOrder: RepairOrder? {
         get { forcedRecovery?.order }
         set { ForcedRecovery.change(&forcedRecovery, isNeeded: newValue != nil) { $0.order = newValue } }
+    }
+
+    /// The highest epoch of any shard when the order came; 0 if the shard cannot merge. It is kept only together with an order.
+    var repairFloor: Epoch {
+        get { forcedRecovery?.floor ?? 0 }
+        set { forcedRecovery?.floor = newValue }
     }
 
     /// The member whose incomplete copy the next epoch starts from.

@@ -22,14 +22,14 @@ extension Reconfigurer {
     /// Whether `member` has to show its digest before it may lead. A learner's was proven with its copy.
     func awaitsDigest(of member: Member, in replica: Replica) -> Bool {
         guard isLarge(replica), !replicator.isStopping, !replica.isCorrupt, replica.isMember(member),
-            replicator.targets[replica.firstSlot].contains(me)
+            replicator.targets(of: replica).contains(me)
         else { return false }
         return replica.votes.map { $0.digest(of: member) != $0.digest } ?? true
     }
 
     /// Brings the next comparison of digests forward if the preferred leader is waiting for it.
     func hurryDigestCheck(of replica: Replica, _ leadership: Leadership) {
-        guard isLarge(replica), let first = replicator.targets[replica.firstSlot].first, leadership.isDeclared(first),
+        guard isLarge(replica), let first = replicator.targets(of: replica).first, leadership.isDeclared(first),
             awaitsDigest(of: first, in: replica)
         else { return }
         replica.nextDigestCheckAt = min(replica.nextDigestCheckAt, replica.votes.map { $0.since + settings.pullTimeout } ?? now)

@@ -81,7 +81,7 @@ package final class Reconfigurer: ReplicationPart {
     // MARK: Learners
 
     private func inviteLearners(for replica: Replica, _ leadership: Leadership) {
-        let wanted = replicator.targets[replica.firstSlot] + replicator.targets.readers
+        let wanted = replicator.targets(of: replica) + replicator.targets.readers
         leadership.flows.removeAll { flow in
             !flow.isMember
                 && !(wanted.contains(flow.member) && capacity.hasSpace(flow.member)
@@ -103,9 +103,9 @@ package final class Reconfigurer: ReplicationPart {
         // The last epoch has no successor, so closing it would only stop its writes.
         guard let present = replica.configuration?.members, replica.epoch < EpochBudget.lastEpoch else { return }
         // A renewal goes first, since a change of members can wait for a slow node indefinitely.
-        let renewal: [Member]? = isEpochSpent(in: replica) && !has(.neverRenewEpochs) ? present : nil
+        let renewal: [Member]? = leadership.mustRenew || isEpochSpent(in: replica) && !has(.neverRenewEpochs) ? present : nil
         guard let next = renewal ?? planner(for: replica).successors(of: present, { standing(of: $0, in: replica, leadership) })
-        else { return }
+        else { return replica.needsSplit ? planSplit(of: replica, leadership) : () }
         // A shard must not lose a copy because this node has yet to hear of a member. New targets bring it here again.
         guard next.count >= present.count || present.allSatisfy({ next.contains($0) || replicator.areTargetsCurrent($0) }) else {
             return
@@ -115,18 +115,49 @@ package final class Reconfigurer: ReplicationPart {
         guard now >= leadership.nextPlanAt else { return watch(replica) }
         // `scheduleWaiting` steps the shard again. Thousands may be waiting, too many to step in every tick.
         guard batches.admit() else { return waiting.insert(replica.shard) }
-        closingCount += 1
-        leadership.phase = .closing(next: next, since: now)
+        close(leadership, next: next)
         if next.count < replica.memberCount {
             for member in next where member != me { confirmations.wantAnswer(from: member.node) }
         }
         stepClosing(replica, leadership, next: next, since: now)
     }
 
+    /// The parts move to their targets afterwards, as any shard does.
+    private func planSplit(of replica: Replica, _ leadership: Leadership) {
+        watch(replica)
+        guard let present = replica.configuration?.members, now >= leadership.nextPlanAt, !replicator.isStopping,
+            closingCount < closingMax,
+            delegate?.delaysTransfer(of: replica) != true, mayReshape(replica, leadership)
+        else { return }
+        let parts: [SlotSet] = replicator.targets.parts(of: replica.slots)
+        delegate?.willReshape([replica], into: parts.compactMap { $0.first(from: 0) })
+        close(leadership, next: present, for: .split(parts))
+    }
+
+    /// Whether the shard could close for a split or merge now, and would soon be settled.
+    func mayReshape(_ replica: Replica, _ leadership: Leadership) -> Bool {
+        guard leadership.phase == .open, replica.isTrusted, !replica.isSealed, !replica.isDisputed, !leadership.hasProposed,
+            replicator.failure == nil, replicator.hasRoom(replica), let configuration = replica.configuration
+        else { return false }
+        // A member that is behind now would have to compare its whole copy afterwards.
+        let living: [Member] = configuration.members.filter { $0 != me && isAlive($0) }
+        return living.count + 1 >= configuration.majority
+            && living.allSatisfy { standing(of: $0, in: replica, leadership).contains(.isReady) }
+            && delegate?.mayReshape(replica) != false
+    }
+
+    /// Stops new writes. `stepClosing` proposes the change once the pending ones are committed.
+    func close(_ leadership: Leadership, next: [Member], for reshaping: Reshaping? = nil) {
+        closingCount += 1
+        leadership.phase = .closing(next: next, since: now)
+        leadership.reshaping = reshaping
+        if reshaping != nil { attend(leadership.replica) }
+    }
+
     private func planner(for replica: Replica) -> Planner {
         Planner(
             me: me, isStopping: replicator.isStopping || yieldsLeadership(in: replica),
-            wanted: replicator.targets[replica.firstSlot])
+            wanted: replicator.targets(of: replica))
     }
 
     private func standing(of member: Member, in replica: Replica, _ leadership: Leadership) -> Planner.Standing {
@@ -167,12 +198,13 @@ package final class Reconfigurer: ReplicationPart {
         guard replica.proposer.proposal == nil, !replica.isSealed else { return }
         if next.count < replica.memberCount, !wereHeard(next, since: since) {
             unconfirmed.insert(replica.shard)
-        } else if isSettled(next, replica, leadership) {
+        } else if isSettled(next, replica, leadership), merger.areDonorsReady(for: leadership) {
             return paxos.proposeAsLeader(next, for: replica, leadership)
         }
         guard now.since(since) > settings.closingTimeout else { return }
         endClosing()
         leadership.phase = .open
+        leadership.reshaping = nil
         leadership.nextPlanAt = now + settings.closingTimeout
         delegate?.onResume(of: replica)
     }

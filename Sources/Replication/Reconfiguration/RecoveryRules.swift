@@ -32,7 +32,8 @@ struct RecoveryRules {
 
     /// Whether this member may accept `value`, forced or not, as the successor of `configuration`.
     func mayFollow(_ value: Configuration, _ configuration: Configuration) -> Bool {
-        guard let repair = value.repair else { return value.epoch == configuration.epoch + 1 }
+        guard value.hasShape(of: configuration) || !value.parts.isEmpty else { return false }
+        guard let repair = value.repair else { return value.predecessor == configuration.epoch }
         return repair.after == configuration.epoch && value.epoch > configuration.epoch
             && repair.lost.allSatisfy { isLost($0) && configuration.members.contains($0) && $0 != me }
             && repair.lost.count > configuration.members.count - configuration.majority
@@ -44,28 +45,30 @@ struct RecoveryRules {
     /// - Parameters:
     ///   - bound: the value accepted under the highest ballot.
     ///   - source: the member whose incomplete copy the shard starts from; nil if a complete copy exists.
+    ///   - floor: an epoch that the lost members may have reached by merging the shard.
     /// - Returns: nil if the epochs are used up.
     func successor(
-        of configuration: Configuration, by proposal: Proposal, bound: Configuration?, furthest: Version, source: Member?
+        of configuration: Configuration, by proposal: Proposal, bound: Configuration?, furthest: Version, source: Member?,
+        above floor: Epoch = 0
     ) -> Configuration? {
         if let bound, bound.repair != nil { return bound }
         return successor(
-            of: configuration, proposal.members, base: bound?.base ?? furthest, lost: proposal.lost, source: source)
+            of: configuration, proposal.members, base: bound?.predecessorEnd ?? furthest, lost: proposal.lost, source: source,
+            above: floor)
     }
 
     /// The value that this node decides alone when no member remains.
-    func successor(of configuration: Configuration, base: Version) -> Configuration? {
-        successor(of: configuration, [me], base: base, lost: configuration.members, source: me)
+    func successor(of configuration: Configuration, base: Version, above floor: Epoch = 0) -> Configuration? {
+        successor(of: configuration, [me], base: base, lost: configuration.members, source: me, above: floor)
     }
 
     private func successor(
-        of configuration: Configuration, _ members: [Member], base: Version, lost: [Member], source: Member?
+        of configuration: Configuration, _ members: [Member], base: Version, lost: [Member], source: Member?, above floor: Epoch
     ) -> Configuration? {
-        let epoch = Self.epoch(after: configuration.epoch, decidedBy: members)
+        let epoch = Self.epoch(after: max(configuration.epoch, floor), decidedBy: members)
         guard epoch < Version.epochMax else { return nil }
-        return Configuration(
-            epoch: epoch, members: members, base: base, repair: Repair(after: configuration.epoch, lost: lost, source: source),
-            slots: configuration.slots)
+        return configuration.successor(
+            epoch: epoch, members: members, base: base, repair: Repair(after: configuration.epoch, lost: lost, source: source))
     }
 
     /// The epoch depends on the members. If operators on both sides of a partition give up each other's nodes, they create two

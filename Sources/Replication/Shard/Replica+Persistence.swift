@@ -21,6 +21,13 @@ extension Replica {
         writer.write(floor)
         writer.write((isCorrupt ? Self.corruptFlag : 0) | (isDisputed ? Self.disputedFlag : 0))
         writer.write(repairSource)
+        guard let wide else { return writer.bytes }
+        // Leftover data has no configuration to name its slots.
+        if configuration == nil {
+            writer.write(wide.slots)
+        } else if let inheritedRequests {
+            writer.write(inheritedRequests.bytes)
+        }
         return writer.bytes
     }
 
@@ -41,6 +48,8 @@ extension Replica {
             isDisputed = flags & Self.disputedFlag != 0
             repairSource = try reader.readOptional()
         }
+        if !reader.isAtEnd, !isWide { widen(to: try reader.read()) }
+        if !reader.isAtEnd { inheritedRequests = try InheritedRequests(reader.readBytes(max: Limits.valueBytesMax)) }
         isHeldDurably = true
     }
 
@@ -57,18 +66,20 @@ extension Replica {
         isCorrupt = false
         isDisputed = false
         repairSource = nil
+        inheritedRequests = nil
     }
 
     /// Decodes a stored replica without its log, for tools that inspect a disk. Nil if the record is missing or unreadable.
     package static func asStored(_ shard: ShardID, record: [UInt8]?, progress: [UInt8]?) -> Replica? {
+        guard let record else { return nil }
         let replica = Replica(shard: shard)
         do {
-            if let record { try replica.restoreRecord(record) }
+            try replica.restoreRecord(record)
             if let progress { try replica.restoreProgress(progress) }
         } catch {
             return nil
         }
-        return record == nil ? nil : replica
+        return replica
     }
 
     /// The table's commit position and tally, and the bounds of the forgotten requests.

@@ -3,18 +3,17 @@ import TorcStore
 
 /// A shard's slots, and their records as one table.
 ///
-/// Copies and comparisons name a record by its *path*. In a shard of one slot that is the record's name. Otherwise it is the slot in
+/// Copies and comparisons name a record by its *path*. Unless the shard is wide, that is the record's name. Otherwise it is the slot in
 /// two bytes, the byte 1, and the name, so that paths sort by slot. They are on the wire: do not change them.
 extension Replica {
     package var firstSlot: Slot { shard.firstSlot }
-    /// For transactions across shards and relocations, in which only shards of one slot take part.
-    package var onlySlot: Slot {
-        assert(!isWide)
-        return firstSlot
-    }
-    /// True if the shard has several slots.
+    /// True if its configurations name its slots. A split may leave such a shard with only one.
     @inline(__always)
     package var isWide: Bool { wide != nil }
+    /// True if the shard has all slots of the ring.
+    @inline(__always)
+    package var spansRing: Bool { wide?.spansRing ?? false }
+    var needsSplit: Bool { wide?.needsSplit ?? false }
     package var slots: SlotSet { wide?.slots ?? SlotSet([firstSlot]) }
     package var slotCount: Int { wide?.slots.count ?? 1 }
 

@@ -29,7 +29,7 @@ package final class Replica {
     package private(set) var tally: Tally {
         didSet { node.note(oldValue, tally, isLed: leadership != nil) }
     }
-    /// Nil in a shard of one slot.
+    /// Nil if the shard was founded with one slot.
     package private(set) var wide: SlotTallies?
     /// Set while this node leads `configuration`, and has done so since it was decided.
     package internal(set) var leadership: Leadership? {
@@ -70,6 +70,8 @@ package final class Replica {
     }
     /// The leader's stream has skipped past the end of this log, so the missing entries must be fetched.
     var hasGap = false { didSet { unsettle() } }
+    /// True between the two decisions of a merge.
+    package private(set) var isRetired: Bool = false
     var isDigestCheckDue = false
     var isProgressDirty = false
     var isRecordDirty = false
@@ -84,6 +86,7 @@ package final class Replica {
         didSet {
             epoch = configuration?.epoch ?? 0
             memberCountByte = UInt8(clamping: configuration?.members.count ?? 0)
+            isRetired = configuration?.receiver != nil
             if !isWide, let slots = configuration?.slots { widen(to: slots) }
             unsettle()
         }
@@ -112,12 +115,20 @@ package final class Replica {
         tally = Tally(of: shard.firstSlot)
     }
 
-    private func widen(to slots: SlotSet) {
+    func widen(to slots: SlotSet) {
         let before: SlotCensus.Counts = census
-        wide = SlotTallies(slots)
+        wide = SlotTallies(slots, spansRing: slots.count == node.ringSlotCount, in: node.tallies)
         // The stored sum of a copy without a configuration has stood for its first slot.
         if tally.needsUpkeep { node.delegate?.onUpkeepChange(in: firstSlot, tally(of: firstSlot)) }
         node.replace(before, by: census)
+    }
+
+    /// Leaves the tally of a shard that is not wide to the union that takes over its slot.
+    func shareTally() {
+        guard !isWide, case let own = tally else { return }
+        widen(to: slots)
+        wide?[firstSlot] = own
+        if own.needsUpkeep { node.delegate?.onUpkeepChange(in: firstSlot, own) }
     }
 
     // MARK: Tallies

@@ -48,6 +48,9 @@ package final class SlotCensus {
     package private(set) var bytesTakenOver: UInt64 = 0
 
     package internal(set) var expiries = SlotExpiries()
+    let tallies: SlotTallies.Table = SlotTallies.Table()
+    /// How many slots the ring has.
+    var ringSlotCount: Int = Slot.count
     unowned(unsafe) var delegate: (any ReplicationDelegate)?
 
     func unsettle(_ shard: ShardID) {

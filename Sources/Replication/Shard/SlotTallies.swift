@@ -1,23 +1,35 @@
 import TorcModel
 import TorcStore
 
-/// The slots of a shard that has several, and the tally of each. Only their sum is stored, so a start counts them again.
+/// The slots of a wide shard, and the tally of each. Only their sum is stored, so a start counts them again.
 package final class SlotTallies {
-    package let slots: SlotSet
-    /// The slots with keys of the sharded database 0.
-    package private(set) var occupied: SlotSet = SlotSet()
-    /// By slot. Empty until the first one is set.
-    private var tallies: [Tally] = []
+    /// The tallies of all wide shards of a node, so that a split or merge need not move them.
+    final class Table {
+        /// By slot. Empty until the first one is set.
+        fileprivate var tallies: [Tally] = []
+    }
 
-    init(_ slots: SlotSet) { self.slots = slots }
+    package let slots: SlotSet
+    /// True if the ring has no other slots.
+    let spansRing: Bool
+    /// The slots with keys of the sharded database 0.
+    package private(set) var occupied: SlotSet
+    /// True while the targets of its slots differ.
+    var needsSplit: Bool = false
+    private let table: Table
+
+    init(_ slots: SlotSet, spansRing: Bool, in table: Table) {
+        (self.slots, self.spansRing, self.table) = (slots, spansRing, table)
+        occupied = table.tallies.isEmpty ? SlotSet() : SlotSet(slots.lazy.filter { table.tallies[$0.index].keysOfZero > 0 })
+    }
 
     @inline(__always)
     subscript(slot: Slot) -> Tally {
-        get { slot.index < tallies.count ? tallies[slot.index] : Tally(of: slot) }
+        get { slot.index < table.tallies.count ? table.tallies[slot.index] : Tally(of: slot) }
         set {
-            if tallies.isEmpty { tallies = Slot.all.map(Tally.init(of:)) }
+            if table.tallies.isEmpty { table.tallies = Slot.all.map(Tally.init(of:)) }
             if newValue.keysOfZero > 0 { occupied.insert(slot) } else { occupied.remove(slot) }
-            tallies[slot.index] = newValue
+            table.tallies[slot.index] = newValue
         }
     }
 }

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcModel
 import TorcWire
 
 /// The state that a leadership needs only around reconfigurations.
@@ -7,9 +8,11 @@ final class SparseLeadershipState: SparseState {
     var heardSealed: Instant?
     var nextPlanAt = Instant.zero
     var proven: Vouch?
+    var reshaping: Reshaping?
+    var mustRenew: Bool = false
 
     var isEmpty: Bool {
-        reconfiguration == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil
+        reconfiguration == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil && reshaping == nil && !mustRenew
     }
 }
 
@@ -28,6 +31,18 @@ extension Leadership {
             SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.heardSealed = newValue }
             replica.unsettle()
         }
+    }
+
+    /// The change of shape for which the shard is closing. A union lists the parts as they were when they closed.
+    var reshaping: Reshaping? {
+        get { sparse?.reshaping }
+        set { SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.reshaping = newValue } }
+    }
+
+    /// True if a retired shard waits for this epoch to end.
+    var mustRenew: Bool {
+        get { sparse?.mustRenew ?? false }
+        set { SparseLeadershipState.change(&sparse, isNeeded: newValue) { $0.mustRenew = newValue } }
     }
 
     var nextPlanAt: Instant {

@@ -7,13 +7,14 @@ final class SparseReplicaState: SparseState {
     var integrityWork: IntegrityWork?
     var copyWork: CopyWork?
     var forcedRecovery: ForcedRecovery?
+    var inheritedRequests: InheritedRequests?
     var nextDropQueryAt = Instant.zero
     var pinnedUntil = Instant.zero
     var keptUntil = Instant.zero
     var ledBefore: Epoch = 0
 
     var isEmpty: Bool {
-        succession == nil && integrityWork == nil && copyWork == nil && forcedRecovery == nil
+        succession == nil && integrityWork == nil && copyWork == nil && forcedRecovery == nil && inheritedRequests == nil
             && nextDropQueryAt == .zero && pinnedUntil == .zero && keptUntil == .zero && ledBefore == 0
     }
 }
@@ -37,6 +38,11 @@ extension Replica {
     var forcedRecovery: ForcedRecovery? {
         get { sparse?.forcedRecovery }
         set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.forcedRecovery = newValue } }
+    }
+
+    var inheritedRequests: InheritedRequests? {
+        get { sparse?.inheritedRequests }
+        set { SparseReplicaState.change(&sparse, isNeeded: newValue != nil) { $0.inheritedRequests = newValue } }
     }
 
     /// When a surplus copy next asks the leader whether it may be dropped.

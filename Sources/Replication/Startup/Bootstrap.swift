@@ -32,7 +32,7 @@ package final class Bootstrap: ReplicationPart {
 
     private func shards(of slots: some Sequence<Slot>, asOne: Bool) -> [(replica: Replica, slots: SlotSet?)] {
         let all: SlotSet = SlotSet(slots)
-        guard asOne, all.count > 1, let first = all.first(from: 0) else { return all.map { (replicator.replica($0), nil) } }
+        guard asOne, let first = all.first(from: 0) else { return all.map { (replicator.replica($0), nil) } }
         return [(replicator.replica(first), all)]
     }
 
@@ -64,10 +64,17 @@ package final class Bootstrap: ReplicationPart {
                 replicator.saveRecord(of: replica)
             }
         }
+        for replica in replicator.replicas.filter({ $0.isWide && $0.configuration == nil }) {
+            replicator.claimSlots(for: replica)
+        }
         var logs: [[LogEntry]] = Array(repeating: [], count: ShardID.count)
         try store.loadLogs { (shard, entry) throws(StoreError) in logs[shard.index].append(entry) }
         for slot in Slot.all where replicator.replicasBySlot[slot.index]?.firstSlot == slot || !logs[slot.index].isEmpty {
             restoreTail(of: replicator.replica(slot), log: logs[slot.index], requests: requests[slot.index])
+        }
+        // A merge deletes the request ids of its parts gradually, and a crash may have cut that short.
+        for slot in Slot.all where replicator.replicasBySlot[slot.index]?.firstSlot != slot {
+            for request in requests[slot.index] { store.setMeta(.request(ShardID(startingAt: slot), request.version), to: nil) }
         }
         replicator.boundBacklog()
     }

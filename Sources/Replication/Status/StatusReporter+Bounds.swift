@@ -8,7 +8,9 @@ extension StatusReporter {
         return [
             Bound(what: "copies under way", count: copier.active.count, max: settings.pullsMax),
             Bound(what: "proposals under way", count: paxos.activeCount, max: settings.proposalsMax),
-            Bound(what: "slots that close", count: reconfigurer.closingCount, max: reconfigurer.closingMax),
+            Bound(
+                what: "slots that close", count: reconfigurer.closingCount - merger.closingDonorCount,
+                max: reconfigurer.closingMax),
             Bound(what: "pending writes beyond the limit", count: fullest { $0.log.pendingCount - $0.pendingWritesMax }, max: 0),
             Bound(
                 what: "request ids", count: fullest { $0.requests?.count ?? 0 },

@@ -18,6 +18,9 @@ extension StatusReporter {
                 ? ("copy", "\(describeReachability(configuration.primary)) to start the copy") : nil
         }
         if forced.hasLostMajority(configuration) { return ("repair", repairReason(replica, configuration)) }
+        if let receiver = configuration.receiver, !merger.mayVote(in: replica) {
+            return ("merge", "\(majorityReason(configuration)) to decide for slot \(receiver.slot)")
+        }
         if replica.isSealed || replica.mustReopen {
             return has(.hideDecisions) ? nil : ("new epoch", majorityReason(configuration))
         }
@@ -44,6 +47,9 @@ extension StatusReporter {
             return ("agreement", "an operator, or another copy to be repaired: \(antiEntropy.describeVotes(replica)); see REPAIR")
         }
         if leadership.heardSealed != nil { return ("new epoch", majorityReason(configuration)) }
+        if replica.needsSplit {
+            return ("split", "\(names(configuration.members)) to have every write, and to end flushes and long commands")
+        }
         let wanted = replicator.targets[replica.firstSlot]
         let missing = wanted.filter { !replica.isMember($0) }
         if !missing.isEmpty {

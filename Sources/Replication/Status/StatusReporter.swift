@@ -39,12 +39,13 @@ package final class StatusReporter: ReplicationPart {
 
     /// Whether this node has complete copies of all its targets among `slots`, and so is ready.
     package func holdsItsTargets(of slots: some Sequence<Slot>) -> Bool {
-        slots.lazy.map(replicator.shard(of:)).allSatisfy { shard in
+        slots.allSatisfy { slot in
+            let shard: ShardID = replicator.shard(of: slot)
             guard replicator.configurations.shards.contains(shard) else { return false }
             guard replicator.census.unsettled.contains(shard) else { return true }
             let replica = replica(shard)
             guard !replicator.isReader else { return replica.isComplete }
-            return !replicator.targets[replica.firstSlot].contains(me) || (replica.isMember(me) && replica.isComplete)
+            return !replicator.targets[slot].contains(me) || (replica.isMember(me) && replica.isComplete)
         }
     }
 
@@ -84,7 +85,7 @@ package final class StatusReporter: ReplicationPart {
     /// Whether nothing is pending in the shard, apart from a possible failover. This is the usual state.
     func isAtRest(_ replica: Replica) -> Bool {
         guard let configuration = replica.configuration, replica.pull == nil, !replica.isCorrupt, !replica.hasGap,
-            replica.acceptor.parked == nil, !replica.isSealed, !replica.mustReopen
+            replica.acceptor.parked == nil, !replica.isSealed, !replica.mustReopen, !replica.needsSplit, !replica.isRetired
         else { return false }
         guard replica.isMember(me) else {
             return replicator.isReader

@@ -16,6 +16,8 @@ extension Replicator {
         isBeyondMemory = coldStore?.isBeyondMemory ?? false
         surplusCopies.askForDrops()
         reconfigurer.sweep()
+        merger.onTick()
+        reshaper.onTick()
     }
 
     package func endTick() {

@@ -102,6 +102,8 @@ extension Replicator {
         repairer.step(replica)
         paxos.step(replica)
         forced.step(replica)
+        reshaper.step(replica)
+        if replica.isRetired { merger.step(donor: replica) }
         if let leadership = replica.leadership { reconfigurer.step(replica, leadership) }
         if has(.dropEarly), replica.leadership == nil, !targets[replica.firstSlot].contains(me), replica.holding == .whole {
             drop(replica)
@@ -155,7 +157,7 @@ extension Replicator {
         }
     }
 
-    private func flushUnsaved() {
+    func flushUnsaved() {
         unsaved.writeRecords { replica in
             store.setMeta(.shard(replica.shard), to: replica.encodeRecord())
             batch.noteChange()

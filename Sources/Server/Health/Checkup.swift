@@ -101,7 +101,13 @@ struct Checkup {
     }
 
     private var settings: [Finding] {
-        judge(.settings, warnings: node.ringNode.configurationWarnings, otherwise: "its flags agree with the ring's settings")
+        var warnings: [String] = node.ringNode.configurationWarnings
+        if node.ringNode.layout == .sharded, node.options.foundingLayout == .auto {
+            warnings.append(
+                "the ring has a log for each slot, so pipelines can run out of order and transactions are slow: "
+                    + "run torc RING sharding=auto, or keep it so with -sharding always")
+        }
+        return judge(.settings, warnings: warnings, otherwise: "its flags agree with the ring's settings")
     }
 
     private var security: [Finding] {

@@ -2,6 +2,7 @@ import TorcCluster
 import TorcModel
 import TorcProcedures
 import TorcRedisServer
+import TorcStorage
 
 extension TorcNode {
     func wireChannels() {
@@ -9,10 +10,25 @@ extension TorcNode {
         ringNode.answerCommand = { [unowned self] in
             $0 == ClientAddressBook.question ? clientAddresses.rows : inspectionRows(for: $0) ?? redis.answer($0)
         }
+        ringNode.coordinator.onShapeChange = { [unowned self] in followLayout() }
         ringNode.onSettings = { [unowned self] in
-            clients.layout = ringNode.layout
+            followLayout()
+            if ringNode.layout == .auto { rememberAutomaticSharding() }
             redis.onSettings(ringParameters, asyncDatabases: ringNode.service.earlyAnswers.asyncDatabases)
             followKeyEvents()
+        }
+    }
+
+    /// Connections go by what the ring is now: one shard, or several.
+    private func followLayout() {
+        clients.layout = ringNode.layout != .auto ? ringNode.layout : ringNode.service.isOneShard ? .oneShard : .sharded
+    }
+
+    private func rememberAutomaticSharding() {
+        do throws(DataFolderError) {
+            try identity.folder?.rememberAutomaticSharding()
+        } catch {
+            ringNode.end(failing: error.message)
         }
     }
 

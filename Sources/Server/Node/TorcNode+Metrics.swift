@@ -93,6 +93,9 @@ extension TorcNode {
             "torc_slots_lost", .gauge, "Slots that lost the disks of most of their nodes for ever: an operator has to decide.",
             replicator.reporter.slotsWithoutMajority)
         let redundancy: Redundancy = ringNode.redundancy
+        text.add(
+            "torc_ring_shards", .gauge, "Logs that the slots of the ring are divided among.",
+            replicator.configurations.shards.count)
         text.add("torc_ring_replicas", .gauge, "Copies that each slot should have.", ringNode.replicas)
         text.add(
             "torc_slots_under_replicated", .gauge, "Slots of the ring with fewer copies than that on live nodes.",

@@ -12,8 +12,8 @@ extension TorcNode: SentinelHost {
 
     func isReachable(_ member: Member) -> Bool { ringNode.replicator.isReachable(member) && isAlive(member.node) }
     func targetLeader(of slot: Slot) -> Member? { ringNode.replicator.targets.first(of: slot) }
-    func pinnedNodes(of slot: Slot) -> [NodeID] {
-        ringNode.sharedSettings?.pins.first { $0.slot == slot || ringNode.layout == .oneShard }?.nodes ?? []
+    func pins(placing slot: Slot) -> [RingSettings.Pin] {
+        ringNode.sharedSettings?.pins.filter { $0.slot == slot || ringNode.service.isOneShard } ?? []
     }
 
     /// The port's connections, silent ones included, take at most `Descriptors.sentinelMax` descriptors.

@@ -13,7 +13,8 @@ extension TorcNode: NodeDesk {
         guard isInRing(for: token), let ringID = ringNode.ringID else { return }
         ringNode.surveys.requestStatuses { [unowned self] in
             var report = StatusReport(ring: ringID, replicas: ringNode.replicas, nodes: rows($0), redundancy: ringNode.redundancy)
-            report.databases = DatabaseReport.all(from: $0.values, ringParameters, ringNode.layout) {
+            if ringNode.layout.hasWideShards { report.shards = ringNode.replicator.configurations.shards.count }
+            report.databases = DatabaseReport.all(from: $0.values, ringParameters, clients.layout) {
                 configuration(of: $0)?.primary.node
             }
             summarize(&report)

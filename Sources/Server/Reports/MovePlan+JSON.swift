@@ -39,6 +39,7 @@ extension MovePlan {
             object.add("count", lead.slots.count)
             object.add("slots", lead.slots.ranges)
         }
+        if splitsRing { text.add("splits_ring", true) }
         return text.closed
     }
 }

@@ -10,6 +10,7 @@ extension StatusReport {
             object.add("id", ring.description)
             object.add("replicas", replicas)
             object.add("nodes", nodes.count)
+            if let shards { object.add("shards", shards) }
         }
         text.addObjects("nodes", nodes, write)
         text.addObjects("waiting", itemsOfAllNodes(\.waiting)) { waiting, object in

@@ -21,6 +21,8 @@ struct StatusReport {
     /// In the order of their ids; `waiting` is made of what they say.
     let nodes: [Node]
     var redundancy: Redundancy = Redundancy()
+    /// Nil in a ring with a shard for each slot.
+    var shards: Int?
     var summary: String?
     var machineWarning: String?
     var databases: [DatabaseReport] = []

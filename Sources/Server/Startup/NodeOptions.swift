@@ -39,7 +39,7 @@ package struct NodeOptions {
     /// Where a new ring keeps database 0.
     package var layout: DatabaseLayout = .sharded
     /// Whether a new ring divides its slots among logs.
-    package var sharding: Sharding = .always
+    package var sharding: Sharding = .auto
     /// The setting `cluster-commands` of a new ring.
     package var clusterCommands: ClusterCommands = .auto
     /// Initial ring settings from flags of their own, which win over `ringSettings`. Each applies if the ring has no value for it.
@@ -112,9 +112,11 @@ package struct NodeOptions {
 
 extension NodeOptions {
     package enum Sharding: String, CaseIterable, Sendable {
-        case always, never
+        case auto, always, never
     }
 
-    /// What the flags `-db0` and `-sharding` come to.
-    var foundingLayout: DatabaseLayout { sharding == .never ? .oneShard : layout }
+    /// What the flags `-db0`, `-sharding` and `-redis-cluster` come to.
+    var foundingLayout: DatabaseLayout {
+        layout == .single ? .single : sharding == .never ? .oneShard : sharding == .auto && !redisCluster ? .auto : .sharded
+    }
 }

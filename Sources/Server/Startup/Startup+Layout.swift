@@ -2,7 +2,8 @@ extension Startup {
     func checkLayout() throws(StartError) {
         if options.layout == .single, options.sharding == .never {
             throw StartError(
-                "-sharding never already keeps database 0 in one log: leave -db0 single out", code: StartError.badUsage)
+                "-sharding never already keeps database 0 in one log: leave -db0 single out",
+                code: StartError.badUsage)
         }
         guard options.layout == .single, options.redisCluster else { return }
         throw StartError(

@@ -20,7 +20,7 @@ extension Admission {
 
     /// Eviction has to keep up with the writes, however many are pending.
     func admitsEviction(of database: Database, in slot: Slot) -> Bool {
-        failure == nil && isClear(replica(slot), .forUpkeep, for: database)
+        failure == nil && isClear(replica(slot), .forUpkeep, for: database, in: slot)
     }
 
     /// Whether a read at `one` may be answered from this node's copy.
@@ -38,8 +38,9 @@ extension Admission {
 
     /// Whether a read needs neither another member nor a pending write.
     @inline(__always)
-    func mayReadLocally(_ replica: Replica, at consistency: Consistency) -> Bool {
-        failure == nil && (consistency == .one ? mayReadCopy(replica) : replica.memberCount == 1 && mayReadInPlace(replica))
+    func mayReadLocally(_ replica: Replica, in slot: Slot, at consistency: Consistency) -> Bool {
+        failure == nil
+            && (consistency == .one ? mayReadCopy(replica) : replica.memberCount == 1 && mayReadInPlace(replica, in: slot))
     }
 
     package func mayShow(_ slot: Slot) -> Bool { mayShow(replica(slot)) }
@@ -50,9 +51,14 @@ extension Admission {
 
     /// Whether a read can run in place: no write is pending, and enough members follow to confirm it.
     @inline(__always)
-    func mayReadInPlace(_ replica: Replica) -> Bool {
-        replica.log.commit == replica.log.position && (isLedSteadily(replica) || isFollowed(replica, by: replica.memberCount / 2))
+    func mayReadInPlace(_ replica: Replica, in slot: Slot) -> Bool {
+        replica.log.commit == replica.log.position && !mayMeetLock(in: slot, replica)
+            && (isLedSteadily(replica) || isFollowed(replica, by: replica.memberCount / 2))
     }
+
+    /// The locks in single slots of a wide shard do not make it unsteady.
+    @inline(__always)
+    func mayMeetLock(in slot: Slot, _ replica: Replica) -> Bool { lockTable.mayBlock(slot, replica) }
 
     func isFollowed(_ replica: Replica, by count: Int) -> Bool {
         isClear(replica, .forReadInPlace)

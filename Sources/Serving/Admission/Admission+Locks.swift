@@ -8,13 +8,14 @@ extension Admission {
     private static let warnedSlotsMax: Int = 3
 
     /// The locks on the databases that the request names, and on `awaited`.
-    func locks(against request: ForwardedRequest, in replica: Replica, awaited: Database? = nil) -> Obstacles {
+    func locks(against request: ForwardedRequest, in replica: Replica, awaited: Awaited? = nil) -> Obstacles {
         guard replica.isWide else { return lockTable.obstacles(in: replica) }
         return homes(of: request, in: replica, awaited: awaited).reduce(Obstacles()) { $0 + lockTable.obstacles(at: $1, replica) }
     }
 
-    func homes(of request: ForwardedRequest, in replica: Replica, awaited: Database?) -> [Slot] {
+    func homes(of request: ForwardedRequest, in replica: Replica, awaited: Awaited?) -> [Slot] {
         let slot: Slot = request.slot
+        guard replica.spansRing else { return [slot] }
         let databases: [Database?] =
             switch request.operation {
             case .procedure(let procedure): [procedure.database]
@@ -27,7 +28,7 @@ extension Admission {
             case .query(.names): [Database(in: slot)]
             case .query, .relocation, .crossSlot: [.zero, Database(in: slot)]
             }
-        return (databases + [awaited]).compactMap { $0?.home(in: replica.shard) }.filter(replica.holds)
+        return (databases + [awaited?.database]).compactMap { $0?.home(in: replica.shard) }.filter(replica.holds)
     }
 
     /// Whether the request has to wait although the shard is serving.
@@ -40,7 +41,7 @@ extension Admission {
         switch request.operation {
         // A new reservation yields to the requests that waited for the last one, and to overdue upkeep.
         case .crossSlot(.fetch(let fetch)):
-            return fetch.ticket == nil && (found.contains(.waiters) || reservations.mustPause(in: replica))
+            return fetch.ticket == nil && (found.contains(.waiters) || reservations.mustPause(in: request.slot))
         // Without a majority, clients that retry would have their work done again and again, for replies that nobody gets.
         case .procedure(let procedure):
             return procedure.isWrite && (lacksSpace(request, replica) || isStuck(replica)) || executor.isTurnLong()
@@ -51,60 +52,62 @@ extension Admission {
 
     /// A retry that is in the log already needs only its answer.
     private func lacksSpace(_ write: ForwardedRequest, _ replica: Replica) -> Bool {
-        !replicator.hasRoom(replica) && replica.requests?.find(write.request) == nil
+        !replicator.hasRoom(replica) && replica.findRequest(write.request) == nil
     }
 
     /// Whether the request passes both the lock and its waiters.
     func passesLock(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
-        guard !replica.isWide else { return false }
-        if case .crossSlot(let step) = request.operation { return passesLock(step, replica) }
-        guard case .relocation(let step) = request.operation, lockTable.longCommand(at: replica.onlySlot) == nil else {
+        let slot: Slot = request.slot
+        if case .crossSlot(let step) = request.operation { return passesLock(step, in: slot, replica) }
+        guard case .relocation(let step) = request.operation, replica.isWide || lockTable.longCommand(at: slot) == nil else {
             return false
         }
         guard case .lock(let relocation, let home) = step else { return true }
         // It counts as older than any transaction, which may be waiting for a slot that it has locked.
-        if lockTable.reservation(in: replica) != nil, !lockTable.hasStoredLock(at: replica.onlySlot, replica) { return true }
+        if lockTable.obstacles(at: slot, replica) == .reservation { return true }
         // Two slots are locked in order, but all slots in any order. So the holder of one of two must not wait for a relocation that wants
         // all.
-        return replica.requests?.find(request.request) != nil
-            || home != nil && !relocation.isWide && slotLocks.lock(of: replica)?.relocation?.isWide == true
+        return replica.findRequest(request.request) != nil
+            || home != nil && !relocation.isWide && slotLocks.lock(at: slot)?.relocation?.isWide == true
     }
 
     /// Whether the step goes ahead although the slot is locked.
-    private func passesLock(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
-        guard case .fetch(let fetch) = step, fetch.ticket == nil else {
-            return !step.isWrite || lockTable.longCommand(at: replica.onlySlot) == nil
+    private func passesLock(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
+        guard case .fetch(let fetch) = step else {
+            return !step.isWrite || replica.isWide || lockTable.longCommand(at: slot) == nil
         }
-        return !lockTable.hasStoredLock(at: replica.onlySlot, replica)
-            && lockTable.reservation(in: replica).map { fetch.owner <= $0.owner } == true
+        // In a wide shard it asks for further keys, unless it has lost its reservation.
+        if let ticket = fetch.ticket { return !replica.isWide || reservations.reservation(ticket, in: slot) == nil }
+        return lockTable.obstacles(at: slot, replica) == .reservation
+            && lockTable.reservations(in: slot).allSatisfy { fetch.owner <= $0.owner }
     }
 
     /// Nil if the slot has no lock.
-    func lockReason(_ replica: Replica) -> String? {
-        guard !replica.isWide else { return isClear(replica, .locks) ? nil : "its database waits for a long command" }
-        let lock: SlotLock? = slotLocks.lock(of: replica)
-        if let held = lockTable.reservation(in: replica), !held.isPrepared {
-            return "slot \(replica.onlySlot) waits for a cross-slot transaction of \(held.coordinator)"
+    func lockReason(in slot: Slot, _ replica: Replica) -> String? {
+        if replica.spansRing, !isClear(replica, .locks) { return "its database waits for a long command" }
+        let lock: SlotLock? = slotLocks.lock(at: slot)
+        if let held = lockTable.reservations(in: slot).first, !held.isPrepared || lock == nil {
+            return "slot \(slot) waits for a cross-slot transaction of \(held.coordinator)"
         }
         if let lock, lock.intent != nil {
-            return "slot \(replica.onlySlot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
+            return "slot \(slot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
         }
         guard let lock, let relocation = lock.relocation else {
-            return lock == nil && lockTable.longCommand(at: replica.onlySlot) == nil
-                ? nil : "slot \(replica.onlySlot) waits for a long command"
+            return lock == nil && lockTable.longCommand(at: slot) == nil ? nil : "slot \(slot) waits for a long command"
         }
         let work = lock.state == .open && lock.home != lock.id ? ", which slot \(lock.home.slot) has to decide" : ""
-        return "slot \(replica.onlySlot) waits for the end of a \(relocation.commandName) between databases\(work)"
+        return "slot \(slot) waits for the end of a \(relocation.commandName) between databases\(work)"
     }
 
-    /// Says which requests wait for a transaction that has held its slot for more than a second.
+    /// Says which requests wait for a transaction that has held its locks for more than a second.
     package var lockWarnings: [String] {
-        let warnings: some Sequence<String> = blockedShards.lazy.compactMap { [self] shard -> String? in
-            let waiting: [HeldRequest] = waiting(in: replica(shard))
-            guard let held = lockTable.reservation(in: replica(shard)), !waiting.isEmpty, now.since(held.since) > .seconds(1)
+        let holders: some Sequence<Reservation> = blockedShards.lazy.flatMap { [self] in reservations.all(in: replica($0)) }
+        let warnings: some Sequence<String> = holders.lazy.compactMap { [self] held -> String? in
+            guard now.since(held.since) > .seconds(1),
+                case let waiting = waiting(in: replica(held.slot)).filter({ $0.request.slot == held.slot }), !waiting.isEmpty
             else { return nil }
             let nodes: Set<String> = Set(waiting.map { (replicator.peers[$0.origin]?.member?.node ?? me.node).text })
-            return "\(waiting.count) requests from \(nodes.sorted().joined(separator: ", ")) wait in slot \(shard) for a "
+            return "\(waiting.count) requests from \(nodes.sorted().joined(separator: ", ")) wait in slot \(held.slot) for a "
                 + "cross-slot transaction of \(held.coordinator), which has held it for \(now.since(held.since).wholeMilliseconds) ms"
         }
         return Array(warnings.prefix(Self.warnedSlotsMax))
@@ -112,6 +115,8 @@ extension Admission {
 }
 
 extension Operation {
-    /// Whether the shard of `anchor` has all its keys, and can serve it.
-    func isOf(_ anchor: Slot, _ replica: Replica) -> Bool { replica.wide.map { isOf($0.slots, anchor: anchor) } ?? isOf(anchor) }
+    /// Whether the leader of `anchor` can serve it alone.
+    func isOf(_ anchor: Slot, _ replica: Replica) -> Bool {
+        replica.spansRing ? isOf(replica.slots, anchor: anchor) : isOf(anchor)
+    }
 }

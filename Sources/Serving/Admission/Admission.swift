@@ -6,7 +6,7 @@ import TorcWire
 /// The gate in front of every shard. It decides whether work runs now, waits or goes elsewhere, always from the shard's `Obstacles`.
 ///
 /// Invariants: a waiting request is passed by no later one from the same connection, except for the steps that end a lock. Other
-/// connections of its node pass it only while a lock holds some databases of a shard, and not theirs. It keeps its age
+/// connections of its node pass it only in a wide shard, whose locks hold just some of its keys. It keeps its age
 /// when its reason for waiting changes, and leaves the queue once its coordinator must have given it up.
 package final class Admission: ServingPart {
     private enum Decision {
@@ -25,6 +25,7 @@ package final class Admission: ServingPart {
     private static let stuckAfter: Duration = .milliseconds(100)
 
     private let queue: WaitQueue
+    let lockTable: LockTable
     /// Parked requests that were refused because the disk was too slow.
     package private(set) var parkedRefusals: UInt64 = 0
     /// The shards in which a request waits for its turn.
@@ -34,8 +35,8 @@ package final class Admission: ServingPart {
     /// The last commit that was seen in shards whose writes have waited long.
     private var commits: [ShardID: (version: Version, seenAt: Instant)] = [:]
 
-    init(_ replicator: Replicator, _ queue: WaitQueue) {
-        self.queue = queue
+    init(_ replicator: Replicator, _ queue: WaitQueue, _ lockTable: LockTable) {
+        (self.queue, self.lockTable) = (queue, lockTable)
         super.init(replicator)
     }
 
@@ -57,15 +58,19 @@ package final class Admission: ServingPart {
     /// Whether the shard has none of these obstacles.
     func isClear(_ replica: Replica, _ relevant: Obstacles) -> Bool { !obstacles(in: replica).includeAny(relevant) }
 
-    /// The same for work on one database, which the locks of others do not stop.
-    func isClear(_ replica: Replica, _ relevant: Obstacles, for database: Database) -> Bool {
-        let found: Obstacles = obstacles(in: replica)
-        guard replica.isWide, found.includeAny(.locks) else { return !found.includeAny(relevant) }
-        return !(found.subtracting(.locks) + lockTable.obstacles(at: database.home(in: replica.shard), replica)).includeAny(
-            relevant)
+    /// The same for work on one database in one slot, which the locks of others do not stop.
+    func isClear(_ replica: Replica, _ relevant: Obstacles, for database: Database, in slot: Slot) -> Bool {
+        var found: Obstacles = obstacles(in: replica)
+        if replica.isWide, found.includeAny(.locks) || lockTable.mayBlock(slot, replica) {
+            found = found.subtracting(.locks) + lockTable.obstacles(at: lockTable.home(of: database, for: slot, replica), replica)
+            if !lockTable.reservations(in: slot).isEmpty { found.formUnion(.reservation) }
+        }
+        return !found.includeAny(relevant)
     }
 
-    private func decide(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, awaited: Database?) -> Decision {
+    private func decide(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant?, awaited: Awaited?)
+        -> Decision
+    {
         guard failure == nil else { return .refuse(responder.failureReason) }
         let isWrite: Bool = request.operation.isWrite
         if request.consistency == .one, !isWrite, mayReadCopy(replica) { return .readCopy }
@@ -82,10 +87,12 @@ package final class Admission: ServingPart {
         // A backup's first read of a shard with several slots appends a mark, which must not divide staged effects.
         let marksCut: Bool = replica.isWide && backupCuts.mustMark(for: request, replica)
         if found.includeAny(isWrite || marksCut ? .forWrite : .forRead) { return .waitForShard }
-        if marksCut, found.contains(.storedLock) || !replicator.hasRoom(replica) { return .waitForTurn }
-        if replica.isWide, found.includeAny(.locks) {
-            let own: Obstacles = found.subtracting(.locks) + locks(against: request, in: replica, awaited: awaited)
-            let isHeld: Bool = isBlocked(request, in: replica, by: own) || followsOwnRequest(request, from: origin, replica)
+        if marksCut, backupCuts.hasUnresolvedLocks(replica) || !replicator.hasRoom(replica) { return .waitForTurn }
+        if hasPartialLocks(replica, found) || replica.isWide && request.operation.isStep {
+            let own: Obstacles = found.subtracting(.locks + .waiters) + locks(against: request, in: replica, awaited: awaited)
+            let isHeld: Bool =
+                isBlocked(request, in: replica, by: own) || followsOwnRequest(request, from: origin, replica)
+                || keyLocks.blocks(request, awaited: awaited?.claim, since: since ?? now, replica)
             return isHeld ? .waitForTurn : .run(leadership)
         }
         if found.contains(.waiters), !has(.readBeforeHeldWrites),
@@ -97,9 +104,15 @@ package final class Admission: ServingPart {
         return isBlocked(request, in: replica, by: found) ? .waitForTurn : .run(leadership)
     }
 
+    /// Whether requests of the shard may wait for locks that do not concern the others.
+    private func hasPartialLocks(_ replica: Replica, _ found: Obstacles) -> Bool {
+        replica.isWide && (!replica.spansRing || found.includeAny(.locks) || lockTable.mayBlock(replica.firstSlot, replica))
+    }
+
     /// Whether an earlier request of its connection is waiting, or running as a long command.
     private func followsOwnRequest(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Bool {
-        guard !has(.passOwnLongCommands) else { return false }
+        // The node's own requests include the steps of unrelated transactions, which must not wait for each other.
+        guard !has(.passOwnLongCommands), request.lane != .own else { return false }
         return queue[replica]?.hasAny(in: request.lane, of: origin) == true
             || longCommands.commands.contains {
                 $0.origin == origin && $0.request.lane == request.lane && replica.holds($0.request.slot)
@@ -128,25 +141,26 @@ package final class Admission: ServingPart {
     ///   - since: when it began to wait, if it comes from the queue.
     ///   - isAttempt: do nothing if it needs a cold key, and leave that with `ColdReads`.
     func dispatch(
-        _ request: ForwardedRequest, from origin: Origin, since: Instant? = nil, awaited: Database? = nil, isAttempt: Bool = false
+        _ request: ForwardedRequest, from origin: Origin, since: Instant? = nil, awaited: Awaited? = nil, isAttempt: Bool = false
     ) {
         let replica: Replica = replica(request.slot)
-        switch decide(request, from: origin, replica, awaited: awaited) {
+        switch decide(request, from: origin, replica, since: since, awaited: awaited) {
         case .run(let leadership):
             if request.operation.isWrite {
                 writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
             } else {
                 readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
             }
-            // It has come upon another database that is locked, and has done nothing.
-            guard replica.isWide, let database = executor.takeAwaited() else { return }
+            // It has come upon a lock, and has done nothing.
+            guard replica.isWide, let needed = executor.takeAwaited() else { return }
+            if case .keys = needed { reservations.noteWait(in: request.slot) }
             noteBlocked(replica)
-            hold(request, from: origin, replica, since: since, awaited: database)
+            hold(request, from: origin, replica, since: since, awaited: needed)
         case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
         case .waitForShard: hold(request, from: origin, replica, since: since)
         case .waitForTurn:
-            for slot in lockTable.lockedSlots(of: replica) { slotLocks.noticeLock(in: slot) }
-            if lockTable.reservation(in: replica) != nil { reservations.noteWait(in: request.slot) }
+            for slot in replica.spansRing ? lockTable.lockedSlots(of: replica) : [request.slot] { slotLocks.noticeLock(in: slot) }
+            if !lockTable.reservations(in: request.slot).isEmpty { reservations.noteWait(in: request.slot) }
             noteBlocked(replica)
             hold(request, from: origin, replica, since: since, awaited: awaited)
         case .redirect: responder.respond(replica.configuration.map { .redirect($0) } ?? .again, to: request.number, at: origin)
@@ -155,6 +169,8 @@ package final class Admission: ServingPart {
     }
 
     // MARK: Waiting
+
+    func hasWaiting(in replica: Replica) -> Bool { queue.hasAny(in: replica) }
 
     func waiting(in replica: Replica) -> [HeldRequest] {
         queue[replica].map { line in (0..<line.requests.count).map { line.requests[$0] } } ?? []
@@ -165,7 +181,7 @@ package final class Admission: ServingPart {
     }
 
     func hold(
-        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil, awaited: Database? = nil
+        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil, awaited: Awaited? = nil
     ) {
         guard queue[replica]?.requests.count ?? 0 < Limits.requestsInFlightMax else {
             let reason: String = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
@@ -175,7 +191,7 @@ package final class Admission: ServingPart {
     }
 
     /// Takes back a request that was admitted and has had no effect. It goes ahead of those that came after it.
-    func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, awaited: Database?) {
+    func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, awaited: Awaited?) {
         let first: HeldRequest = HeldRequest(request: request, origin: origin, since: now, awaited: awaited)
         for held in [first] + queue.takeAll(of: replica) { queue.append(held, to: replica) }
         blockedShards.insert(replica.shard)
@@ -212,12 +228,14 @@ package final class Admission: ServingPart {
         for replica in shards.map(replica) where replica.leadership != nil {
             if let line = queue[replica] { expire(line, isBlocked: true) }
             var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
-            while let item = held.first, !isBlocked(item.request, in: replica, by: obstacles(in: replica)) {
+            while let item = held.first, !hasPartialLocks(replica, obstacles(in: replica)),
+                !isBlocked(item.request, in: replica, by: obstacles(in: replica))
+            {
                 held.removeFirst()
                 dispatch(item)
             }
             // A lock that was just taken may be one that some of them must not wait for.
-            let isPartlyLocked: Bool = replica.isWide && !isClear(replica, .locks)
+            let isPartlyLocked: Bool = hasPartialLocks(replica, obstacles(in: replica))
             for item in held {
                 if isPartlyLocked || passesLock(item.request, replica) { dispatch(item) } else { queue.append(item, to: replica) }
             }
@@ -255,10 +273,11 @@ package final class Admission: ServingPart {
     private func expire(_ line: WaitQueue.Line, isBlocked: Bool) {
         let (replica, isParked): (Replica, Bool) = (replica(line.key.shard), line.key.isParked)
         guard line.contains(where: { isOverdue($0, isParked: isParked) }) else { return }
-        let refusal: Outcome? = isParked ? nil : refusal(in: replica, isBlocked: isBlocked)
         queue.filter(line) { held in
             guard isOverdue(held, isParked: isParked) else { return true }
-            guard let outcome = isParked ? shed(held) : refusal else { return !isAbandoned(held) }
+            guard let outcome = isParked ? shed(held) : refusal(in: held.request.slot, replica, isBlocked: isBlocked) else {
+                return !isAbandoned(held)
+            }
             responder.respond(.outcome(outcome), to: held.request.number, at: held.origin)
             return false
         }
@@ -290,13 +309,13 @@ package final class Admission: ServingPart {
                 ?? "the disk of \(me.node) cannot keep up; send less at a time, or give the nodes more -memory")
     }
 
-    private func refusal(in replica: Replica, isBlocked: Bool) -> Outcome? {
+    private func refusal(in slot: Slot, _ replica: Replica, isBlocked: Bool) -> Outcome? {
         guard replica.leadership != nil else { return nil }
         if let reason = integrity.stopReason(replica) { return .unavailable(reason) }
         guard isBlocked else { return nil }
         if !replicator.hasRoom(replica) { return .busy("too many writes of slot \(replica.shard) are under way") }
         return .busy(
-            stuckReason(replica) ?? lockReason(replica)
+            stuckReason(replica) ?? lockReason(in: slot, replica)
                 ?? "slow scripts, or keys that change their database, keep \(me.node) busy")
     }
 

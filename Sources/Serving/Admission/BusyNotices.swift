@@ -38,7 +38,7 @@ package final class BusyNotices: ServingPart {
     private func isBusy(_ replica: Replica) -> Bool {
         guard
             !longCommands.commands(in: replica).isEmpty
-                || reservations.isReservedActively(replica) && lockTable.reservation(in: replica)?.isBrief == false
+                || reservations.all(in: replica).contains(where: { reservations.isActive($0) && !$0.isBrief })
                 || lockTable.lockedSlots(of: replica).compactMap({ slotLocks.lock(at: $0) })
                     .contains(where: { $0.isOfLongCommand || $0.intent != nil && $0.state != .open }),
             admission.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true

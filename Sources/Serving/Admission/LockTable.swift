@@ -1,15 +1,16 @@
 import TorcModel
 import TorcReplication
 
-/// Says what holds each database in the shards that this node leads: a long command, a transaction's reservation, or a stored `SlotLock`.
+/// Says what holds each slot in the shards that this node leads: a long command, a stored `SlotLock`, or reservations.
 ///
-/// A lock is at a database's home slot (`Database.home`). In a shard of one slot it therefore holds the whole shard.
+/// A long command and a stored lock hold their slot. In a ring of one shard they are at a database's home slot (`Database.home`)
+/// instead, and hold that database. A reservation holds keys (`KeyLocks`), or its slot if the shard is not wide.
 ///
 /// Invariant: a row ends with its leadership. The next leader finds the stored locks in the shard itself.
 package final class LockTable {
     private struct Row {
         var longCommand: LongCommand?
-        var reservation: Reservation?
+        var reservations: [Reservation] = []
         /// The latest write of a `SlotLock`, or of effects that are staged under it. No tally counts that while it is pending.
         var lockedAt: Version = .zero
         /// The latest write that has applied a transaction's intent and removed its lock.
@@ -20,62 +21,106 @@ package final class LockTable {
 
     /// By slot; empty until the first lock.
     private var rows: [Row] = []
-    /// The rows of shards with several slots that may be in use.
-    private var wideRows: [Slot] = []
+    /// In a ring of one shard, the home slots that may have a lock.
+    private var homes: [Slot] = []
+    /// The other slots of wide shards that may have a lock of any kind.
+    private var held: SlotSet = SlotSet()
+
+    /// Where the database's lock is, for work in `slot`.
+    func home(of database: Database, for slot: Slot, _ replica: Replica) -> Slot {
+        replica.spansRing ? database.home(in: replica.shard) : slot
+    }
 
     func longCommand(at slot: Slot) -> LongCommand? { rows.isEmpty ? nil : rows[slot.index].longCommand }
-    func reservation(in replica: Replica) -> Reservation? { rows.isEmpty ? nil : rows[replica.shard.index].reservation }
-    package func lastUnlock(in replica: Replica) -> Version { rows.isEmpty ? .zero : rows[replica.shard.index].unlockedAt }
+    func reservations(in slot: Slot) -> [Reservation] { rows.isEmpty ? [] : rows[slot.index].reservations }
+    package func lastUnlock(at slot: Slot) -> Version { rows.isEmpty ? .zero : rows[slot.index].unlockedAt }
     func lastLock(at slot: Slot) -> Version { rows.isEmpty ? .zero : rows[slot.index].lockedAt }
+
     func isLocked(at slot: Slot, _ replica: Replica) -> Bool { !obstacles(at: slot, replica).isEmpty }
 
-    /// The locks of all its databases.
+    /// False if a request for that slot certainly meets no lock but those that `obstacles(in:)` reports.
+    @inline(__always)
+    func mayBlock(_ slot: Slot, _ replica: Replica) -> Bool { !held.isEmpty && (held.contains(slot) || replica.spansRing) }
+
+    /// The slots of a wide shard for which `mayBlock`.
+    func heldSlots(of replica: Replica) -> SlotSet { held.isEmpty ? held : held.intersection(replica.slots) }
+
+    /// The locks that concern the shard as a whole.
     func obstacles(in replica: Replica) -> Obstacles {
         guard replica.isWide else { return obstacles(at: replica.firstSlot, replica) }
-        guard !wideRows.isEmpty || replica.tally.spaces.locks > 0 else { return Obstacles() }
+        guard replica.spansRing, !homes.isEmpty || replica.tally.spaces.locks > 0 else { return Obstacles() }
         return lockedSlots(of: replica).reduce(Obstacles()) { $0 + obstacles(at: $1, replica) }
     }
 
+    /// Key locks are not among them.
     func obstacles(at slot: Slot, _ replica: Replica) -> Obstacles {
         var found: Obstacles = hasStoredLock(at: slot, replica) ? .storedLock : Obstacles()
-        if !rows.isEmpty, rows[slot.index].reservation != nil { found.formUnion(.reservation) }
+        guard !rows.isEmpty else { return found }
+        if !replica.isWide, !rows[slot.index].reservations.isEmpty { found.formUnion(.reservation) }
         if let command = longCommand(at: slot) { found.formUnion(command.allowsRemovals ? .queuedCommand : .runningCommand) }
         return found
     }
 
-    /// The shard's slots that have a lock.
+    /// The shard's slots for which `isLocked`.
     func lockedSlots(of replica: Replica) -> [Slot] {
         guard replica.isWide else { return isLocked(at: replica.firstSlot, replica) ? [replica.firstSlot] : [] }
-        wideRows.removeAll { replica.holds($0) && !isLocked(at: $0, replica) }
-        let known: [Slot] = wideRows.filter(replica.holds)
-        guard replica.tally.spaces.locks > known.reduce(0, { $0 &+ replica.tally(of: $1).spaces.locks }) else { return known }
-        let homes: [Slot] = [replica.firstSlot] + Self.databaseSlots.filter { $0 != replica.firstSlot && replica.holds($0) }
-        let stored: [Slot] = homes.filter { !known.contains($0) && replica.tally(of: $0).spaces.locks > 0 }
-        wideRows += stored
-        return known + stored
+        guard replica.spansRing else { return heldSlots(of: replica).filter { isLocked(at: $0, replica) } }
+        homes.removeAll { !isLocked(at: $0, replica) }
+        guard replica.tally.spaces.locks > homes.reduce(0, { $0 &+ replica.tally(of: $1).spaces.locks }) else { return homes }
+        let all: [Slot] = [replica.firstSlot] + Self.databaseSlots.filter { $0 != replica.firstSlot && replica.holds($0) }
+        homes += all.filter { !homes.contains($0) && replica.tally(of: $0).spaces.locks > 0 }
+        return homes
     }
 
     func hasStoredLock(at slot: Slot, _ replica: Replica) -> Bool {
         let lockedAt: Version = lastLock(at: slot)
         guard replica.tally(of: slot).spaces.locks > 0 || lockedAt > replica.log.commit else { return false }
         // The write that applies an intent is like any other pending write, so later requests need not wait for its commit.
-        guard case let unlockedAt = lastUnlock(in: replica), unlockedAt > max(lockedAt, replica.log.commit) else { return true }
+        guard !replica.isWide, case let unlockedAt = lastUnlock(at: slot), unlockedAt > max(lockedAt, replica.log.commit) else {
+            return true
+        }
         // A write that has met a corrupt entry was computed, but not appended.
         return replica.lastPending(of: SlotLock.name(in: slot), in: slot)?.version != unlockedAt
     }
 
+    // MARK: Changing
+
     func set(longCommand: LongCommand?, at slot: Slot, _ replica: Replica) {
         update(slot, replica) { $0.longCommand = longCommand }
+        noteLocked(slot, replica)
+    }
+
+    func add(_ reservation: Reservation, _ replica: Replica) {
+        update(reservation.slot, replica) { $0.reservations.append(reservation) }
+        if replica.isWide { held.insert(reservation.slot) } else { replica.unsettle() }
+    }
+
+    func remove(_ reservation: Reservation, _ replica: Replica) {
+        update(reservation.slot, replica) { $0.reservations.removeAll { $0 === reservation } }
+        if replica.isWide { releaseIfFree(reservation.slot, replica) } else { replica.unsettle() }
+    }
+
+    func noteLock(_ version: Version, at slot: Slot, _ replica: Replica) {
+        update(slot, replica) { $0.lockedAt = version }
+        noteLocked(slot, replica)
+    }
+
+    /// Turns off the paths that check for no lock.
+    func noteLocked(_ slot: Slot, _ replica: Replica) {
+        guard replica.leadership != nil else { return }
+        if replica.isWide, !replica.spansRing { return held.insert(slot) }
+        if replica.isWide, !homes.contains(slot) { homes.append(slot) }
         replica.unsettle()
     }
 
-    func set(reservation: Reservation?, in replica: Replica) {
-        update(replica.onlySlot, replica) { $0.reservation = reservation }
-        replica.unsettle()
+    func noteUnlock(at version: Version, in slot: Slot, _ replica: Replica) { update(slot, replica) { $0.unlockedAt = version } }
+
+    private func releaseIfFree(_ slot: Slot, _ replica: Replica) {
+        if reservations(in: slot).isEmpty, replica.spansRing || !isLocked(at: slot, replica) { held.remove(slot) }
     }
 
-    func noteLock(_ version: Version, at slot: Slot, _ replica: Replica) { update(slot, replica) { $0.lockedAt = version } }
-    func noteUnlock(at version: Version, in replica: Replica) { update(replica.onlySlot, replica) { $0.unlockedAt = version } }
+    /// Turns the fast paths on again for the slots whose stored locks and long commands have ended.
+    func onTick(replica: (Slot) -> Replica) { for slot in held { releaseIfFree(slot, replica(slot)) } }
 
     /// The entry after the log's last was computed, but not appended. A lock that it took would wait for its commit forever.
     func onEntryDiscarded(in replica: Replica) {
@@ -83,14 +128,16 @@ package final class LockTable {
     }
 
     func clear(_ replica: Replica) {
-        guard !rows.isEmpty else { return }
-        for slot in [replica.firstSlot] + wideRows.filter(replica.holds) { rows[slot.index] = Row() }
+        if replica.spansRing { homes = [] }
+        replica.forEachSlot { slot in
+            held.remove(slot)
+            if !rows.isEmpty { rows[slot.index] = Row() }
+        }
     }
 
     private func update(_ slot: Slot, _ replica: Replica, _ change: (inout Row) -> Void) {
         guard replica.leadership != nil else { return }
         if rows.isEmpty { rows = Array(repeating: Row(), count: Slot.count) }
-        if replica.isWide, !wideRows.contains(slot) { wideRows.append(slot) }
         change(&rows[slot.index])
     }
 }

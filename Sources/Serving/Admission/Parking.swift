@@ -138,7 +138,7 @@ package final class Parking: ServingPart {
         case .get, .write: return [RecordKey(slot: request.slot, name: request.key)]
         case .procedure(let procedure) where request.operation.isOf(request.slot, replica):
             return (executor.runner?.declaredNames(of: procedure) ?? []).map {
-                RecordKey(slot: replica.isWide ? procedure.database.slot(of: $0) : request.slot, name: $0)
+                RecordKey(slot: replica.spansRing ? procedure.database.slot(of: $0) : request.slot, name: $0)
             }.filter { replica.holds($0.slot) }
         case .procedure, .query, .batch, .relocation, .crossSlot: return []
         }

@@ -8,8 +8,17 @@ struct HeldRequest {
     let request: ForwardedRequest
     let origin: Origin
     var since: Instant
-    /// A database that it has tried to use besides its own, and that a long command held.
-    var awaited: Database?
+    var awaited: Awaited?
+}
+
+/// What a procedure has come upon while it ran, and found locked.
+enum Awaited {
+    /// A database other than its own.
+    case database(Database)
+    case keys(Claim)
+
+    var database: Database? { if case .database(let database) = self { database } else { nil } }
+    var claim: Claim? { if case .keys(let claim) = self { claim } else { nil } }
 }
 
 /// Every request that waits at this node's gate, in the order of arrival. Each shard has a line of requests that wait for the shard itself.

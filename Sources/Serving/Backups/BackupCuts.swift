@@ -89,34 +89,92 @@ final class BackupCuts: ServingPart {
     // MARK: Marks
 
     /// Every later transaction in the slot comes after the mark too, since the leader and its peers learn of its number here.
-    func raise(_ mark: CutMark, in draft: Draft) {
-        guard mark.number > 0, case let name = CutMark.name(in: draft.slot),
-            CutMark(draft.entry(name).bytes)?.number ?? 0 < mark.number
+    func raise(_ mark: CutMark, in draft: Draft, _ replica: Replica) {
+        guard mark.number > 0, case let (name, slot) = (CutMark.name(in: replica.firstSlot), replica.firstSlot),
+            CutMark(draft.entry(name, in: slot).bytes)?.number ?? 0 < mark.number
         else { return }
         raiseLatestCut(to: mark.number)
-        draft.put(name, mark.write)
+        // A snapshot that began here would have only a part of what those locks guard.
+        let isAmidLocks: Bool = replica.isWide && hasUnresolvedLocks(replica) && !has(.prepareAcrossCuts)
+        draft.put(name, in: slot, CutMark(number: mark.number, forbidsSnapshot: mark.forbidsSnapshot || isAmidLocks).write)
+    }
+
+    /// The shard's mark after all writes in the log.
+    private func latestMark(of replica: Replica) -> UInt64 {
+        keyspace.verifiedEntry(CutMark.name(in: replica.firstSlot), in: replica.firstSlot).flatMap { CutMark($0.value) }?.number
+            ?? 0
+    }
+
+    /// Whether some effects in a wide shard are prepared or staged, and not yet applied.
+    func hasUnresolvedLocks(_ replica: Replica) -> Bool {
+        reservations.all(in: replica).contains(where: \.isPrepared)
+            || lockTable.lockedSlots(of: replica).contains { lockTable.hasStoredLock(at: $0, replica) }
+    }
+
+    /// Transactions share the log of a wide shard, and have to pass its mark in the order of their cuts. So one that would raise the
+    /// mark waits for those that are prepared. Their cuts are lower, so none of them waits for it.
+    func holdsBack(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
+        switch step {
+        case .prepare(_, _, let effects), .decide(_, let effects, _, _):
+            effects.cut > 0 && effects.cut > latestMark(of: replica) && !has(.prepareAcrossCuts)
+                && reservations.all(in: replica).contains(where: \.isPrepared)
+        case .fetch, .renew, .validate, .release: false
+        }
+    }
+
+    /// Whether a transaction that lies before `cut` comes too late for a wide shard, and has to start again.
+    func hasPassed(cut: UInt64, _ replica: Replica) -> Bool {
+        guard replica.isWide, cut > 0, !has(.prepareAcrossCuts), case let mark = latestMark(of: replica), cut < mark else {
+            return false
+        }
+        raiseLatestCut(to: mark)
+        return true
+    }
+
+    /// Gives the shards that a split or merge will make the highest mark of these.
+    func passMarks(of replicas: [Replica], to firstSlots: [Slot]) {
+        let (marks, replica): ([UInt64], Replica) = (replicas.map(latestMark), replicas[0])
+        guard let highest = marks.max(), !has(.reshapeWithoutCutMarks), highest > marks[0] || highest > 0 && firstSlots.count > 1,
+            let version = replica.nextVersion
+        else { return }
+        let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
+        for slot in firstSlots {
+            draft.put(CutMark.name(in: slot), in: slot, CutMark(number: highest, forbidsSnapshot: true).write)
+        }
+        propose(draft, in: replica)
+    }
+
+    /// A backup survives a split. After a merge it starts again, unless it had not reached any of the shards.
+    func passSnapshots(of old: [Replica], to new: [Replica]) {
+        for known in cuts.known {
+            guard old.count == 1, new.count > 1, let whole = known.shards.removeValue(forKey: old[0].shard) else {
+                for replica in old { dropShard(replica, known) }
+                continue
+            }
+            for replica in new where replica.heldEpoch == replica.epoch { known.shards[replica.shard] = whole }
+        }
     }
 
     /// A relocation's slots agree on no cut number, so each marks itself at the lock and again at the commit. A cut that one
     /// leader knows at the lock is known to all at the commit, so the relocation comes after it. A cut that opens in between has
     /// no such order.
-    func markRelocation(in draft: Draft, isCommit: Bool) {
-        raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft)
+    func markRelocation(in draft: Draft, _ replica: Replica, isCommit: Bool) {
+        raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft, replica)
     }
 
     /// Whether the request reads a shard of several slots at a cut with which that is not marked yet.
     func mustMark(for request: ForwardedRequest, _ replica: Replica) -> Bool {
         guard replica.isWide, case .query(let query) = request.operation, let cut = query.cut, !cut.isClosed,
-            !has(.readShardsUnmarked), case let slot = replica.firstSlot
+            !has(.readShardsUnmarked)
         else { return false }
-        return keyspace.latestEntry(CutMark.name(in: slot), in: slot).flatMap { CutMark($0.value) }?.number ?? 0 < cut.number
+        return latestMark(of: replica) < cut.number
     }
 
     /// Writes within a shard know of no cuts. So the backup reads all its slots as they are at this entry.
     func mark(_ replica: Replica, at cut: Cut) {
         guard cuts[cut.number]?.cut.isClosed == false, let version = replica.nextVersion else { return }
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
-        raise(CutMark(number: cut.number), in: draft)
+        raise(CutMark(number: cut.number), in: draft, replica)
         propose(draft, in: replica)
     }
 
@@ -177,7 +235,7 @@ extension BackupCuts {
         known.shards[replica.shard]?.through = entry.version
     }
 
-    private func dropShard(_ replica: Replica, _ known: Cuts.Known) {
+    func dropShard(_ replica: Replica, _ known: Cuts.Known) {
         guard known.shards.removeValue(forKey: replica.shard) != nil else { return }
         for slot in known.snapshots.keys where replica.holds(slot) {
             cuts.bytes -= known.snapshots.removeValue(forKey: slot)?.bytes ?? 0

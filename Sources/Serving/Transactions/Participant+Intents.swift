@@ -7,36 +7,45 @@ import TorcReplication
 /// Invariants: a slot is prepared, and a home decides, only under the reservation that the transaction has read it under. A home that
 /// has lost its reservation can therefore never decide, and may tell the other slots so without a record of its own.
 extension Participant {
-    /// True if the step names a reservation that is lost. It need not be logged, since the reservation never returns.
-    func isStale(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
+    /// True if the step can never succeed, for example because its reservation is lost. It need not be logged then.
+    func isStale(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
         switch step {
-        case .prepare(let ticket, _, let effects): !effects.isStaged && !holds(ticket, replica, unless: .prepareUnreserved)
-        case .decide(let ticket, let effects, _, _): !effects.isStaged && !holds(ticket, replica, unless: .decideUnreserved)
+        case .prepare(let ticket, _, let effects):
+            effects.isStaged
+                ? isTooLate(effects, replica) || !mayStage(ticket, in: slot, replica)
+                : isTooLate(effects, replica) || !holds(ticket, in: slot, replica, unless: .prepareUnreserved)
+        case .decide(let ticket, let effects, _, _):
+            !effects.isStaged && (isTooLate(effects, replica) || !holds(ticket, in: slot, replica, unless: .decideUnreserved))
         case .fetch, .renew, .validate, .release: false
         }
     }
 
-    private func holds(_ ticket: Version, _ replica: Replica, unless defect: Defect) -> Bool {
-        reservations.reservation(ticket, of: replica) != nil
-            || has(defect) && !lockTable.hasStoredLock(at: replica.onlySlot, replica)
+    private func isTooLate(_ effects: SlotEffects, _ replica: Replica) -> Bool { backupCuts.hasPassed(cut: effects.cut, replica) }
+
+    private func holds(_ ticket: Version, in slot: Slot, _ replica: Replica, unless defect: Defect) -> Bool {
+        reservations.reservation(ticket, in: slot) != nil || has(defect) && !lockTable.hasStoredLock(at: slot, replica)
+    }
+
+    /// Staged effects need the slot's one `SlotLock`. In a ring of one shard that would stand for a database.
+    private func mayStage(_ ticket: Version, in slot: Slot, _ replica: Replica) -> Bool {
+        !replica.isWide || reservations.reservation(ticket, in: slot) == nil
+            || !replica.spansRing && !lockTable.isLocked(at: slot, replica)
     }
 
     /// - Precondition: the step is not stale.
-    func compute(_ step: CrossSlotStep, as request: RequestID?, _ version: Version, _ replica: Replica) -> Computation {
-        let draft: Draft = writeSets.begin(version, in: replica.onlySlot, of: replica).draft
+    func compute(_ step: CrossSlotStep, as request: RequestID?, in slot: Slot, _ version: Version, _ replica: Replica)
+        -> Computation
+    {
+        let draft: Draft = writeSets.begin(version, in: slot, of: replica).draft
         defer { draft.end() }
         var answer: WriteAnswer = .refused(.interrupted)
         switch step {
         case .prepare(let ticket, let home, let effects):
-            if prepare(effects, under: SlotLock.ID(slot: replica.onlySlot, version: ticket), home: home, replica, draft) {
-                backupCuts.raise(CutMark(number: effects.cut), in: draft)
+            if prepare(effects, under: SlotLock.ID(slot: slot, version: ticket), home: home, replica, draft) {
                 answer = .written()
             }
         case .decide(let ticket, let effects, let others, let reply):
-            guard decide(effects, under: SlotLock.ID(slot: replica.onlySlot, version: ticket), others, replica, draft) else {
-                break
-            }
-            backupCuts.raise(CutMark(number: effects.cut), in: draft)
+            guard decide(effects, under: SlotLock.ID(slot: slot, version: ticket), others, replica, draft) else { break }
             answer = .written(reply.map { .reply($0) } ?? .none)
             if let request, let reply { executor.keepIfLong(reply, to: request) }
         case .fetch, .renew, .validate, .release: break
@@ -48,52 +57,59 @@ extension Participant {
     private func prepare(_ effects: SlotEffects, under id: SlotLock.ID, home: SlotLock.ID, _ replica: Replica, _ draft: Draft)
         -> Bool
     {
-        if !effects.isStaged || reservations.reservation(id.version, of: replica) != nil {
+        let isFirst: Bool = !effects.isStaged || reservations.reservation(id.version, in: id.slot) != nil
+        guard isFirst || slotLocks.openLock(id, replica)?.intent == .staged else { return false }
+        backupCuts.raise(CutMark(number: effects.cut), in: draft, replica)
+        let held: Reservation? = reservations.holder(id.version, in: id.slot)
+        if isFirst {
             var lock: SlotLock = SlotLock(id, home: home, for: nil)
             lock.intent = effects.isStaged ? .staged : .changes(effects.changes)
             slotLocks.put(lock, in: draft, of: replica)
-            lockTable.reservation(in: replica)?.onPrepared()
-        } else if slotLocks.openLock(id.version, of: replica)?.intent != .staged {
-            return false
+            held?.onPrepared()
         }
         if effects.isStaged {
             for change in StagedEffect.staging(effects.changes, in: id.slot, at: draft.version) { draft.make(change) }
         }
-        lockTable.reservation(in: replica)?.add(effects.events, at: now)
+        held?.add(events(of: effects, in: id.slot), at: now)
         return true
     }
 
     private func decide(
         _ effects: SlotEffects, under id: SlotLock.ID, _ others: [SlotLock.ID], _ replica: Replica, _ draft: Draft
-    )
-        -> Bool
-    {
+    ) -> Bool {
         if effects.isStaged {
-            guard let lock = slotLocks.openLock(id.version, of: replica) else { return false }
+            guard let lock = slotLocks.openLock(id, replica) else { return false }
             _ = slotLocks.end(lock, as: .committed, replica, draft)
         } else {
             for change in effects.changes { draft.make(change) }
-            draft.events? += effects.events
-            reservations.end(id.version, of: replica)
+            draft.events? += events(of: effects, in: id.slot)
+            reservations.end(reservations.holder(id.version, in: id.slot), replica)
         }
+        backupCuts.raise(CutMark(number: effects.cut), in: draft, replica)
         slotLocks.recordDecision(of: id, others: others, in: draft)
         return true
+    }
+
+    private func events(of effects: SlotEffects, in slot: Slot) -> [NameEvent] {
+        effects.events.map { NameEvent(kind: $0.kind, name: $0.name, slot: slot) }
     }
 
     /// Commits or aborts the lock of a transaction.
     /// - Returns: true if this write removes the lock. Staged effects are resolved later, like those of a long command.
     func end(_ intent: SlotLock.Intent, of lock: SlotLock, _ replica: Replica, _ draft: Draft) -> Bool {
-        if lock.state == .committed { draft.events? += lockTable.reservation(in: replica)?.events ?? [] }
-        reservations.end(lock.id.version, of: replica)
+        let slot: Slot = lock.id.slot
+        let held: Reservation? = reservations.holder(lock.id.version, in: slot)
+        if lock.state == .committed { draft.events? += held?.events ?? [] }
+        reservations.end(held, replica)
         guard case .changes(let changes) = intent else {
-            draft.put(SlotLock.name(in: replica.onlySlot)) { $0.write(lock) }
-            slotLocks.noteEnding(in: replica.onlySlot)
+            draft.put(SlotLock.name(in: slot)) { $0.write(lock) }
+            slotLocks.noteEnding(in: slot)
             return false
         }
         if lock.state == .committed { for change in changes { draft.make(change) } }
-        draft.make(LogEntry.KeyedChange(key: SlotLock.name(in: replica.onlySlot), change: .delete))
-        lockTable.noteUnlock(at: draft.version, in: replica)
-        slotLocks.noteUnlocked(replica)
+        draft.make(LogEntry.KeyedChange(key: replica.isWide ? lock.id.nameOfIntent : SlotLock.name(in: slot), change: .delete))
+        lockTable.noteUnlock(at: draft.version, in: slot, replica)
+        slotLocks.noteUnlocked(slot, replica)
         return true
     }
 }

@@ -5,28 +5,33 @@ import TorcReplication
 /// Grants and ends the reservations of cross-slot transactions (docs/design/cross-slot.md).
 ///
 /// Conflicts are settled by wound-wait (Rosenkrantz, Stearns, Lewis, 1978): an older transaction takes a younger one's
-/// reservation, and a younger one waits. All wait for a prepared slot, whose transaction needs no further slot. So there is no
+/// reservation, and a younger one waits. All wait for a prepared one, whose transaction needs no further lock. So there is no
 /// deadlock, and the oldest transaction always makes progress.
 package final class Reservations: ServingPart {
     /// Slots that may have a reservation.
-    private var shards: ShardSet = ShardSet()
+    private var slots: SlotSet = SlotSet()
     private(set) var ticketCount: UInt64 = 0
     /// Transactions that have renewed their reservations since the last tick.
     private var renewed: Set<TransactionID> = []
     /// When reservations began to keep expiry or garbage collection out of each slot.
-    private var starvedSince: [ShardID: Instant] = [:]
+    private var starvedSince: [Slot: Instant] = [:]
     package private(set) var contention: Contention = Contention()
 
     /// After this long without expiry and garbage collection, a slot grants no reservation for up to a fifth of it.
     private static let starvationMax: Duration = .seconds(1)
 
     /// The reservation with that ticket, unless it is lost or prepared.
-    func reservation(_ ticket: Version, of replica: Replica) -> Reservation? {
-        lockTable.reservation(in: replica).flatMap { $0.ticket == ticket && !$0.isPrepared ? $0 : nil }
+    func reservation(_ ticket: Version, in slot: Slot) -> Reservation? {
+        holder(ticket, in: slot).flatMap { $0.isPrepared ? nil : $0 }
+    }
+
+    /// The same, even if it is prepared.
+    func holder(_ ticket: Version, in slot: Slot) -> Reservation? {
+        lockTable.reservations(in: slot).first { $0.ticket == ticket }
     }
 
     /// Whether reservations have kept upkeep out of the slot for so long that no new one is granted.
-    func mustPause(in replica: Replica) -> Bool { starvedSince[replica.shard].map { now.since($0) > Self.starvationMax } == true }
+    func mustPause(in slot: Slot) -> Bool { starvedSince[slot].map { now.since($0) > Self.starvationMax } == true }
 
     func renew(_ owner: TransactionID) { renewed.insert(owner) }
     func noteWait(in slot: Slot) { contention.noteWait(in: slot) }
@@ -39,63 +44,80 @@ package final class Reservations: ServingPart {
         return .ticket(ticketCount, in: replica.epoch)
     }
 
-    func reserve(_ replica: Replica, for owner: TransactionID, from origin: Origin) -> Reservation {
-        if let known = lockTable.reservation(in: replica), known.owner == owner { return known }
-        replicator.check(
-            lockTable.longCommand(at: replica.onlySlot) == nil, "a long command and a reservation exclude each other")
-        let new: Reservation = Reservation(
-            issueTicket(in: replica), for: owner, at: replicator.peers[origin]?.member?.node ?? me.node, now: now
-        )
-        lockTable.set(reservation: new, in: replica)
-        shards.insert(replica.shard)
+    /// - Precondition: the gate has let the fetch pass.
+    func reserve(_ slot: Slot, of replica: Replica, for owner: TransactionID, from origin: Origin) -> Reservation {
+        for known in lockTable.reservations(in: slot) {
+            if known.owner == owner, !known.isPrepared { return known }
+            if !replica.isWide { lockTable.remove(known, replica) }
+        }
+        replicator.check(lockTable.longCommand(at: slot) == nil, "no reservation begins under a long command")
+        let coordinator: NodeID = replicator.peers[origin]?.member?.node ?? me.node
+        return add(Reservation(issueTicket(in: replica), in: slot, for: owner, at: coordinator, now: now), replica)
+    }
+
+    /// Locks the keys of a transaction that an earlier leader has prepared.
+    /// - Parameter names: nil for all keys of the slot.
+    func restore(_ id: SlotLock.ID, locking names: [[UInt8]]?, _ replica: Replica) {
+        let owner: TransactionID = TransactionID(startedAt: wallTime, request: RequestID(own: id.version))
+        let held: Reservation = add(Reservation(id.version, in: id.slot, for: owner, at: me.node, now: now), replica)
+        held.onFetch(isBrief: true, at: now)
+        held.lock(names, isShared: false)
+        held.onPrepared()
+    }
+
+    private func add(_ new: Reservation, _ replica: Replica) -> Reservation {
+        lockTable.add(new, replica)
+        slots.insert(new.slot)
         return new
     }
 
     /// Ends the reservation unless it is prepared.
-    func release(_ ticket: Version, of replica: Replica) {
-        if reservation(ticket, of: replica) != nil { end(ticket, of: replica) }
+    func release(_ ticket: Version, in slot: Slot, _ replica: Replica) {
+        if let held = reservation(ticket, in: slot) { end(held, replica) }
     }
 
     /// Ends the reservation even if it is prepared, for when its lock has ended.
-    func end(_ ticket: Version, of replica: Replica) {
-        guard lockTable.reservation(in: replica)?.ticket == ticket else { return }
-        lockTable.set(reservation: nil, in: replica)
-        shards.remove(replica.shard)
-        slotLocks.noteUnlocked(replica)
+    func end(_ held: Reservation?, _ replica: Replica) {
+        guard let held else { return }
+        lockTable.remove(held, replica)
+        if lockTable.reservations(in: held.slot).isEmpty { slots.remove(held.slot) }
+        slotLocks.noteUnlocked(held.slot, replica)
     }
 
-    /// True if the slot is reserved and the coordinator was heard from recently.
-    func isReservedActively(_ replica: Replica) -> Bool {
-        lockTable.reservation(in: replica).map { now.since($0.heardAt) < timeout } ?? false
+    /// The reservations in all slots of the shard.
+    func all(in replica: Replica) -> [Reservation] {
+        replica.isWide
+            ? lockTable.heldSlots(of: replica).flatMap(lockTable.reservations) : lockTable.reservations(in: replica.firstSlot)
     }
 
-    private var timeout: Duration { settings.failoverAfter * 3 / 4 + replicator.sizeAllowance.span }
+    /// True if its coordinator was heard from recently.
+    func isActive(_ held: Reservation) -> Bool {
+        now.since(held.heardAt) < settings.failoverAfter * 3 / 4 + replicator.sizeAllowance.span
+    }
 
     /// The link to a coordinator has closed.
     func endAll(of node: NodeID) {
-        for replica in shards.map(replica) {
-            if let held = lockTable.reservation(in: replica), held.coordinator == node { release(held.ticket, of: replica) }
+        for held in slots.flatMap(lockTable.reservations) where held.coordinator == node && !held.isPrepared {
+            end(held, replica(held.slot))
         }
     }
 
     /// Expires the reservations of silent coordinators, and tracks starved upkeep.
     func onTick() {
-        guard !shards.isEmpty || !starvedSince.isEmpty else { return renewed = [] }
-        starvedSince = starvedSince.filter { shard, since in
-            now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(in: shard.firstSlot)
+        guard !slots.isEmpty || !starvedSince.isEmpty else { return renewed = [] }
+        starvedSince = starvedSince.filter { slot, since in
+            now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(in: slot)
         }
-        for replica in shards.map(replica) {
-            guard let held = lockTable.reservation(in: replica) else {
-                shards.remove(replica.shard)
+        for slot in slots {
+            guard case let all = lockTable.reservations(in: slot), !all.isEmpty else {
+                slots.remove(slot)
                 continue
             }
-            if renewed.contains(held.owner) { held.renew(at: now) }
-            if !held.isPrepared || !lockTable.hasStoredLock(at: replica.onlySlot, replica), !isReservedActively(replica) {
-                end(held.ticket, of: replica)
+            for held in all {
+                if renewed.contains(held.owner) { held.renew(at: now) }
+                if !isActive(held), !held.isPrepared || !slotLocks.isStored(held) { end(held, replica(slot)) }
             }
-            if starvedSince[replica.shard] == nil, longCommands.hasOverdueUpkeep(in: replica.onlySlot) {
-                starvedSince[replica.shard] = now
-            }
+            if starvedSince[slot] == nil, longCommands.hasOverdueUpkeep(in: slot) { starvedSince[slot] = now }
         }
         renewed = []
     }

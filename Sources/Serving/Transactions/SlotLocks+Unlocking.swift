@@ -12,14 +12,14 @@ extension SlotLocks {
         var (lock, budget) = (lock, WalkBudget(service.settings))
         lock.state = state
         if let intent = lock.intent { return participant.end(intent, of: lock, replica, draft) }
-        if state == .committed { backupCuts.markRelocation(in: draft, isCommit: true) }
-        noteEnding(in: replica.onlySlot)
+        if state == .committed { backupCuts.markRelocation(in: draft, replica, isCommit: true) }
+        noteEnding(in: lock.id.slot)
         return resolve(lock, replica, draft, &budget)
     }
 
     func resolveRelocation(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
-        guard replica.log.pendingCount == 0, let version = replica.nextVersion else { return }
-        let draft = writeSets.begin(version, in: replica.onlySlot, of: replica).draft
+        guard isSettled(lock.id.slot, replica), let version = replica.nextVersion else { return }
+        let draft = writeSets.begin(version, in: lock.id.slot, of: replica).draft
         _ = resolve(lock, replica, draft, &budget)
         propose(draft, in: replica)
     }
@@ -27,20 +27,21 @@ extension SlotLocks {
     /// - Returns: true if the lock is fully resolved.
     private func resolve(_ lock: SlotLock, _ replica: Replica, _ draft: Draft, _ budget: inout WalkBudget) -> Bool {
         var lock = lock
+        defer { noteWrite(draft, replica) }
         while let range = lock.ranges.dropFirst(Int(lock.rangesDone)).first {
             // A walk does not see pending writes.
-            guard !budget.isSpent, replica.log.pendingCount == 0 else {
-                draft.put(SlotLock.name(in: replica.onlySlot)) { $0.write(lock) }
+            guard !budget.isSpent, isSettled(lock.id.slot, replica) else {
+                draft.put(SlotLock.name(in: lock.id.slot)) { $0.write(lock) }
                 return false
             }
             var names: [[UInt8]] = []
-            lock.after = keyspace.walk(range, after: lock.after, in: replica.onlySlot, &budget) { names.append(Array($0.key)) }
+            lock.after = keyspace.walk(range, after: lock.after, in: lock.id.slot, &budget) { names.append(Array($0.key)) }
             if lock.after == nil { lock.rangesDone += 1 }
             for name in names {
                 if range == .space(.staged) { draft.unstage(name, by: lock) } else { draft.vacate(name, by: lock) }
             }
         }
-        draft.remove(draft.entry(SlotLock.name(in: replica.onlySlot)))
+        draft.remove(draft.entry(SlotLock.name(in: lock.id.slot)))
         return true
     }
 }

@@ -2,10 +2,13 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcStore
 
 /// Takes, decides and removes the stored locks of relocations and transactions (docs/design/relocation.md).
 ///
-/// Invariants: from a lock's append to the commit of its removal, the leader admits only steps and does no upkeep. A lock leaves `open` once,
+/// Invariants: from a lock's append to the commit of its removal, the leader admits only steps to its slot and does no upkeep there.
+/// The exception is a transaction's *intent* in a wide shard, which holds only its keys (`KeyLocks`).
+/// A lock leaves `open` once,
 /// and a step acts only through the open lock that it names. A corrupt lock or decision is never acted on, because the home may have
 /// committed: the slot stays locked until the record is repaired.
 package final class SlotLocks: ServingPart {
@@ -14,7 +17,7 @@ package final class SlotLocks: ServingPart {
     /// Slots whose lock is committed or aborted, but not resolved yet.
     private var ending: SlotSet = SlotSet()
     /// True if requests wait for a shard that has become free.
-    private var isAnyFreed: Bool = false
+    private(set) var isAnyFreed: Bool = false
     /// When each lock or decision was first seen here, or last renewed by its driver.
     private var heardAt: [SlotLock.ID: Instant] = [:]
     /// When `resolveLocks` is due; nil if it has no work.
@@ -23,19 +26,20 @@ package final class SlotLocks: ServingPart {
     /// The lock after all writes in the log. Also nil if it is corrupt (`hasCorruptEntry`).
     /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
     func lock(at slot: Slot, withChanges: Bool = false) -> SlotLock? {
-        guard lockTable.hasStoredLock(at: slot, replica(slot)), case let name = SlotLock.name(in: slot),
-            let entry = keyspace.latestEntry(name, in: slot)
-        else { return nil }
-        return decodeLock(entry, isFromTable: keyspace.lastPending(of: name, in: slot) == nil, withChanges: withChanges, in: slot)
+        lockTable.hasStoredLock(at: slot, replica(slot))
+            ? lock(named: SlotLock.name(in: slot), in: slot, withChanges: withChanges) : nil
     }
 
-    func lock(of replica: Replica, withChanges: Bool = false) -> SlotLock? {
-        lock(at: replica.onlySlot, withChanges: withChanges)
+    private func lock(named name: [UInt8], in slot: Slot, withChanges: Bool) -> SlotLock? {
+        guard let entry = keyspace.latestEntry(name, in: slot) else { return nil }
+        return decodeLock(
+            entry, tableName: keyspace.lastPending(of: name, in: slot) == nil ? name : nil, withChanges: withChanges, in: slot)
     }
 
-    private func decodeLock(_ entry: Entry, isFromTable: Bool, withChanges: Bool, in slot: Slot) -> SlotLock? {
-        var reader = ByteReader(entry.value)
-        let isIntact = !isFromTable || !SlotLock.name(in: slot).withUnsafeBytes { store.isCorrupt($0, in: slot) }
+    /// - Parameter tableName: nil if the entry is pending.
+    private func decodeLock(_ entry: Entry, tableName: [UInt8]?, withChanges: Bool, in slot: Slot) -> SlotLock? {
+        var reader: ByteReader = ByteReader(entry.value)
+        let isIntact: Bool = tableName?.withUnsafeBytes { store.isCorrupt($0, in: slot) } != true
         if isIntact, let lock = try? SlotLock(from: &reader, withChanges: withChanges), lock.id.slot == slot { return lock }
         if has(.abortCorruptLocks) {
             let id = SlotLock.ID(slot: slot, version: entry.version)
@@ -45,14 +49,60 @@ package final class SlotLocks: ServingPart {
         return nil
     }
 
-    func openLock(_ version: Version, of replica: Replica) -> SlotLock? {
-        lock(of: replica, withChanges: true).flatMap { $0.id.version == version && $0.state == .open ? $0 : nil }
+    /// The open lock or intent with that id.
+    func openLock(_ id: SlotLock.ID, _ replica: Replica) -> SlotLock? {
+        let intent: SlotLock? =
+            replica.isWide && id.version.isTicket ? lock(named: id.nameOfIntent, in: id.slot, withChanges: true) : nil
+        return (intent ?? lock(at: id.slot, withChanges: true)).flatMap { $0.id == id && $0.state == .open ? $0 : nil }
+    }
+
+    /// False if the write that prepared the reservation was discarded.
+    func isStored(_ held: Reservation) -> Bool {
+        let name: [UInt8] = SlotLock.ID(slot: held.slot, version: held.ticket).nameOfIntent
+        return lockTable.hasStoredLock(at: held.slot, replica(held.slot)) || keyspace.latestEntry(name, in: held.slot) != nil
+    }
+
+    /// Enters the stored locks and intents of a wide shard into the `LockTable`. Call this before the shard serves or resumes.
+    func restoreLocks(of replica: Replica) {
+        guard replica.leadership != nil, replica.isTrusted else { return }
+        replica.forEachSlot { slot in
+            let spaces: Tally.Spaces = replica.tally(of: slot).spaces
+            if spaces.locks > 0 { lockTable.noteLocked(slot, replica) }
+            guard spaces.decisions > 0, !has(.forgetIntents) else { return }
+            for id in storedIntents(in: slot) where reservations.holder(id.version, in: slot) == nil {
+                guard case .changes(let changes) = lock(named: id.nameOfIntent, in: slot, withChanges: true)?.intent else {
+                    continue
+                }
+                reservations.restore(id, locking: changes.map(\.key), replica)
+            }
+            noticeLock(in: slot)
+        }
+        integrity.stopIfCorrupt(replica)
+    }
+
+    private func storedIntents(in slot: Slot) -> [SlotLock.ID] {
+        var (found, after): ([SlotLock.ID], [UInt8]?) = ([], nil)
+        repeat {
+            var budget: WalkBudget = WalkBudget(service.settings)
+            after = keyspace.walk(.space(.intents), after: after, in: slot, &budget) {
+                found.append(Self.id(named: $0.key, in: slot))
+            }
+        } while after != nil
+        return found
+    }
+
+    private static func id(named name: UnsafeRawBufferPointer, in slot: Slot) -> SlotLock.ID {
+        SlotLock.ID(slot: slot, version: Version(rawValue: name.dropFirst(Space.prefixBytes).reduce(0) { $0 << 8 | UInt64($1) }))
     }
 
     /// Called for each slot once a second, and whenever a request has to wait for the slot.
     func noticeLock(in slot: Slot) {
         guard case let replica = replica(slot), replica.leadership != nil else { return }
-        if lockTable.hasStoredLock(at: slot, replica) || replica.tally(of: slot).spaces.decisions > 0 { slots.insert(slot) }
+        if lockTable.hasStoredLock(at: slot, replica) || replica.tally(of: slot).spaces.decisions > 0
+            || lockTable.reservations(in: slot).contains(where: \.isPrepared)
+        {
+            slots.insert(slot)
+        }
     }
 
     package var hasLocks: Bool { !slots.isEmpty }
@@ -71,7 +121,11 @@ package final class SlotLocks: ServingPart {
             let replica: Replica = replica(slot)
             noticeLock(in: slot)
             guard admission.isClear(replica, .forLockRecovery) else { continue }
-            for (home, others) in decisions(of: replica) where isAbandoned(home) { decision(home, others) }
+            for (home, others) in decisions(in: slot, replica) where isAbandoned(home) { decision(home, others) }
+            for held in lockTable.reservations(in: slot) where held.isPrepared && replica.isWide {
+                let name: [UInt8] = SlotLock.ID(slot: slot, version: held.ticket).nameOfIntent
+                if let intent = lock(named: name, in: slot, withChanges: false), isAbandoned(intent.id) { onLock(intent) }
+            }
             guard let lock = lock(at: slot).flatMap(longCommands.settled) else { continue }
             if lock.state != .open {
                 noteEnding(in: slot)
@@ -90,9 +144,9 @@ package final class SlotLocks: ServingPart {
     }
 
     /// Resumes the slot's waiting requests at the end of the turn.
-    func noteUnlocked(_ replica: Replica) {
-        if blockedClients.areAny(in: replica.onlySlot) { blockedClients.retryDeferred() }
-        if !admission.waiting(in: replica).isEmpty { (isAnyFreed, nextStepAt) = (true, now) }
+    func noteUnlocked(_ slot: Slot, _ replica: Replica) {
+        if blockedClients.areAny(in: slot) { blockedClients.retryDeferred() }
+        if admission.hasWaiting(in: replica) { (isAnyFreed, nextStepAt) = (true, now) }
     }
 
     func resolveLocks() {
@@ -127,8 +181,8 @@ package final class SlotLocks: ServingPart {
 
     // MARK: Steps
 
-    func compute(_ step: RelocationStep, _ version: Version, _ replica: Replica) -> Computation {
-        let draft = writeSets.begin(version, in: replica.onlySlot, of: replica).draft
+    func compute(_ step: RelocationStep, in slot: Slot, _ version: Version, _ replica: Replica) -> Computation {
+        let draft = writeSets.begin(version, in: slot, of: replica).draft
         defer { draft.end() }
         let answer = apply(step, replica, draft) ?? .refused(.interrupted)
         writeSets.finish(of: replica)
@@ -137,23 +191,28 @@ package final class SlotLocks: ServingPart {
 
     /// - Returns: nil if the slot's lock is not the one that the step expects.
     private func apply(_ step: RelocationStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
+        let slot: Slot = draft.slot
+        func id(_ version: Version) -> SlotLock.ID { SlotLock.ID(slot: slot, version: version) }
         switch step {
         case .whole, .read, .ask: return nil
         case .lock(let relocation, let home):
-            if let held = lockTable.reservation(in: replica), !held.isPrepared { reservations.end(held.ticket, of: replica) }
-            return lockTable.isLocked(at: replica.onlySlot, replica) ? nil : lock(replica, for: relocation, home: home, draft)
+            for held in lockTable.reservations(in: slot) where !held.isPrepared { reservations.end(held, replica) }
+            // A ring of one shard moves keys between databases by ordinary commands.
+            return replica.spansRing || lockTable.isLocked(at: slot, replica)
+                ? nil : lock(replica, for: relocation, home: home, draft)
         case .stage(let version, let changes):
-            guard openLock(version, of: replica) != nil else { return nil }
+            guard openLock(id(version), replica) != nil else { return nil }
             for item in changes { if case .set = item.change { draft.make(item) } }
+            noteWrite(draft, replica)
         case .commit(let version, let others):
-            guard let lock = openLock(version, of: replica) else { return has(.decideWithoutTheLock) ? .written() : nil }
+            guard let lock = openLock(id(version), replica) else { return has(.decideWithoutTheLock) ? .written() : nil }
             recordDecision(of: lock.id, others: others, in: draft)
             return .written(number: end(lock, as: .committed, replica, draft) ? 0 : 1)
         case .abort(let version):
-            reservations.release(version, of: replica)
-            guard let lock = openLock(version, of: replica) else { return nil }
+            reservations.release(version, in: slot, replica)
+            guard let lock = openLock(id(version), replica) else { return nil }
             _ = end(lock, as: .aborted, replica, draft)
-        case .forget(let version): draft.remove(draft.entry(SlotLock.ID(slot: replica.onlySlot, version: version).nameOfDecision))
+        case .forget(let version): draft.remove(draft.entry(id(version).nameOfDecision))
         }
         return .written()
     }
@@ -161,23 +220,35 @@ package final class SlotLocks: ServingPart {
     private func lock(_ replica: Replica, for relocation: Relocation, home: SlotLock.ID?, _ draft: Draft) -> WriteAnswer {
         switch relocation {
         case .move(_, let target), .copy(_, let target, replaces: false):
-            if target.slot == replica.onlySlot, draft.entry(target.name).isThere { return .conflict(.nothing) }
+            if target.slot == draft.slot, draft.entry(target.name).isThere { return .conflict(.nothing) }
         case .copy, .swap: break
         }
-        guard let size = size(of: relocation.sources(in: replica.onlySlot), replica, draft) else { return .conflict(.nothing) }
+        guard let size = size(of: relocation.sources(in: draft.slot), replica, draft) else { return .conflict(.nothing) }
         guard !integrity.hasCorruptEntry(replica) else { return .refused(.interrupted) }
-        let id = SlotLock.ID(slot: replica.onlySlot, version: draft.version)
+        let id = SlotLock.ID(slot: draft.slot, version: draft.version)
+        backupCuts.markRelocation(in: draft, replica, isCommit: false)
         put(SlotLock(id, home: home ?? id, for: relocation), in: draft, of: replica)
-        backupCuts.markRelocation(in: draft, isCommit: false)
         return .written(number: Int64(clamping: size))
     }
 
     func put(_ lock: SlotLock, in draft: Draft, of replica: Replica) {
-        draft.put(SlotLock.name(in: replica.onlySlot)) { $0.write(lock) }
-        lockTable.noteLock(draft.version, at: replica.onlySlot, replica)
-        // Turn off the fast paths, which do not check for locks.
-        replica.unsettle()
-        noticeLock(in: replica.onlySlot)
+        if replica.isWide, case .changes = lock.intent {
+            draft.put(lock.id.nameOfIntent) { $0.write(lock) }
+        } else {
+            draft.put(SlotLock.name(in: draft.slot)) { $0.write(lock) }
+            lockTable.noteLock(draft.version, at: draft.slot, replica)
+        }
+        slots.insert(draft.slot)
+    }
+
+    /// A wide shard always has pending writes, so those under a slot's lock are tracked by themselves.
+    func noteWrite(_ draft: Draft, _ replica: Replica) {
+        if replica.isWide { lockTable.noteLock(draft.version, at: draft.slot, replica) }
+    }
+
+    /// Whether the table has every write to a locked slot, as a walk needs.
+    func isSettled(_ slot: Slot, _ replica: Replica) -> Bool {
+        replica.isWide ? lockTable.lastLock(at: slot) <= replica.log.commit : replica.log.pendingCount == 0
     }
 
     func recordDecision(of home: SlotLock.ID, others: [SlotLock.ID], in draft: Draft) {
@@ -187,38 +258,41 @@ package final class SlotLocks: ServingPart {
     /// The approximate size; 0 only if there is no data. Nil if the single source key does not exist.
     private func size(of sources: [NameRange], _ replica: Replica, _ draft: Draft) -> UInt64? {
         let perKey = UInt64(Limits.relocationBytesPerKey)
+        let tally: Tally = replica.tally(of: draft.slot)
+        // The pending writes of a wide shard are mostly for other slots.
+        let pending: Int = replica.isWide ? min(replica.log.pendingCount, 1) : replica.log.pendingCount
         var keys: UInt64 = 0
         for source in sources {
             if case .name(let name) = source, case let entry = draft.entry(name) {
                 return entry.isThere ? max(perKey, UInt64(entry.bytes.count), entry.head?.pageBytes ?? 0) : nil
             }
             keys &+=
-                UInt64(replica.log.pendingCount)
+                UInt64(pending)
                 &+ (source == .space(nil)
-                    ? replica.tally.keysOfZero : keyspace.unflushedKeys(of: Database(in: replica.onlySlot), in: replica.onlySlot))
+                    ? tally.keysOfZero : keyspace.unflushedKeys(of: Database(in: draft.slot), in: draft.slot))
         }
         let flushedBytes: UInt64 = min(
-            keyspace.latestFlush(of: Database(in: replica.onlySlot), in: replica.onlySlot)?.bytes ?? 0, replica.bytes)
-        return keys == 0 ? 0 : max(keys &* perKey, replica.bytes - flushedBytes)
+            keyspace.latestFlush(of: Database(in: draft.slot), in: draft.slot)?.bytes ?? 0, tally.bytes)
+        return keys == 0 ? 0 : max(keys &* perKey, tally.bytes - flushedBytes)
     }
 
     /// Reads the table only, since pending writes may never commit.
-    func read(_ step: RelocationStep, of replica: Replica) -> Outcome {
+    func read(_ step: RelocationStep, in slot: Slot, of replica: Replica) -> Outcome {
         let answer: SlotAnswer
         switch step {
-        case .read(let version, let range, let after) where openLock(version, of: replica) != nil:
+        case .read(let version, let range, let after) where openLock(SlotLock.ID(slot: slot, version: version), replica) != nil:
             var (entries, budget) = (EntryRun(), WalkBudget(service.settings))
             let verifies = integrity.verifiesData(of: replica) && !has(.relocateCorruptEntries)
-            let next = keyspace.walk(range, after: after, in: replica.onlySlot, &budget) {
-                if !verifies || integrity.verify($0.key, in: replica.onlySlot) { entries.append($0) }
+            let next = keyspace.walk(range, after: after, in: slot, &budget) {
+                if !verifies || integrity.verify($0.key, in: slot) { entries.append($0) }
             }
             // If the walk met only flushed keys, the piece has no last entry to say where it ended.
             answer = .piece(
                 SlotPiece(
-                    slot: replica.onlySlot, kind: entries.isEmpty && next != nil ? .nextNewer : .next, isLast: next == nil,
+                    slot: slot, kind: entries.isEmpty && next != nil ? .nextNewer : .next, isLast: next == nil,
                     version: version, entries: entries, kept: KeptEntries(through: entries.isEmpty ? next : nil)))
         case .ask(let version, let isDriver):
-            let id = SlotLock.ID(slot: replica.onlySlot, version: version)
+            let id = SlotLock.ID(slot: slot, version: version)
             if isDriver, heardAt[id] != nil { heardAt[id] = now }
             answer = .count(standing(of: id, replica).rawValue)
         default: answer = .piece(nil)
@@ -230,36 +304,37 @@ package final class SlotLocks: ServingPart {
     private func standing(of id: SlotLock.ID, _ replica: Replica) -> RelocationStep.Standing {
         // A reservation may still be decided, and its decision may have entered the log since the question came.
         if id.version.isTicket, !has(.hideReservations),
-            lockTable.reservation(in: replica)?.ticket == id.version
+            reservations.holder(id.version, in: id.slot) != nil
                 || replica.lastPending(of: id.nameOfDecision, in: id.slot) != nil
         {
             return .locked
         }
-        let entry = keyspace.tableEntry(SlotLock.name(in: id.slot), in: replica.onlySlot)
-        if let entry, decodeLock(entry, isFromTable: true, withChanges: false, in: id.slot)?.id == id { return .locked }
-        return keyspace.tableEntry(id.nameOfDecision, in: replica.onlySlot) == nil ? .gone : .decided
+        let entry = keyspace.tableEntry(SlotLock.name(in: id.slot), in: id.slot)
+        if let entry, decodeLock(entry, tableName: SlotLock.name(in: id.slot), withChanges: false, in: id.slot)?.id == id {
+            return .locked
+        }
+        return keyspace.tableEntry(id.nameOfDecision, in: id.slot) == nil ? .gone : .decided
     }
 
     /// The committed decision records, as many as fit in one `WalkBudget`.
-    private func decisions(of replica: Replica) -> [(home: SlotLock.ID, others: [SlotLock.ID])] {
-        guard replica.tally.spaces.decisions > 0 else { return [] }
+    private func decisions(in slot: Slot, _ replica: Replica) -> [(home: SlotLock.ID, others: [SlotLock.ID])] {
+        guard replica.tally(of: slot).spaces.decisions > 0 else { return [] }
         var (found, budget) = ([(SlotLock.ID, [SlotLock.ID])](), WalkBudget(service.settings))
-        _ = keyspace.walk(.space(.decisions), after: nil, in: replica.onlySlot, &budget) {
-            let version = Version(rawValue: $0.key.dropFirst(Space.prefixBytes).reduce(0) { $0 << 8 | UInt64($1) })
+        _ = keyspace.walk(.space(.decisions), after: nil, in: slot, &budget) {
             var reader = ByteReader(Array($0.value))
-            guard integrity.verify($0.key, in: replica.onlySlot),
+            guard integrity.verify($0.key, in: slot),
                 let others: [SlotLock.ID] = try? reader.readArray(elementBytesMin: SlotLock.ID.wireBytes)
             else { return integrity.noteCorruptEntry(in: replica) }
-            found.append((SlotLock.ID(slot: replica.onlySlot, version: version), others))
+            found.append((Self.id(named: $0.key, in: slot), others))
         }
         return found
     }
 }
 
 extension Draft {
-    func put(_ name: [UInt8], _ write: (inout ByteWriter) -> Void) {
+    func put(_ name: [UInt8], in other: Slot? = nil, _ write: (inout ByteWriter) -> Void) {
         var writer = ByteWriter()
         write(&writer)
-        edit(name.withUnsafeBytes(unread), as: .plain, count: writer.bytes.count).copyBytes(from: writer.bytes)
+        edit(unread(name, in: other ?? slot), as: .plain, count: writer.bytes.count).copyBytes(from: writer.bytes)
     }
 }

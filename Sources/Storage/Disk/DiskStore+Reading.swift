@@ -73,7 +73,9 @@ extension DiskStore {
         if table.isWhole(slot) { return table.forEach(in: slot, after: key, countMax: countMax, body) }
         var walk = EntryWalk(countMax: countMax, bytesMax: Self.walkBytesMax)
         // One more, to know whether there is one.
-        try forEach(in: slot, after: key, bytesMax: Self.walkBytesMax, countMax: countMax + 1) { walk.visit($0, body) }
+        try forEach(in: slot, after: key, bytesMax: Self.walkBytesMax, countMax: min(countMax, .max - 1) + 1) {
+            walk.visit($0, body)
+        }
         return walk.next
     }
 

@@ -38,6 +38,12 @@ final class LayoutTests: XCTestCase {
         XCTAssertEqual(hosts.map { $0.node?.layout }, [.single, .single, .single])
     }
 
+    func test_list_inWhichOneNodeWantsAShardForEachSlot_foundsThat() {
+        let hosts: [TestHost] = start([.auto, .sharded, .auto])
+        XCTAssertTrue(nodes.run(until: { hosts.allSatisfy { $0.readyIn != nil } }))
+        XCTAssertEqual(hosts.map { $0.node?.layout }, [.sharded, .sharded, .sharded])
+    }
+
     func test_list_withDifferentLayouts_foundsNothingAndSaysWhy() {
         let hosts: [TestHost] = start([.sharded, .single])
         nodes.run(for: .seconds(10))

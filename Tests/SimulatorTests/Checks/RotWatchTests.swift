@@ -15,8 +15,8 @@ final class RotWatchTests: XCTestCase {
         let other = try XCTUnwrap(world.slots.first { $0 != slot })
         world.rot(ring[1], draw: 1)
         XCTAssertEqual(world.checks.rot.overlapping(in: slot, since: begin).count, 1)
-        XCTAssertTrue(world.checks.rot.explains("slot \(slot) has digest 1", shard: ShardID.init(startingAt:)))
-        XCTAssertFalse(world.checks.rot.explains("slot \(other) has digest 1", shard: ShardID.init(startingAt:)))
+        XCTAssertTrue(world.checks.rot.explains("slot \(slot) has digest 1", shards: { [ShardID(startingAt: $0)] }))
+        XCTAssertFalse(world.checks.rot.explains("slot \(other) has digest 1", shards: { [ShardID(startingAt: $0)] }))
 
         world.run(for: .seconds(10))
         XCTAssertNil(world.failure)

@@ -37,6 +37,7 @@ extension Fault {
         case .rot: "rot"
         case .replicas: "replicas"
         case .pin: "pin"
+        case .convert: "convert"
         }
     }
 

@@ -100,6 +100,10 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isOneShard })
                 continue
             }
+            if kind == .reshape {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.reshapes })
+                continue
+            }
             if kind == .loss {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.packetLossPermille > 0 })
                 continue
@@ -123,8 +127,9 @@ final class PlanTests: XCTestCase {
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across, .aged, .shard:
+            .across, .aged, .shard, .reshape:
             []
+        case .convert: ["convert"]
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

@@ -14,6 +14,7 @@ final class FaultCoverageTests: XCTestCase {
         let apart: [(kinds: Set<FaultKind>, names: Set<String>)] = [
             ([.restore, .crash], ["backUp", "putBack"]), ([.clone], ["clone"]), ([.maim, .join], ["maim"]),
             ([.fill], ["fillDisk"]), ([.settings], ["replicas", "pin"]), ([.forget], ["forget"]), ([.leave], ["renew"]),
+            ([.convert], ["convert"]),
         ]
         let common = Fault.names.subtracting(apart.flatMap(\.names))
         for seed in 1...Self.seedsMax where !common.isSubset(of: effective) {
@@ -88,6 +89,7 @@ final class FaultCoverageTests: XCTestCase {
         case .forget(let number, _): return nodes[number].isRetired ? 1 : 0
         case .rot: return world.checks.rot.count
         case .replicas(_, let by), .pin(_, _, let by): return nodes[by].isRunning ? faults : 0
+        case .convert(let by): return world.settings.converts && nodes[by].isRunning ? faults : 0
         }
     }
 }

@@ -13,7 +13,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Flags of torc-node without the dash (docs/commands.md), such as `db0: single` or `sentinel-name: mymaster=1`.
+# Flags of torc-node without the dash (docs/commands.md), such as `maxmemory: 4gb` or `sentinel-name: mymaster=1`.
 # A new ring refuses CLUSTER. For Redis Cluster clients, set `cluster-commands: "yes"`, with the quotes.
 settings: {}
 

@@ -48,10 +48,12 @@ struct FoundingWatch {
     }
 
     private static func mismatch(in founding: Founding, now: Instant, _ layout: DatabaseLayout) -> String? {
-        guard let other = founding.cofounders(now: now)?.first(where: { $0.layout != layout }) else { return nil }
-        return "cannot found the ring: this node has \(layout.flags) and \(other.record.node) has \(other.layout.flags). "
-            + "Start all nodes of the -join list with the same "
-            + ([layout, other.layout].contains(.oneShard) ? "flags" : "-db0")
+        guard let other = founding.cofounders(now: now)?.first(where: { $0.layout.joined(with: layout) == nil }) else {
+            return nil
+        }
+        let (own, others): (String, String) = (layout.flag(against: other.layout), other.layout.flag(against: layout))
+        return "cannot found the ring: this node has \(own) and \(other.record.node) has \(others). "
+            + "Start all nodes of the -join list with the same \(own.prefix { $0 != " " })"
     }
 
     private static func words(for state: Founding.State, of founding: Founding, now: Instant, _ place: String) -> String? {

@@ -36,7 +36,9 @@ extension RingNode {
     /// True if all others leave it to this node to found the ring. The host then calls `foundSlots` and `begin`.
     package var mayFound: Bool {
         phase == .joining
-            && founding?.cofounders(now: now)?.allSatisfy { $0.replicas == replicas && $0.layout == settings.layout } == true
+            && founding?.cofounders(now: now)?.allSatisfy {
+                $0.replicas == replicas && $0.layout.joined(with: settings.layout) != nil
+            } == true
     }
 
     /// Why an address on the list is dialled.
@@ -93,7 +95,7 @@ extension RingNode {
     func adoptFoundingPlan() {
         guard let epoch = foundingPlan.flatMap(FirstEpoch.init) else { return }
         replicator.bootstrap.found(
-            settings.slots ?? Array(Slot.all), asOneShard: layout == .oneShard, members: epoch.members(of:))
+            settings.slots ?? Array(Slot.all), asOneShard: layout.hasWideShards, members: epoch.members(of:))
     }
 
     /// Founding nodes that have not joined yet.

@@ -27,7 +27,7 @@ package final class EarlyAnswers: ServingPart {
 
     @inline(never)
     private func isEarly(_ request: RequestView, in replica: Replica) -> Bool {
-        (asyncDatabases.cover(request) || isCoveredByMutant(request.slot))
+        (asyncDatabases.cover(request) || isCoveredByMutant(request.slot)) && !admission.mayMeetLock(in: request.slot, replica)
             && allows(at: request.consistency, isWrite: request.isWrite, in: replica)
     }
 
@@ -80,7 +80,7 @@ package final class EarlyAnswers: ServingPart {
     func isUndone(_ version: Version, in replica: Replica) -> Bool {
         guard version != .zero, version.epoch < replica.epoch else { return false }
         return replica.bases.next(after: version.epoch).map { $0.base < version }
-            ?? (replica.isWide ? asyncDatabases.areAny : asyncDatabases.mayHaveKeys(in: replica.onlySlot))
+            ?? (replica.isWide ? asyncDatabases.areAny : asyncDatabases.mayHaveKeys(in: replica.firstSlot))
     }
 
     // MARK: Reads

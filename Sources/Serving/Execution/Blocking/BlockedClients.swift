@@ -43,7 +43,7 @@ package final class BlockedClients: ServingPart {
     func areAny(in slot: Slot) -> Bool { slots.contains(slot) }
 
     /// False if none waits for a key that the draft may touch.
-    func areAny(in draft: Draft) -> Bool { draft.isWide ? !slots.isEmpty : slots.contains(draft.slot) }
+    func areAny(in draft: Draft) -> Bool { draft.spansRing ? !slots.isEmpty : slots.contains(draft.slot) }
 
     func count(in queue: Wait.Line, of slot: Slot) -> Int {
         names[slot]?[queue.name]?.all.first { $0.purpose == queue.purpose }?.waiters.count ?? 0
@@ -139,7 +139,7 @@ package final class BlockedClients: ServingPart {
     private func wakeHeads(of queues: KeyQueues, _ tried: inout Set<Waiter.ID>) -> Bool {
         let replica: Replica = replica(queues.slot)
         let database: Database = queues.all.first?.waiters.first?.procedure.database ?? .zero
-        guard admission.isClear(replica, .forWaking, for: database), !executor.isTurnLong() else { return false }
+        guard admission.isClear(replica, .forWaking, for: database, in: queues.slot), !executor.isTurnLong() else { return false }
         for (_, queue) in queues.all {
             guard let first = queue.first, !first.isWoken, tried.insert(first.id).inserted else { continue }
             for waiter in served(in: queue, queues.slot, replica) { wake(waiter) }

@@ -12,7 +12,7 @@ extension Executor {
         else { return nil }
         guard memory.isAnyDatabaseFull, command.isWrite else { return runner }
         // In a ring of one shard, a script may SELECT the database that is full.
-        return evictor.isFull(command.database) || service.isOneShard && command.script != nil ? nil : runner
+        return evictor.isFull(command.database) || command.script != nil && service.isOneShard ? nil : runner
     }
 
     /// Runs a command that writes.
@@ -46,7 +46,7 @@ extension Executor {
     /// Runs a command that reads, if nothing in the slot is pending. The caller sees to the confirmation of the leadership.
     /// - Returns: whether `see` was called.
     func show(_ command: CommandView, in slot: Slot, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
-        admission.mayReadInPlace(replica) && showLatest(command, in: slot, of: replica, see)
+        admission.mayReadInPlace(replica, in: slot) && showLatest(command, in: slot, of: replica, see)
     }
 
     /// The same behind all writes in the log.

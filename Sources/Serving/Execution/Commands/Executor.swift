@@ -18,8 +18,8 @@ package final class Executor: ServingPart {
     let snapshots: Snapshots = Snapshots()
     /// A command of this slot has just used up its share of the turn, so its request need not be tried on the loop again.
     private(set) var overrun: Slot?
-    /// The procedure that has just run was given up, because a long command holds this database.
-    private var awaited: Database?
+    /// The procedure that has just run was given up, because it needs this.
+    private var awaited: Awaited?
 
     /// Longer than a request can be retried.
     private static let replyLifetime = RequestTable.age * 3
@@ -63,12 +63,23 @@ package final class Executor: ServingPart {
         // A long reply that began before a flush goes on.
         if snapshot != nil { view.draft.ignoreFlushes() }
         if isPlainRead { view.verifiesEntries = false }
+        let answer: WriteAnswer = run(procedure, by: runner, on: view, as: request)
+        guard lockTable.mayBlock(slot, replica), overrun != slot, !cold.hasMissed,
+            let claim = keyLocks.conflict(of: view, isWrite: procedure.isWrite, replica)
+        else { return answer }
+        awaited = .keys(claim)
+        return .refused(.interrupted)
+    }
+
+    @inline(__always)
+    private func run(_ procedure: Procedure, by runner: any ProcedureRunner, on view: ProcedureView, as request: RequestID?)
+        -> WriteAnswer
+    {
         if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure) { return answer }
-        guard overrun != slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
+        guard overrun != view.slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
         let reply: [UInt8]
         do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
-        guard !procedure.isWrite else { return settle(reply, ofWrite: request) }
-        return .written(.reply(reply))
+        return procedure.isWrite ? settle(reply, ofWrite: request) : .written(.reply(reply))
     }
 
     /// Adds a long reply to the draft's effects, and checks that they can be logged.
@@ -180,8 +191,8 @@ package final class Executor: ServingPart {
 
     func noteOverrun(in slot: Slot) { overrun = slot }
     func clearOverrun() { (overrun, awaited) = (nil, nil) }
-    var awaitsDatabase: Bool { awaited != nil }
-    func noteAwaited(_ database: Database) { awaited = database }
-    func takeAwaited() -> Database? { awaited.take() }
+    var isAwaiting: Bool { awaited != nil }
+    func noteAwaited(_ needed: Awaited) { awaited = needed }
+    func takeAwaited() -> Awaited? { awaited.take() }
     func onTick() { snapshots.removeUnused(for: settings.requestTimeout, now: now) }
 }

@@ -25,6 +25,7 @@ extension ProcedureView {
     private func has(_ name: [UInt8], in slot: Slot) -> Bool { draft.entry(name, in: slot).isThere }
 
     func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
+        hasScanned = true
         let (index, space): (NewNames, Space?) = (newNames(), Space(of: prefix, in: slot))
         let resumed: [UInt8]? = after.flatMap { $0.lexicographicallyPrecedes(prefix) ? nil : $0 }
         let start: [UInt8] = resumed ?? prefix
@@ -47,6 +48,7 @@ extension ProcedureView {
     }
 
     func slotWithKeys(from start: Int) -> Slot? {
+        hasScanned = true
         let stored: Slot? = isTableFlushed(.zero) ? nil : replica.wide?.occupied.first(from: start)
         return [stored, newNames().firstSlot(from: start)].compactMap(\.self).min()
     }
@@ -125,6 +127,7 @@ extension ProcedureView {
     func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { service.keyQueries.resume(at: mark, in: slot) }
 
     func occupiedDatabases() -> Set<Database> {
+        hasScanned = true
         var found: Set<Database?> = replica.tally.keysOfZero > 0 ? [.zero] : []
         for database in Database.allInOneSlot {
             if let slot = database.slot, replica.holds(slot), replica.tally(of: slot).spaces.keys > 0 { found.insert(database) }
@@ -137,6 +140,7 @@ extension ProcedureView {
     }
 
     func keyCount(of database: Database) -> Int {
+        hasScanned = true
         let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { Database(of: $0, in: $1) == database }.map(
             \.record)
         let changed: [RecordKey] = Set(draft.changedKeys(of: database) + pending).sorted()
@@ -157,6 +161,7 @@ extension ProcedureView {
     }
 
     func randomName(of database: Database) -> [UInt8]? {
+        hasScanned = true
         for _ in 0..<KeyQueries.drawsMax where !isTableFlushed(database) {
             guard let slot = database.slot ?? replica.wide.flatMap(service.keyQueries.randomSlot),
                 let name = service.keyQueries.randomName(in: slot)

@@ -16,6 +16,8 @@ final class ProcedureView: SlotView {
     var mayLeaveReplyUnlogged: Bool = false
     /// True once the procedure has used a database other than its own.
     var hasEnteredOthers: Bool = false
+    /// True once it has walked or counted keys, so that its result depends on keys that its draft does not have.
+    var hasScanned: Bool = false
     /// The long command that has this view to itself.
     weak var command: LongCommand?
 

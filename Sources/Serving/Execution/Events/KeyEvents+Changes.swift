@@ -19,7 +19,7 @@ extension KeyEvents {
         guard !watchHistory.isQuiet(name, in: slot, at: version) else { return }
         let key: UnsafeRawBufferPointer = UnsafeRawBufferPointer(
             rebasing: name.dropFirst(database == .zero ? 0 : Space.prefixBytes))
-        changes.note(key, by: KeyChange.Write(slot: replica.firstSlot, version: version))
+        changes.note(key, by: KeyChange.Write(slot: replica.spansRing ? replica.firstSlot : slot, version: version))
     }
 
     @inline(never)

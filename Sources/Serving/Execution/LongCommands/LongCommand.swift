@@ -25,8 +25,8 @@ final class LongCommand {
     let procedure: Procedure
     /// Where it has its locks: the home slot of its own database, then those of others that it has entered.
     var homes: [Slot]
-    /// A database that it could not enter. It starts again when that is free.
-    var awaited: Database?
+    /// What kept it out of another database. It starts again when that is free.
+    var awaited: Awaited?
     var phase: Phase = .queued
     /// The effects still to be logged, one piece for each log entry, in reverse order.
     var effects: [[LogEntry.KeyedChange]] = []

@@ -104,7 +104,8 @@ extension LongCommands {
         for item in staged { draft.make(LogEntry.KeyedChange(key: item.key, change: .delete)) }
         for effect in effects { replay(renewed(effect, in: slot), on: view) }
         if lock.after == nil {
-            for other in lockTable.lockedSlots(of: replica) where other == slot || slotLocks.lock(at: other)?.home == lock.id {
+            for other in replica.spansRing ? lockTable.lockedSlots(of: replica) : [slot]
+            where other == slot || slotLocks.lock(at: other)?.home == lock.id {
                 draft.remove(draft.unread(SlotLock.name(in: other), in: other))
             }
             // The lock of a further database must not outlast this one because it could not be read.
@@ -124,7 +125,7 @@ extension LongCommands {
         if Space(of: effect.key, in: slot) == .flush, let database = FlushMarker.database(ofName: effect.key, in: slot) {
             return view.draft.flush(database)
         }
-        if view.draft.isWide, keyspace.mayBeFlushing(slot), let database = Database(of: effect.key, in: slot),
+        if view.draft.spansRing, keyspace.mayBeFlushing(slot), let database = Database(of: effect.key, in: slot),
             view.draft.flushVersion(of: database) == .zero
         {
             writeSets.noteFlush(of: database, in: view)
@@ -155,8 +156,10 @@ extension LongCommands {
 
     /// True if this copy may hold some effects of a command and lack others.
     func isHalfApplied(_ replica: Replica) -> Bool {
-        !has(.showHalfAppliedEffects)
-            && lockTable.lockedSlots(of: replica).contains { slot in
+        guard !has(.showHalfAppliedEffects) else { return false }
+        // Only the leader of such a shard knows which of its slots have the locks.
+        return replica.isWide && !replica.spansRing
+            || lockTable.lockedSlots(of: replica).contains { slot in
                 var reader: ByteReader = ByteReader(keyspace.tableEntry(SlotLock.name(in: slot), in: slot)?.value ?? [])
                 return (try? SlotLock(from: &reader)).map { $0.relocation == nil && $0.state == .committed } ?? false
             }

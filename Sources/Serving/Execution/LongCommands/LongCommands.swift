@@ -32,7 +32,11 @@ package final class LongCommands: ServingPart {
 
     func begin(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
         guard case .procedure(let procedure) = request.operation else { return }
-        let home: Slot = replica.isWide ? procedure.database.home(in: replica.shard) : replica.onlySlot
+        if let claim = keyLocks.conflict(ofAllKeysFor: request.slot, isWrite: procedure.isWrite, replica) {
+            executor.clearOverrun()
+            return executor.noteAwaited(.keys(claim))
+        }
+        let home: Slot = lockTable.home(of: procedure.database, for: request.slot, replica)
         replicator.check(!lockTable.isLocked(at: home, replica), "a long command begins only in a free database")
         let command: LongCommand = LongCommand(procedure, for: request, from: origin, at: home, now: now)
         lockTable.set(longCommand: command, at: home, replica)
@@ -47,9 +51,11 @@ package final class LongCommands: ServingPart {
     func admit(to database: Database, _ command: LongCommand?, in replica: Replica) -> Bool {
         let home: Slot = database.home(in: replica.shard)
         if command?.homes.contains(home) == true { return true }
-        guard !lockTable.isLocked(at: home, replica) else {
+        // A procedure on the loop is checked for key locks when it has run.
+        let claim: Claim? = command == nil ? nil : keyLocks.conflict(ofAllKeysFor: home, isWrite: true, replica)
+        if let awaited: Awaited = lockTable.isLocked(at: home, replica) ? .database(database) : claim.map(Awaited.keys) {
             guard !has(.selectPastLocks) else { return true }
-            if let command { command.awaited = database } else { executor.noteAwaited(database) }
+            if let command { command.awaited = awaited } else { executor.noteAwaited(awaited) }
             return false
         }
         if let command {
@@ -110,7 +116,7 @@ package final class LongCommands: ServingPart {
 
     private func waitsForUpkeep(_ command: LongCommand, _ replica: Replica) -> Bool {
         guard command.allowsRemovals else { return false }
-        let spansShard: Bool = replica.isWide && command.procedure.database == .zero
+        let spansShard: Bool = replica.spansRing && command.procedure.database == .zero
         let home: Slot = command.homes[0]
         return pauses[home]?.holds(
             at: now, hasWork: spansShard ? replica.slots.contains(where: hasOverdueUpkeep) : hasOverdueUpkeep(in: home))

@@ -55,7 +55,7 @@ package final class InPlaceReads: ServingPart {
         guard replica.memberCount == 1 || request.consistency == .one, failure == nil else { return nil }
         var takesMore: Bool?
         if case .get = request.kind {
-            guard admission.mayReadLocally(replica, at: request.consistency) else { return nil }
+            guard admission.mayReadLocally(replica, in: request.slot, at: request.consistency) else { return nil }
             _ = showCommitted(request, bytesMax: .max) { takesMore = hear(request, .answered(.value($0))) }
         } else if case .command(let command) = request.kind, replica.memberCount == 1 {
             _ = executor.show(command, in: request.slot, of: replica) { takesMore = hear(request, .answered(.reply($0))) }
@@ -67,7 +67,9 @@ package final class InPlaceReads: ServingPart {
     /// - Returns: whether it was shown.
     @inline(__always)
     func show(_ request: RequestView, of replica: Replica, _ see: (EntryView?) -> Void) -> Bool {
-        guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed), admission.mayReadInPlace(replica) else {
+        guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed),
+            admission.mayReadInPlace(replica, in: request.slot)
+        else {
             return false
         }
         return showCommitted(request, see)

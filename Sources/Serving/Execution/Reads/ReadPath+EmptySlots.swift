@@ -16,7 +16,7 @@ extension ReadPath {
         var empty: SlotSet = SlotSet()
         for slot in replicator.ledSlots {
             guard let replica = replicator.replicasBySlot[slot.index], replica.tally(of: slot).keys == 0,
-                replica.log.pendingCount == 0,
+                replica.log.pendingCount == 0, !admission.mayMeetLock(in: slot, replica),
                 holds(read.round, in: replica, unheard: unheard.count)
             else { continue }
             empty.insert(slot)

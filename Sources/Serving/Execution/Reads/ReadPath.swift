@@ -33,12 +33,12 @@ package final class ReadPath: ServingPart {
     /// Answers a GET of this node's own client at once, so that it counts towards no limit on waiting reads.
     /// - Returns: nil if it has to wait for a member, a write or the disk.
     package func readLocally(_ key: [UInt8], in slot: Slot, at consistency: Consistency) -> Outcome? {
-        admission.mayReadLocally(replica(slot), at: consistency) ? cold.attempt { readEntry(key, in: slot) } : nil
+        admission.mayReadLocally(replica(slot), in: slot, at: consistency) ? cold.attempt { readEntry(key, in: slot) } : nil
     }
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
         if case .procedure(let procedure) = request.operation { return executor.read(procedure, in: request.slot, of: replica) }
-        if case .relocation(let step) = request.operation, !replica.isWide { return slotLocks.read(step, of: replica) }
+        if case .relocation(let step) = request.operation { return slotLocks.read(step, in: request.slot, of: replica) }
         // A validation whose copy had to be repaired meanwhile.
         if case .crossSlot = request.operation { return .refused(.interrupted) }
         guard case .query(let query) = request.operation else { return readEntry(request.key, in: request.slot) }
@@ -159,11 +159,6 @@ package final class ReadPath: ServingPart {
     func startRead(
         _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool = false
     ) {
-        switch request.operation {
-        case .crossSlot where replica.isWide, .relocation where replica.isWide:
-            return responder.respond(.outcome(.refused(.otherSlot)), to: request.number, at: origin)
-        default: break
-        }
         if case .crossSlot(let step) = request.operation {
             return participant.serve(step, request, from: origin, replica, isAttempt: isAttempt)
         }
@@ -177,7 +172,7 @@ package final class ReadPath: ServingPart {
             return responder.respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
         }
         guard let outcome = cold.attempt(if: isAttempt, { snapshot(for: request, of: replica) }) else { return }
-        guard !executor.awaitsDatabase else { return }
+        guard !executor.isAwaiting else { return }
         if case .refused = outcome, longCommands.hasOverrun(request) { return longCommands.begin(request, from: origin, replica) }
         if isEarly, let outcome, !isProcedureOfSeveralDatabases(request) {
             return responder.respond(.outcome(outcome), to: request.number, at: origin)

@@ -15,6 +15,7 @@ extension WritePath {
         _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin, _ see: (AnswerView) -> Void = { _ in }
     ) -> LogEntry? {
         guard let replica = replicator.replicasBySlot[request.slot.index], admission.takesData(replica),
+            !admission.mayMeetLock(in: request.slot, replica),
             case var isEarly = earlyAnswers.allows(request, in: replica), isEarly || admission.isLedSteadily(replica),
             let leadership = replica.leadership, leadership.phase == .open, replicator.hasRoom(replica),
             !parking.mustAwaitAdmission(replica),

@@ -31,7 +31,7 @@ package final class WritePath: ServingPart {
     func write(
         _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, _ leadership: Leadership, isAttempt: Bool = false
     ) {
-        if let known = replica.requests?.find(request.request), !has(.applyTwice) {
+        if let known = replica.findRequest(request.request), !has(.applyTwice) {
             let answer = answer(of: known, key: request.key, in: request.slot)
             if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
             return wait(known.version, known.timestamp, answer, request, from: origin, replica, leadership)
@@ -47,7 +47,7 @@ package final class WritePath: ServingPart {
         guard failure == nil else {
             return responder.respond(.outcome(.unavailable(responder.failureReason)), to: request.number, at: origin)
         }
-        guard !executor.awaitsDatabase else { return }
+        guard !executor.isAwaiting else { return }
         if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
         if executor.overrun != nil, longCommands.hasOverrun(request), case .refused = answer {
             return longCommands.begin(request, from: origin, replica)
@@ -65,6 +65,14 @@ package final class WritePath: ServingPart {
 
     /// The log entry of a write, and its whole answer.
     private func makeEntry(for request: ForwardedRequest, _ version: Version, _ replica: Replica) -> (LogEntry, WriteAnswer) {
+        if recordsRefusal(of: request, replica), !request.operation.isOf(request.slot, replica) {
+            let answer: WriteAnswer = .refused(.otherSlot)
+            return (
+                LogEntry(
+                    version: version, request: request.request, timestamp: wallTime, key: request.key, change: .nothing,
+                    answer: answer), answer
+            )
+        }
         if case .procedure(let procedure) = request.operation {
             return executor.makeEntry(running: procedure, for: request, version, replica)
         }
@@ -85,8 +93,8 @@ package final class WritePath: ServingPart {
         -> Computation
     {
         switch operation {
-        case .crossSlot(let step): return participant.compute(step, as: request, version, replica)
-        case .relocation(let step): return slotLocks.compute(step, version, replica)
+        case .crossSlot(let step): return participant.compute(step, as: request, in: slot, version, replica)
+        case .relocation(let step): return slotLocks.compute(step, in: slot, version, replica)
         case .batch(let items) where has(.ignoreExpectations) && items.contains { $0.write.condition != .any }:
             let unconditional: [KeyedWrite] = items.map {
                 KeyedWrite(key: $0.key, write: Write($0.write.action, for: $0.write.lifetime, answersOld: $0.write.answersOld))
@@ -107,8 +115,12 @@ package final class WritePath: ServingPart {
         if mayBeForgotten(request, replica) {
             return .unknown("slot \(request.slot) no longer remembers this request")
         }
-        guard request.operation.isOf(request.slot, replica) else { return .refused(.otherSlot) }
-        if case .crossSlot(let step) = request.operation, participant.isStale(step, replica) { return .refused(.interrupted) }
+        guard request.operation.isOf(request.slot, replica) || recordsRefusal(of: request, replica) else {
+            return .refused(.otherSlot)
+        }
+        if case .crossSlot(let step) = request.operation, participant.isStale(step, in: request.slot, replica) {
+            return .refused(.interrupted)
+        }
         if let reason = memory.shortage(in: replica, for: request.operation) { return .full(reason) }
         if let reason = memory.refusal(of: request.operation, key: request.key, in: request.slot) {
             return .full(reason)
@@ -120,12 +132,27 @@ package final class WritePath: ServingPart {
         return nil
     }
 
+    /// A client's write that needs other shards uses up its id here. Its retry then follows the first attempt even after a merge.
+    private func recordsRefusal(of request: ForwardedRequest, _ replica: Replica) -> Bool {
+        request.request.isNamed && service.layout.hasWideShards && !request.operation.isStep
+    }
+
     /// Whether a write with an unknown id may have taken effect and been forgotten.
     private func mayBeForgotten(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
         guard let requests = replica.requests else { return false }
         if has(.forgetByEpochs), request.isResend { return request.firstEpoch <= requests.forgotten.epoch }
-        if request.isResend, requests.mayHaveForgotten(request.request, firstEpoch: request.firstEpoch) { return true }
-        return requests.isBelowMark(request.request) && !has(.ignoreMarks)
+        if request.isResend, request.request.isNamed, replica.spansRing, mayHaveBeenDecided(request, replica) { return true }
+        return replica.testMarks { table in
+            request.isResend && table.mayHaveForgotten(request.request, firstEpoch: request.firstEpoch)
+                || table.isBelowMark(request.request) && !has(.ignoreMarks)
+        }
+    }
+
+    /// Before a ring chose `sharding=auto`, a transaction left only the id of its decision.
+    private func mayHaveBeenDecided(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
+        let decision: RequestID = request.request.ofDecision
+        return !request.operation.isStep
+            && (replica.findRequest(decision) != nil || replica.testMarks { $0.isBelowMark(decision) })
     }
 
     /// The original answer of a retried write.

@@ -19,10 +19,10 @@ package final class WriteSets: ServingPart {
     func begin(_ version: Version, in slot: Slot, of replica: Replica, isOfCopy: Bool = false) -> ProcedureView {
         let view = view
         view.draft.begin(version, in: slot, at: wallTime, notesEvents: keyEvents.notesEvents)
-        if let wide = replica.wide { view.draft.widen(to: wide.slots) }
+        if let wide = replica.wide { view.draft.widen(to: wide.slots, spansRing: replica.spansRing) }
         (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged, view.hasEnteredOthers) = (0, isOfCopy, false, false)
         view.draft.notesAccesses = memory.notesAccesses
-        view.snapshot = nil
+        (view.snapshot, view.hasScanned) = (nil, false)
         view.verifiesEntries = !isOfCopy && integrity.verifiesData(of: replica)
         if keyspace.mayBeFlushing(slot) {
             for case let database? in [.zero, Database(in: slot)] { noteFlush(of: database, in: view) }
@@ -75,7 +75,7 @@ package final class WriteSets: ServingPart {
         }
         if draft.makesPages {
             watched.insert(draft.slot)
-            if draft.isWide { draft.forEachChanged { watched.insert($0.slot) } }
+            if draft.spansRing { draft.forEachChanged { watched.insert($0.slot) } }
         }
         let changesMarker: Bool =
             draft.hasFlushes && draft.databasesUnderFlush.count { keyspace.updateFlushMarker(of: $0, in: draft, replica) } > 0

@@ -89,6 +89,11 @@ extension Checks {
         guard configuration.primary == wanted.first, Set(configuration.members) == Set(wanted) else {
             return "slot \(slot) is at \(configuration.words), wanted \(wanted)"
         }
+        if let targets = node.process?.replicator.targets, targets.shapesShards,
+            Array(replica.slots) != world.slots.filter({ targets.group(of: $0) == targets.group(of: slot) })
+        {
+            return "slot \(slot) is in the wrong shard: \(configuration.words)"
+        }
         guard wanted.contains(node.member) else {
             return replica.holding == .nothing ? nil : "\(node) still has data of slot \(slot)"
         }

@@ -107,7 +107,7 @@ final class Checks {
                 fail(models[index].see(entry, at: node.member))
             }
         }
-        for entry in node.disk.appended(to: replica.firstSlot) {
+        for entry in node.disk.appended(to: replica.firstSlot) where models[index].wasIn(replica.shard, at: entry.version) {
             fail(models[index].see(entry, at: node.member))
             if let problem = room.look(at: entry, in: replica, of: node) { world.fail(.full, problem) }
         }
@@ -151,6 +151,10 @@ final class Checks {
 
     /// A majority of the members before have accepted it, on disk.
     private func checkDeciders(of configuration: Configuration, _ index: Int) {
+        // The receiver decides for all parts of a union.
+        guard models[index].predecessor(of: configuration) == configuration.predecessor else { return }
+        guard configuration.parts.isEmpty || models[index].shard(in: configuration.predecessor) == configuration.shard
+        else { return }
         guard let before = models[index].configurations[configuration.predecessor] else {
             if configuration.epoch > 1, configuration.epoch != world.settings.replication.firstEpoch {
                 world.fail(.chain, "\(configuration.words) of slot \(models[index].slot) follows nothing")
@@ -202,11 +206,21 @@ final class Checks {
 
     private func lookAtDisk(of node: SimulatedNode) {
         let touched: [Slot] = node.disk.takeTouched().sorted()
-        for slot in world.settings.isOneShard && !touched.isEmpty ? world.slots : touched {
+        guard !touched.isEmpty else { return }
+        let isWide: Bool = world.settings.isOneShard || world.settings.reshapes
+        func read(_ shard: ShardID) -> DurableSlot {
+            DurableSlot(shard, on: node.disk.safe, known: index(of: shard.firstSlot).map { durable[node.number][$0] })
+        }
+        let shards: [DurableSlot] =
+            isWide ? world.slots.map(ShardID.init(startingAt:)).filter { node.disk.safe.meta[.shard($0)] != nil }.map(read) : []
+        for slot in isWide ? world.slots : touched {
             guard let index = index(of: slot) else { continue }
-            let had = durable[node.number][index].covers(models[index].committedEnd)
-            durable[node.number][index] = DurableSlot(world.shard(of: slot), on: node.disk.safe)
-            let has = durable[node.number][index].covers(models[index].committedEnd)
+            let had = durable[node.number][index].covers(models[index].lastWrite)
+            durable[node.number][index] =
+                isWide
+                ? shards.first { $0.holds(slot) } ?? DurableSlot()
+                : read(ShardID(startingAt: slot))
+            let has = durable[node.number][index].covers(models[index].lastWrite)
             noteReached(node, index)
             if had != has { checkCopies(index) }
         }
@@ -243,13 +257,13 @@ final class Checks {
     /// A majority of the latest members has every committed write; until that was so for the first time, a
     /// majority of the members before has.
     private func checkCopies(_ index: Int) {
-        guard let latest = models[index].latest, models[index].committedEnd != .zero, !models[index].isMaimed
+        guard let latest = models[index].latest, models[index].lastWrite != .zero, !models[index].isMaimed
         else { return }
         if areEnough(holders(of: latest, index), of: latest) {
             models[index].wholeEpoch = latest.epoch
             return
         }
-        let before = models[index].configurations[latest.predecessor]
+        let before = models[index].configurations[models[index].predecessor(of: latest)]
         if models[index].wholeEpoch < latest.epoch, let before, areEnough(holders(of: before, index), of: before) {
             return
         }
@@ -260,7 +274,7 @@ final class Checks {
     }
 
     private func holders(of configuration: Configuration, _ index: Int) -> [Member] {
-        let end = models[index].committedEnd
+        let end = models[index].lastWrite
         return configuration.members.filter { durable(of: $0, index)?.covers(end) == true }
     }
 
@@ -317,7 +331,7 @@ final class Checks {
             let learners =
                 replica.leadership?.flows.filter { $0.isDeclared && !$0.isReader && !members.contains($0.member) } ?? []
             let isLearnt = replica.isComplete && !members.contains(node.member) && !node.isReader
-            return !replica.isReconfiguring && learners.isEmpty && !isLearnt
+            return !replica.isReconfiguring && !replica.isRetired && learners.isEmpty && !isLearnt
         }
     }
 

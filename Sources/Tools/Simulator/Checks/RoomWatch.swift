@@ -40,7 +40,9 @@ struct RoomWatch {
             let space: Space? = Space(of: name, in: slot)
             if space == .staged, new != nil, stagesEffects { return }
             // A transaction took its room when it was prepared.
-            if space == .lock, new == nil, node.process?.service.lockTable.lastUnlock(in: replica) == entry.version {
+            if space == .lock || space == .intents, new == nil,
+                node.process?.service.lockTable.lastUnlock(at: slot) == entry.version
+            {
                 unstages = true
             }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }

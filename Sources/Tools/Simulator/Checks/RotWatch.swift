@@ -55,10 +55,11 @@ struct RotWatch {
     }
 
     /// Whether a rot in the slot that `report` names explains it.
-    func explains(_ report: String, shard: (Slot) -> ShardID) -> Bool {
+    func explains(_ report: String, shards: (Slot) -> Set<ShardID>) -> Bool {
         guard report.contains("digest") || report.contains("checksum") else { return false }
         return all.contains { rot in
-            rot.mayBeReported && [" ", ":"].contains { report.hasPrefix("slot \(shard(rot.slot))\($0)") }
+            rot.mayBeReported
+                && shards(rot.slot).contains { shard in [" ", ":"].contains { report.hasPrefix("slot \(shard)\($0)") } }
         }
     }
 

@@ -32,7 +32,9 @@ struct SlotModel {
     private(set) var issued: [Version: LogEntry] = [:]
     private var issuedOrder: [Version] = []
     private(set) var committed: [Version: Committed] = [:]
+    /// The position of a copy that has all committed writes. A merge may move it beyond `lastWrite`.
     private(set) var committedEnd = Version.zero
+    private(set) var lastWrite = Version.zero
     /// What each key held after each committed write of it; nil: nothing.
     private(set) var states: [[UInt8]: [(version: Version, entry: Entry?)]] = [:]
     /// The stored locks of all the shard's slots, by which a long command may hold this one.
@@ -57,7 +59,20 @@ struct SlotModel {
     }
 
     /// The first write of the slot follows `position`.
-    mutating func start(at position: Version) { committedEnd = position }
+    mutating func start(at position: Version) { (committedEnd, lastWrite) = (position, position) }
+
+    func shard(in epoch: Epoch) -> ShardID? { configurations[epoch].map { $0.shard ?? ShardID(startingAt: slot) } }
+
+    /// The epoch that this slot was in before `configuration`.
+    func predecessor(of configuration: Configuration) -> Epoch {
+        configuration.parts.first { shard(in: $0.epoch) == $0.shard }?.epoch ?? configuration.predecessor
+    }
+
+    /// False for an entry that another shard of that name has written.
+    func wasIn(_ shard: ShardID, at version: Version) -> Bool {
+        guard let latest, latest.slots != nil, version.epoch < latest.epoch else { return true }
+        return self.shard(in: version.epoch) == shard
+    }
 
     /// A decided configuration was seen.
     /// - Returns: what is wrong with it.
@@ -81,6 +96,12 @@ struct SlotModel {
         if earlier > configuration.base {
             return (.base, "slot \(slot) had \(earlier) committed when \(configuration.words) was decided")
         }
+        guard !configuration.parts.isEmpty, configuration == latest else { return nil }
+        guard configuration.parts.contains(where: { $0.end == committedEnd && shard(in: $0.epoch) == $0.shard })
+        else {
+            return (.base, "slot \(slot) was at \(committedEnd) when \(configuration.words) united it with others")
+        }
+        committedEnd = configuration.base
         return nil
     }
 
@@ -93,7 +114,7 @@ struct SlotModel {
             requests[item.entry.request.general] = nil
         }
         for key in states.keys { states[key]?.removeAll { $0.version > base } }
-        committedEnd = min(committedEnd, base)
+        (committedEnd, lastWrite) = (min(committedEnd, base), min(lastWrite, base))
     }
 
     /// An operator has a copy that is not complete count for all up to `position`.
@@ -107,7 +128,7 @@ struct SlotModel {
             states[key]?.removeAll { $0.version >= position }
             states[key, default: []].append((position, table[key]))
         }
-        committedEnd = position
+        (committedEnd, lastWrite) = (position, position)
     }
 
     /// Some node has `entry` in its log.
@@ -170,7 +191,7 @@ struct SlotModel {
         if let problem = removalProblem(entry) { return problem }
         entry.forEachChange(of: ShardID(startingAt: slot)) { if Space(of: $0, in: $1) == .lock { locks[$1] = $2 } }
         var summary = summary(at: committedEnd)
-        committedEnd = version
+        (committedEnd, lastWrite) = (version, version)
         // The entry of a command names no key. It is about the first one that it changes.
         var (subject, changesSubject): ([UInt8], Bool) = (entry.key, false)
         entry.forEachChange(in: slot) { key, new in
@@ -273,7 +294,7 @@ struct SlotModel {
 
 extension Configuration {
     var words: String {
-        "epoch \(epoch) (\(members.map(\.words).joined(separator: ", ")); base \(base)\(repair.map { "; after \($0.after) without \($0.lost.map(\.words))" } ?? ""))"
+        "epoch \(epoch) (\(members.map(\.words).joined(separator: ", ")); base \(base)\(slots.map { "; slots \(Array($0))" } ?? "")\(receiver.map { "; retired into \($0.slot) at \($0.epoch)" } ?? "")\(parts.map { "; with \($0.shard) at \($0.epoch) up to \($0.end)" }.joined())\(repair.map { "; after \($0.after) without \($0.lost.map(\.words))" } ?? ""))"
     }
 }
 

@@ -50,6 +50,8 @@ package enum Fault: Equatable, Sendable {
     case replicas(Int, by: Int)
     /// An operator has that node lead a slot, or leaves it to the ring again.
     case pin(slot: Int, to: Int?, by: Int)
+    /// An operator sets `sharding=auto`.
+    case convert(by: Int)
 }
 
 extension Fault {

@@ -71,4 +71,8 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case aged
     /// No fault: all slots are one shard.
     case shard
+    /// No fault: the ring begins as one shard, and splits and merges as nodes come and go.
+    case reshape
+    /// The ring begins with a shard for each slot, and an operator turns it to `sharding=auto`.
+    case convert
 }

@@ -28,7 +28,7 @@ struct FaultMaker {
         let happening = kinds.filter {
             ![
                 .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-                .across, .aged, .shard,
+                .across, .aged, .shard, .reshape,
             ]
             .contains($0)
         }
@@ -83,7 +83,7 @@ struct FaultMaker {
         case .partition: cut(one, other, at)
         case .breaks: add(.breakConnection(one, other), at)
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across, .aged, .shard:
+            .across, .aged, .shard, .reshape:
             break
         case .slow: add(.slowWay(from: one, to: other, factor: Int.random(in: 2...200, using: &random)), at)
         case .clock:
@@ -140,6 +140,7 @@ struct FaultMaker {
         case .forget:
             add(.crash(one, afterEffects: nil), at)
             add(.forget(one, by: other), at + random.duration(in: .seconds(1) ... .seconds(5)))
+        case .convert: add(.convert(by: one), at)
         case .rot: add(.rot(one, draw: random.next()), at)
         case .settings:
             if random.chance(permille: 500) {

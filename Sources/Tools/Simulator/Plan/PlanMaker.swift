@@ -11,7 +11,7 @@ struct PlanMaker {
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
         (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100), (.tracking, 100), (.across, 150),
-        (.aged, 100), (.shard, 250),
+        (.aged, 100), (.shard, 250), (.reshape, 300), (.convert, 120),
     ]
 
     private let request: PlanRequest
@@ -94,11 +94,14 @@ struct PlanMaker {
         settings.hasTracking = kinds.contains(.tracking)
         settings.hasCrossSlot = kinds.contains(.across)
         settings.isOneShard = kinds.contains(.shard)
+        settings.converts = kinds.contains(.convert) && !settings.isOneShard
+        settings.reshapes = kinds.contains(.reshape) && !settings.isOneShard || settings.converts
+        if settings.reshapes { settings.replication.mergeAfter = .milliseconds([0, 200, 2_000][Int(request.seed % 3)]) }
         settings.hasFlushes = kinds.contains(.flush)
         settings.serving.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
         settings.serving.garbagePagesMax = 2
         settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
-        settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache)
+        settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache) || settings.converts
         if kinds.contains(.cache) { settings.cachePolicy = EvictionPolicy(rawValue: UInt8(1 + request.seed % 7)) }
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }
         settings.replication.antiEntropyInterval = .seconds(1)

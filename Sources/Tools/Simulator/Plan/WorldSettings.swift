@@ -18,6 +18,9 @@ package struct WorldSettings: Sendable {
     package var hasRelocations = false
     package var hasCrossSlot: Bool = false
     package var isOneShard: Bool = false
+    package var reshapes: Bool = false
+    /// Whether a ring that reshapes begins with a shard for each slot.
+    package var converts: Bool = false
     package var hasFlushes: Bool = false
     package var hasLongCommands: Bool = false
     /// Whether most keys are on disk only, so that requests are parked.

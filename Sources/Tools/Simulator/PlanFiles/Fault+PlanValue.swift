@@ -34,6 +34,7 @@ extension Fault: PlanValue {
         case "rot": return try .rot(line.read(), draw: line.read())
         case "replicas": return try .replicas(line.read(), by: line.read())
         case "pin": return try .pin(slot: line.read(), to: line.read(), by: line.read())
+        case "convert": return try .convert(by: line.read())
         default: throw PlanLine.Malformed()
         }
     }

@@ -16,6 +16,8 @@ package struct DefectHunt: Sendable {
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
         .keepCutsSecret, .keepCutNumbersSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero,
         .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch, .readShardsUnmarked,
+        .prepareAcrossCuts, .reshapeWithoutRequestIDs, .reshapeWhileFlushing, .reshapeWithoutCutMarks, .retryPastTheAnchor,
+        .resendTogetherAfterSplit,
     ]
 
     package let defect: Defect

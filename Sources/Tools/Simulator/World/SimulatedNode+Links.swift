@@ -239,7 +239,7 @@ extension SimulatedNode: NodeHost {
 
     package func note(_ notice: Notice) {
         if case .contradiction(let text) = notice {
-            if world.checks.rot.explains(text, shard: world.shard(of:)) {
+            if world.checks.rot.explains(text, shards: world.shards(of:)) {
                 world.skip(\.corruptionReports)
             } else {
                 world.fail(.contradiction, "\(self): \(text)")

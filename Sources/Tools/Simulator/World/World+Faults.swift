@@ -14,7 +14,7 @@ extension World {
         case .backUp, .putBack, .clone: performOnFolder(fault)
         case .clog, .unclog, .isolate, .split, .healAll, .breakConnection, .slowWay: performOnNetwork(fault)
         case .jumpClock, .missetClock, .drift, .stallDisk, .failDisk, .fillDisk, .rot: performOnMachine(fault)
-        case .join, .leave, .forget, .replicas, .pin: performOnRing(fault)
+        case .join, .leave, .forget, .replicas, .pin, .convert: performOnRing(fault)
         case .maim(let slot, let first, let by): maim(slot, from: first, by: by)
         }
     }
@@ -202,6 +202,9 @@ extension World {
             guard let node = known(by), node.isRunning else { return }
             node.receive { $0.administer("REPLICAS \(copies) -when-possible", token: 0) }
             checks.changeUsers(at: node)
+        case .convert(let by):
+            guard settings.converts, let node = known(by), node.isRunning else { return }
+            node.receive { $0.administer("RING sharding=auto", token: 0) }
         case .pin(let slot, let to, let by):
             checks.watchHistory()
             guard let node = known(by), node.isRunning else { return }

@@ -73,8 +73,10 @@ package final class World {
     /// A process keeps the node that it answers through, and is kept by it.
     deinit { for node in nodes { node.letGo() } }
 
-    /// The shard that has the slot.
-    func shard(of slot: Slot) -> ShardID { ShardID(startingAt: settings.isOneShard ? slots.min() ?? slot : slot) }
+    /// Every shard that has had the slot.
+    func shards(of slot: Slot) -> Set<ShardID> {
+        Set(checks.model(of: slot)?.configurations.values.compactMap(\.shard) ?? []).union([ShardID(startingAt: slot)])
+    }
 
     private static func makeKeys(_ settings: WorldSettings) -> ([Slot], [[UInt8]]) {
         var slots: Set<Slot> = []

@@ -1,0 +1,33 @@
+import TorcBase
+import TorcModel
+import TorcStore
+
+/// Deletes the stored request ids of shards that have split or merged, a few at a time.
+struct FormerRequests: ~Copyable {
+    private static let deletionsPerTickMax: Int = 8_192
+
+    /// Each with the index of the next id to delete.
+    private var stored: Deque<(shard: ShardID, table: RequestTable, next: Int)> = Deque()
+
+    /// Call this before a new shard of the same name stores its marks.
+    mutating func add(_ old: Replica, in store: any Store) {
+        guard let table = old.requests else { return }
+        for mark in table.marks { store.setMeta(.request(old.shard, mark.version), to: nil) }
+        stored.append((old.shard, table, 0))
+    }
+
+    mutating func onTick(at replicator: Replicator) {
+        var left: Int = Self.deletionsPerTickMax
+        while left > 0, var item = stored.popFirst() {
+            // A new shard of the same name may have stored a mark in the place of an id.
+            let marks: Set<Version> = Set(replicator.replica(item.shard).requests?.marks.map(\.version) ?? [])
+            let end: Int = min(item.table.count, item.next + left)
+            for version in (item.next..<end).map(item.table.version) where !marks.contains(version) {
+                replicator.store.setMeta(.request(item.shard, version), to: nil)
+            }
+            replicator.noteChange()
+            (left, item.next) = (left - (end - item.next), end)
+            if end < item.table.count { stored.append(item) }
+        }
+    }
+}

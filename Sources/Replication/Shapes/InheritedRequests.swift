@@ -1,0 +1,91 @@
+import TorcBase
+import TorcModel
+import TorcWire
+
+/// The request ids of the shards that a new one was split or merged from, for as long as their writes may be resent.
+///
+/// A busy shard has hundreds of thousands, too many to copy for each part of a split. And the parts of a union have used the same
+/// versions, which order a table. So the new shard's own table begins with marks only, and lookups go to the old tables as they are.
+/// The latest ids of each are also stored with the shard, and sent with its copies.
+///
+/// Invariant: the new table's marks cover every id here. Losing these tables turns answers into "unknown", and runs no write twice.
+final class InheritedRequests {
+    private struct Source {
+        /// The last epoch of the table's shard.
+        let id: SlotEpoch
+        let table: RequestTable
+        /// False if its marks only stand for the ids of other sources.
+        let hasOwnMarks: Bool
+    }
+
+    /// The most ids that all shards of one split or merge store together, and the fewest for each source.
+    private static let storedMax: Int = 32_768
+    private static let storedPerSourceMin: Int = 64
+
+    private let sources: [Source]
+    /// The position at which the new shard began. Once its table has forgotten a later id, its marks apply.
+    let position: Version
+    /// What is stored and sent.
+    let bytes: [UInt8]
+    /// Set by the first step of a shard that has them.
+    var expiresAt: Instant?
+
+    /// Nil if none of the shards has remembered anything.
+    /// - Parameter heirCount: how many new shards will store the result.
+    init?(of replicas: [Replica], at position: Version, heirCount: Int) {
+        var (all, seen): ([Source], Set<SlotEpoch>) = ([], [])
+        for replica in replicas {
+            guard let table = replica.requests else { continue }
+            let earlier: InheritedRequests? = replica.inheritedRequests
+            let id: SlotEpoch = SlotEpoch(slot: replica.firstSlot, epoch: replica.epoch)
+            all.append(Source(id: id, table: table, hasOwnMarks: earlier?.position != table.forgotten))
+            all += earlier?.sources.filter { seen.insert($0.id).inserted } ?? []
+        }
+        guard !all.isEmpty else { return nil }
+        let count: Int = max(Self.storedMax / (all.count * heirCount), Self.storedPerSourceMin)
+        var writer: ByteWriter = ByteWriter()
+        writer.write(position)
+        for source in all {
+            writer.write(source.id.slot)
+            writer.write(source.id.epoch)
+            writer.write(source.hasOwnMarks || source.table.count > count)
+            writer.write(source.table.tail(latest: count))
+        }
+        (sources, self.position, bytes) = (all, position, writer.bytes)
+    }
+
+    init(_ bytes: [UInt8]) throws(DecodeError) {
+        var (reader, all): (ByteReader, [Source]) = (ByteReader(bytes), [])
+        position = try reader.read()
+        while !reader.isAtEnd {
+            let id: SlotEpoch = try SlotEpoch(slot: reader.read(), epoch: reader.readUInt32())
+            let hasOwnMarks: Bool = try reader.readBool()
+            all.append(Source(id: id, table: RequestTable(try reader.read(), now: .zero), hasOwnMarks: hasOwnMarks))
+        }
+        (sources, self.bytes) = (all, bytes)
+    }
+
+    var sourceCount: Int { sources.count }
+
+    func find(_ request: RequestID) -> RememberedRequest? { sources.lazy.compactMap { $0.table.find(request) }.first }
+
+    /// Whether the marks of any source pass the test.
+    func anyMarks(_ test: (RequestTable) -> Bool) -> Bool { sources.contains { $0.hasOwnMarks && test($0.table) } }
+
+    /// The first contents of the new shard's own table.
+    private(set) lazy var marks: CopyTail = {
+        let tails: [CopyTail] = sources.map { $0.table.tail(latest: 0) }
+        var used: Set<Version> = []
+        let marks: [RememberedRequest] = tails.flatMap(\.requests).map { mark in
+            // A mark is stored under its version, and two sources may have used the same.
+            var version: Version = min(mark.version, position)
+            while !used.insert(version).inserted { version = Version(rawValue: version.rawValue &- 1) }
+            return RememberedRequest(request: mark.request, version: version, timestamp: mark.timestamp, answer: BriefAnswer())
+        }
+        let unmarked: [UnmarkedRequests] = tails.compactMap(\.unmarked)
+        return CopyTail(
+            requests: marks.sorted { $0.version < $1.version }, forgotten: position,
+            unmarked: UnmarkedRequests(
+                clients: unmarked.map(\.clients).max() ?? .zero, coordinators: unmarked.map(\.coordinators).max() ?? .zero))
+    }()
+}

@@ -1,0 +1,123 @@
+import TorcBase
+import TorcModel
+
+/// Merges shards that have the same targets (docs/design/shards.md#merging). It is a two-phase commit in which the receiver's next
+/// configuration is the decision.
+///
+///     donor:    open ──▶ closing ──▶ retired ──▶ (part of the union)
+///                                       └── the receiver's epoch has ended otherwise ──▶ a new epoch, open
+///     receiver: open ──▶ closing ── all donors have retired ──▶ union
+///                           └── timeout ──▶ open, and a new epoch if any donor has retired
+///
+/// Invariants: no member votes in a retired shard until it knows that the receiver's epoch has ended without the union. A member
+/// accepts a union only if it is complete in every part. So no timeout decides who owns a slot.
+final class Merger: ReplicationPart {
+    private static let donorsMax: Int = 256
+    /// A union searches the request ids of all its parts, and those that they have inherited, until they expire.
+    private static let inheritedSourcesMax: Int = 32
+    private static let retryInterval: Duration = .milliseconds(200)
+
+    private var nextAt: Instant = .zero
+    private var latestDonors: [ShardID] = []
+
+    func onTargets() { nextAt = now + settings.mergeAfter }
+
+    // MARK: At the leader
+
+    /// Begins at most one merge.
+    func onTick() {
+        guard now >= nextAt, replicator.targets.shapesShards, !replicator.isStopping, reconfigurer.closingCount == 0,
+            case let led = replicator.configurations.led.shards(of: me), led.count > 1
+        else { return }
+        nextAt = now + Self.retryInterval
+        let groups: [Int: [Replica]] = Dictionary(grouping: led.map(replica).filter { !$0.needsSplit }) {
+            replicator.targets.group(of: $0.firstSlot)
+        }
+        for (_, group) in groups.sorted(by: { $0.key < $1.key }) where group.count > 1 {
+            guard case let ready = group.lazy.filter(isReady).prefix(Self.donorsMax + 1), ready.count > 1 else { continue }
+            return begin(Array(ready))
+        }
+    }
+
+    /// True if the shard is where it belongs, and all its members are up to date.
+    private func isReady(_ replica: Replica) -> Bool {
+        guard let leadership = replica.leadership, let members = replica.configuration?.members, now >= leadership.nextPlanAt,
+            replica.epoch + 2 < EpochBudget.lastEpoch, !leadership.mustRenew,
+            replica.inheritedRequests?.sourceCount ?? 0 <= Self.inheritedSourcesMax
+        else { return false }
+        return replicator.targets.first(of: replica.firstSlot) == me
+            && replicator.targets.areMet(in: replica.firstSlot, by: members)
+            && members.allSatisfy(isAlive) && reconfigurer.mayReshape(replica, leadership)
+    }
+
+    /// - Parameter replicas: in ascending order, so the first one has the name of the union.
+    private func begin(_ replicas: [Replica]) {
+        let receiver: Replica = replicas[0]
+        latestDonors = replicas.dropFirst().map(\.shard)
+        delegate?.willReshape(replicas, into: [receiver.firstSlot])
+        let parts: [Reshaping.Part] = replicas.map { Reshaping.Part(shard: $0.shard, epoch: $0.epoch, end: $0.log.position) }
+        for replica in replicas {
+            guard let leadership = replica.leadership, let members = replica.configuration?.members else { continue }
+            let retirement: Reshaping = .retired(into: SlotEpoch(slot: receiver.firstSlot, epoch: receiver.epoch))
+            reconfigurer.close(leadership, next: members, for: replica === receiver ? .union(parts) : retirement)
+        }
+    }
+
+    /// A merge counts as one change, however many shards it closes.
+    var closingDonorCount: Int {
+        latestDonors.count { if case .retired = replica($0).leadership?.reshaping { true } else { false } }
+    }
+
+    /// Nil unless the shard is closing to receive others.
+    private func donors(of leadership: Leadership) -> [Replica]? {
+        guard case .union(let parts) = leadership.reshaping else { return nil }
+        return parts.dropFirst().map { replica($0.shard) }
+    }
+
+    /// False while the shard is closing for a union that some member could not accept yet.
+    func areDonorsReady(for leadership: Leadership) -> Bool {
+        guard let donors = donors(of: leadership), case let receiver = leadership.replica else { return true }
+        return donors.allSatisfy { donor in
+            donor.configuration?.receiver == SlotEpoch(slot: receiver.firstSlot, epoch: receiver.epoch) && donor.isComplete
+                && donor.leadership?.flows.allSatisfy { !$0.isMember || $0.isDeclared } == true
+        }
+    }
+
+    /// The value to propose once `areDonorsReady`; nil if the shard is closing for another reason.
+    func union(into receiver: Replica, _ leadership: Leadership) -> Configuration? {
+        guard let donors = donors(of: leadership), let members = receiver.configuration?.members else { return nil }
+        let all: [Replica] = [receiver] + donors
+        let epoch: Epoch = all.reduce(0) { max($0, $1.epoch) } + 1
+        return Configuration(
+            epoch: epoch, members: members, base: all.reduce(.zero) { max($0, $1.log.position) },
+            slots: all.reduce(into: SlotSet()) { $0.formUnion($1.slots) }, shapeEpoch: epoch,
+            reshaping: .union(all.map { Reshaping.Part(shard: $0.shard, epoch: $0.epoch, end: $0.log.position) }))
+    }
+
+    /// Has the receiver's leader decide, one way or the other.
+    func step(donor: Replica) {
+        watch(donor)
+        guard let awaited = donor.configuration?.receiver, case let receiver = replica(awaited.shard),
+            receiver.epoch == awaited.epoch, let leadership = receiver.leadership
+        else { return }
+        if donors(of: leadership) == nil { leadership.mustRenew = true }
+        attend(receiver)
+    }
+
+    // MARK: At any member
+
+    /// False while the shard is retired and may have become part of a union.
+    func mayVote(in replica: Replica) -> Bool {
+        guard replica.isRetired, let receiver = replica.configuration?.receiver else { return true }
+        return self.replica(receiver.shard).epoch > receiver.epoch || has(.thawEarly)
+    }
+
+    /// Whether this node is complete in the other shards that `value` unites, if there are any.
+    func holdsDonors(of value: Configuration) -> Bool {
+        has(.uniteWithoutTheParts)
+            || value.parts.dropFirst().allSatisfy { part in
+                let donor: Replica = replica(part.shard)
+                return donor.epoch == part.epoch && donor.isComplete && donor.log.position == part.end
+            }
+    }
+}

@@ -1,0 +1,121 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// What some work needs to be free of key locks.
+struct Claim {
+    enum Scope {
+        case keys([RecordKey])
+        /// Every key of the slot, present or missing.
+        case slot(Slot)
+        case shard
+    }
+
+    let scope: Scope
+    let isWrite: Bool
+}
+
+/// Decides who waits for the keys that transactions across slots have locked in a wide shard (docs/design/cross-slot.md#key-locks).
+///
+/// Invariants: while a transaction holds a key, nobody else changes it or its pages, and nobody reads it unless the lock is shared.
+/// A transaction waits only for older or prepared ones, and other work holds nothing while it waits. So there is no deadlock.
+final class KeyLocks: ServingPart {
+    /// Whether the request has to wait. If it need not, the younger reservations in its way have been ended.
+    /// - Parameters:
+    ///   - awaited: what an earlier run of its procedure has found locked.
+    ///   - since: when it began to wait.
+    func blocks(_ request: ForwardedRequest, awaited: Claim?, since: Instant, _ replica: Replica) -> Bool {
+        if case .crossSlot(let step) = request.operation { return blocks(step, in: request.slot, replica) }
+        guard lockTable.mayBlock(request.slot, replica), !has(.servePastKeyLocks),
+            let claim = awaited ?? claim(of: request, replica)
+        else { return false }
+        // A relocation counts as older than any transaction, which may be waiting for a slot that it has locked.
+        return !endAll(holders(against: claim, replica), if: { request.operation.isStep || $0.since > since }, replica)
+    }
+
+    private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
+        guard case .fetch(let fetch) = step else { return backupCuts.holdsBack(step, replica) }
+        // The requests that have waited for a lock get it first.
+        if fetch.ticket == nil, slotLocks.isAnyFreed { return true }
+        // A transaction that has lost its reservation is told so at once.
+        guard lockTable.mayBlock(slot, replica), fetch.ticket.map({ reservations.reservation($0, in: slot) != nil }) ?? true
+        else { return false }
+        let keys: [RecordKey]? = fetch.lockedKeys(in: slot)?.map { RecordKey(slot: slot, name: $0) }
+        let claim: Claim = Claim(
+            scope: keys.map(Claim.Scope.keys) ?? .slot(slot), isWrite: !fetch.isShared && !has(.shareKeyLocks))
+        let others: [Reservation] = holders(against: claim, replica).filter { $0.owner != fetch.owner || $0.isPrepared }
+        return !endAll(others, if: { fetch.owner < $0.owner }, replica)
+    }
+
+    /// Ends the reservations only if that clears the way.
+    private func endAll(_ holders: [Reservation], if isYounger: (Reservation) -> Bool, _ replica: Replica) -> Bool {
+        guard holders.allSatisfy({ !$0.isPrepared && isYounger($0) }) else { return false }
+        for holder in holders { reservations.end(holder, replica) }
+        return true
+    }
+
+    private func holders(against claim: Claim, _ replica: Replica) -> [Reservation] {
+        let found: [Reservation] =
+            switch claim.scope {
+            case .keys(let keys): keys.flatMap { key in lockTable.reservations(in: key.slot).filter { $0.holds(key.name) } }
+            case .slot(let slot): lockTable.reservations(in: slot).filter(\.holdsAnyKey)
+            case .shard: lockTable.heldSlots(of: replica).flatMap(lockTable.reservations).filter(\.holdsAnyKey)
+            }
+        return claim.isWrite ? found : found.filter { !$0.isShared }
+    }
+
+    /// Nil if the request uses no key, or shows its keys only by running.
+    private func claim(of request: ForwardedRequest, _ replica: Replica) -> Claim? {
+        let slot: Slot = request.slot
+        func claim(_ names: [[UInt8]]) -> Claim {
+            let keys: [RecordKey] = names.map {
+                RecordKey(slot: replica.spansRing && Database(of: $0, in: slot) == .zero ? Slot(key: $0) : slot, name: $0)
+            }
+            return Claim(scope: .keys(keys), isWrite: request.operation.isWrite)
+        }
+        return switch request.operation {
+        case .get, .write: claim([request.key])
+        case .batch(let items): claim(items.map(\.key))
+        case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): claim(keys)
+        case .query(.keys), .query(.names), .query(.place), .query(.page), .query(.changes):
+            Claim(scope: .slot(slot), isWrite: false)
+        case .relocation(.lock): Claim(scope: .slot(slot), isWrite: true)
+        case .query, .procedure, .relocation, .crossSlot: nil
+        }
+    }
+
+    // MARK: Procedures
+
+    /// What a procedure has used of other transactions' keys. Its run has to be thrown away unless this is nil.
+    func conflict(of view: ProcedureView, isWrite: Bool, _ replica: Replica) -> Claim? {
+        let draft: Draft = view.draft
+        guard !has(.runPastKeyLocks) else { return nil }
+        guard !view.hasScanned, !draft.databasesUnderFlush.contains(where: draft.hasFlushed) else {
+            return conflict(ofAllKeysFor: draft.slot, isWrite: isWrite, replica)
+        }
+        let keys: [RecordKey] = draft.entries.compactMap { entry in
+            lockTable.reservations(in: entry.slot).isEmpty || entry.database == nil
+                ? nil : RecordKey(slot: entry.slot, name: Array(entry.name))
+        }
+        return conflict(of: Claim(scope: .keys(keys), isWrite: isWrite), replica)
+    }
+
+    /// The same for work that may use any key that a procedure in that slot can reach.
+    func conflict(ofAllKeysFor slot: Slot, isWrite: Bool, _ replica: Replica) -> Claim? {
+        guard lockTable.mayBlock(slot, replica) else { return nil }
+        return conflict(of: Claim(scope: replica.spansRing ? .shard : .slot(slot), isWrite: isWrite), replica)
+    }
+
+    private func conflict(of claim: Claim, _ replica: Replica) -> Claim? {
+        holders(against: claim, replica).isEmpty ? nil : claim
+    }
+}
+
+extension SlotFetch {
+    /// Nil if it lists keys, and so locks the slot. A page needs no lock, since its head has one.
+    func lockedKeys(in slot: Slot) -> [[UInt8]]? {
+        if case .keys = walk { nil } else { names.filter { Space(of: $0, in: slot) != .pages } }
+    }
+}

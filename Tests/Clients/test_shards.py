@@ -1,0 +1,163 @@
+"""Rings that split and merge, on disk and under load."""
+
+import concurrent.futures
+import os
+import pathlib
+import signal
+import threading
+import unittest
+
+import redis
+
+import settings
+from processes import Node, Ring, until
+from test_single_database import torc
+
+ACCOUNTS: list[str] = [f"account{number}" for number in range(8)]
+KEY_COUNT: int = 20_000
+
+
+class Bank:
+    """Clients that move units between keys of different slots, and check the sum in every transaction."""
+
+    def __init__(self, nodes: list[Node]) -> None:
+        self.is_over = threading.Event()
+        self.acknowledged: list[int] = [0] * len(nodes)
+        self.unknown: list[int] = [0] * len(nodes)
+        self.pool = concurrent.futures.ThreadPoolExecutor(len(nodes))
+        self.runs = [self.pool.submit(self.transfer, index, node) for index, node in enumerate(nodes)]
+
+    def transfer(self, index: int, node: Node) -> None:
+        with redis.Redis(*node.address, decode_responses=True, retry=None) as client:
+            while not self.is_over.wait(0.005):
+                number = self.acknowledged[index] + index
+                transaction = client.pipeline()
+                transaction.decr(ACCOUNTS[number % 8]).incr(ACCOUNTS[(number + 3) % 8]).incr(f"done{index}").mget(ACCOUNTS)
+                try:
+                    balances = transaction.execute()[-1]
+                except redis.RedisError:
+                    self.unknown[index] += 1
+                    continue
+                self.acknowledged[index] += 1
+                assert sum(int(balance or 0) for balance in balances) == 0, balances
+
+    def await_progress(self) -> None:
+        before = list(self.acknowledged)
+        until(lambda: all(new > old + 20 for new, old in zip(self.acknowledged, before, strict=True)), 30, "every client gets on")
+
+    def stop(self) -> None:
+        self.is_over.set()
+        self.pool.shutdown()
+        for run in self.runs:
+            run.result()
+
+
+@unittest.skipUnless(settings.target == "torc", "about Torc")
+class Base(unittest.TestCase):
+    def found(self, *flags: str) -> None:
+        self.ring = Ring(settings.binaries, 3, "-fsync", "always", *flags, storage="rocksdb")
+        self.addCleanup(self.ring.close)
+        self.client = self.enterContext(redis.Redis(*self.ring.nodes[0].address, decode_responses=True))
+        self.client.mset({f"key{number}": number for number in range(KEY_COUNT)})
+
+    def await_shards(self, count: int, seconds: int = 60) -> None:
+        def counts() -> list[int]:
+            return [node.status()["ring"].get("shards", 16_384) for node in self.ring.nodes]
+
+        until(lambda: set(counts()) == {count} and self.ring.settled(), seconds, lambda: f"{count} shards, not {counts()}")
+
+    def assert_keys_are_there(self) -> None:
+        self.assertEqual(self.client.mget(f"key{number}" for number in range(KEY_COUNT)), [str(number) for number in range(KEY_COUNT)])
+
+    def select_in_transaction(self) -> list:
+        transaction = self.client.pipeline()
+        transaction.set("here", 0).execute_command("SELECT", 1).set("here", 1).execute_command("SELECT", 0).get("here")
+        return transaction.execute()
+
+    def assert_nothing_is_lost(self, bank: Bank) -> None:
+        bank.await_progress()
+        bank.stop()
+        for index, (acknowledged, unknown) in enumerate(zip(bank.acknowledged, bank.unknown, strict=True)):
+            self.assertIn(int(self.client.get(f"done{index}")), range(acknowledged, acknowledged + unknown + 1))
+        self.assert_keys_are_there()
+        self.assertEqual(self.select_in_transaction()[-1], "0")
+
+
+class Growing(Base):
+    def setUp(self) -> None:
+        self.found()
+
+    def test_from_three_nodes_to_five_and_back(self) -> None:
+        self.await_shards(1)
+        self.assertEqual(self.select_in_transaction()[-1], "0")
+        self.assertIn("would split", torc(self.ring.nodes[0], "PLAN", "-join", "another")[1])
+        bank = Bank(self.ring.nodes[:2])
+        self.addCleanup(bank.stop)
+        bank.await_progress()
+
+        for _ in range(2):
+            self.ring.add().await_ready()
+        added = self.ring.nodes[3:]
+        until(self.ring.settled, 60, "the ring is at rest")
+        for node in self.ring.nodes[0].status()["nodes"]:
+            self.assertAlmostEqual(node["keys"] / KEY_COUNT, 3 / 5, delta=0.08)
+        self.assertNotIn("would split", torc(self.ring.nodes[0], "PLAN", "-join", "another")[1])
+        self.assertEqual(bank.unknown, [0, 0])
+
+        victim = self.ring.nodes[2]
+        victim.end()
+        bank.await_progress()
+        victim.start(*self.ring.nodes[:1])
+        victim.await_ready()
+        self.assert_keys_are_there()
+
+        for node in added:
+            self.assertEqual(self.ring.remove(node, signal.SIGINT), 0)
+        self.await_shards(1, seconds=120)
+        self.assert_nothing_is_lost(bank)
+
+    def test_commands_on_whole_databases_after_a_split(self) -> None:
+        self.ring.add().await_ready()
+        self.await_shards(12)
+        other = self.enterContext(redis.Redis(*self.ring.nodes[3].address, db=1, decode_responses=True))
+        self.client.rpush("list", *("x" * 1_000 for _ in range(3_000)))
+        self.assertEqual([self.client.move("list", 1), other.llen("list")], [True, 3_000])
+        backup = os.path.join(self.ring.folder, "backup")
+        self.ring.order("backup", backup)
+        self.client.swapdb(0, 1)
+        self.assertEqual([self.client.keys(), other.dbsize()], [["list"], KEY_COUNT])
+        self.client.flushall()
+        self.assertEqual([self.client.dbsize(), other.dbsize()], [0, 0])
+        self.ring.order("restore", backup)
+        self.assertEqual(len(self.client.keys("key*")), KEY_COUNT)
+        self.assert_keys_are_there()
+
+    def test_pins_that_differ_split_the_ring_with_a_warning(self) -> None:
+        first = self.ring.nodes[0]
+        until(lambda: torc(first, "MOVE", "db1", "n2")[0] == 0, 30, "the ring takes a pin")
+        until(lambda: self.ring.leader("any").name == "n2", 30, "the whole shard follows the pin")
+        self.await_shards(1)
+        self.ring.order("MOVE", "db2", "n3")
+        self.await_shards(3)
+        self.assertIn("UNPIN some", torc(first, "STATUS")[1])
+        self.assert_keys_are_there()
+
+
+class Converting(Base):
+    def test_a_ring_with_a_log_for_each_slot_becomes_one_shard(self) -> None:
+        self.found("-sharding", "always")
+        first, _, last = self.ring.nodes
+        self.client.set("expiring", 1, ex=1_000)
+        self.assertIn("can only be changed to auto", torc(first, "RING", "sharding=never")[2])
+        bank = Bank(self.ring.nodes[:2])
+        self.addCleanup(bank.stop)
+        self.assertIn("sharding=auto", torc(first, "RING", "sharding=auto")[1])
+        self.await_shards(1, seconds=240)
+        self.assertEqual(bank.unknown, [0, 0])
+
+        last.end()
+        last.start(first).await_ready()
+        self.assertIn("format 12\n", pathlib.Path(last.folder, "data", "torc").read_text())
+        self.await_shards(1)
+        self.assertEqual(self.client.info("keyspace")["db0"]["expires"], 1)
+        self.assert_nothing_is_lost(bank)

@@ -1,0 +1,265 @@
+import TorcModel
+import TorcWire
+import XCTest
+
+@testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
+@testable import TorcServing
+
+/// A ring of two slots that is one shard on three nodes, and two shards on five.
+final class ShapeTests: XCTestCase {
+    private var ring = ShapeTests.makeRing()
+    private let slots = [DatabaseRing.one, DatabaseRing.two].map { $0.slot(of: []) }
+
+    private static func makeRing(_ defect: Defect? = nil, _ layout: DatabaseLayout = .auto) -> DatabaseRing {
+        DatabaseRing {
+            ($0.layout, $0.evictAfter) = (layout, .seconds(600))
+            ($0.replication.mergeAfter, $0.serving.flushedKeysPerWriteMax) = (.seconds(1), 1)
+            #if DEFECTS
+                $0.replication.defect = defect
+            #endif
+        }
+    }
+
+    private var running: [TestHost] { ring.nodes.hosts.filter(\.isRunning) }
+    private var shardCounts: Set<Int> { Set(running.compactMap { $0.node?.replicator.configurations.shards.count }) }
+
+    private func transaction(_ text: String) -> TorcModel.Operation {
+        guard case .procedure(var procedure) = ring.commands(text, in: .zero) else { return .get }
+        procedure.spansSlots = true
+        return .procedure(procedure)
+    }
+
+    @discardableResult
+    private func run(_ text: String) -> String { DatabaseRing.text(of: ring.ask(transaction(text))) }
+
+    private func join() {
+        for number in 4...5 {
+            var settings = ring.leader.settings
+            let own = TestNodes.settings(number)
+            (settings.member, settings.address) = (own.member, own.address)
+            ring.nodes.join(settings, through: ring.leader)
+        }
+    }
+
+    private func settle(at count: Int, line: UInt = #line) {
+        XCTAssertTrue(
+            ring.nodes.run(until: { shardCounts == [count] && ring.nodes.areAtRest(running) }), "\(shardCounts)", line: line)
+    }
+
+    private func grow(line: UInt = #line) {
+        join()
+        settle(at: 2, line: line)
+    }
+
+    private func dismissNewNodes() {
+        for host in running where host.id.text > "node3" {
+            ring.nodes.turn(host) { $0.leave() }
+            ring.nodes.run(until: { !host.isRunning })
+        }
+    }
+
+    private func shrink(line: UInt = #line) {
+        dismissNewNodes()
+        settle(at: 1, line: line)
+    }
+
+    /// Calls `act` once, as soon as a node has sent an accept of that kind.
+    private func onAccept(where matches: @escaping (Configuration) -> Bool, during change: () -> Void, _ act: (TestHost) -> Void)
+    {
+        var proposer: TestHost?
+        for host in running {
+            host.onSend = { [unowned host] in
+                if case .accept(let accept) = $0, matches(accept.value) { proposer = proposer ?? host }
+            }
+        }
+        ring.nodes.isSilenced = { $0 === proposer }
+        change()
+        XCTAssertTrue(ring.nodes.run(until: { proposer != nil }))
+        if let proposer { act(proposer) }
+        ring.nodes.isSilenced = { _ in false }
+    }
+
+    func test_ring_thatGrowsAndShrinks_isOneShardAgainWithAllItsKeys() {
+        XCTAssertEqual(shardCounts, [1])
+        run("mset {db1}a 1 {db2}b 1")
+        grow()
+        XCTAssertEqual(run("incr {db1}a; incr {db2}b"), ":2 :2")
+        for slot in slots { XCTAssertEqual(running.count { !$0.store.table(of: slot).isEmpty }, 3) }
+        shrink()
+        let before = ring.replica(at: ring.leader)!.log.position
+        XCTAssertEqual(run("incr {db1}a; incr {db2}b; dbsize"), ":3 :3 :2")
+        XCTAssertEqual(ring.replica(at: ring.leader).map { $0.log.position == before.next(in: $0.epoch) }, true)
+    }
+
+    /// Only one node hears of the change. It has to tell the others.
+    private func turnToAuto() {
+        var history = RingHistory()
+        history.add(.replicas(3), "", at: Timestamp(milliseconds: 0))
+        history.add(.automaticSharding, "", at: Timestamp(milliseconds: 0))
+        ring.nodes.turn(ring.followers[0]) { _ = $0.replicatedSettings.adopt(history.state.settings!) }
+        ring.nodes.run(for: .milliseconds(100))
+        XCTAssertEqual(running.map { $0.node?.layout }, [.auto, .auto, .auto])
+        settle(at: 1)
+    }
+
+    func test_ringWithAShardForEachSlot_thatTurnsToAuto_becomesOneShard() throws {
+        ring = Self.makeRing(nil, .sharded)
+        run("mset {db1}a 1 {db2}b 1; pexpire {db2}b 20000")
+        let away = ring.followers[1]
+        XCTAssertEqual(shardCounts, [2])
+        turnToAuto()
+        XCTAssertEqual(run("incr {db1}a; incr {db2}b; dbsize"), ":2 :2 :2")
+        ring.nodes.kill(away)
+        let back = try ring.nodes.restart(away)
+        ring.nodes.run(for: .seconds(30))
+        XCTAssertEqual(slots.map { back.node?.replicator.tally(of: $0).keysOfZero }, [1, 0], "the second key has expired")
+        XCTAssertEqual(shardCounts, [1])
+        grow()
+        XCTAssertEqual(run("mget {db1}a {db2}b"), "*2 2 $-1")
+    }
+
+    func test_retry_acrossTheTurnToAuto_takesEffectOnce() {
+        ring = Self.makeRing(nil, .sharded)
+        func send(isRetry: Bool) {
+            let name = ClientRequest(id: RequestID(origin: RequestID.originOfClient(7), number: 1), isRetry: isRetry)
+            let host = ring.leader
+            let token = ring.nodes.submit(host, transaction("incr {db1}a; incr {db2}b"), Array("{db1}a".utf8), as: name)
+            ring.nodes.run(until: { host.answers[token] != nil })
+        }
+        send(isRetry: false)
+        turnToAuto()
+        send(isRetry: true)
+        XCTAssertEqual(run("get {db1}a"), "1")
+    }
+
+    func test_restartOfAll_keepsEachShape() throws {
+        run("mset {db1}a 1 {db2}b 1")
+        for (count, change) in [(2, { self.grow() }), (1, { self.shrink() })] {
+            change()
+            let hosts = running
+            for host in hosts { ring.nodes.kill(host) }
+            for host in hosts { _ = try ring.nodes.restart(host) }
+            settle(at: count)
+            XCTAssertEqual(run("mget {db1}a {db2}b"), "*2 1 1")
+        }
+    }
+
+    func test_member_thatMissedTheSplit_catchesUpInEachPart() throws {
+        run("mset {db1}a 1 {db2}b 1")
+        let away = ring.followers[0]
+        ring.nodes.kill(away)
+        run("mset {db1}a 2 {db2}c 2")
+        join()
+        XCTAssertTrue(ring.nodes.run(until: { shardCounts == [2] }))
+        run("del {db2}b")
+        let back = try ring.nodes.restart(away)
+        settle(at: 2)
+        shrink()
+        for slot in slots { XCTAssertEqual(back.store.table(of: slot), ring.leader.store.table(of: slot)) }
+        XCTAssertEqual(run("mget {db1}a {db2}b {db2}c"), "*3 2 $-1 2")
+    }
+
+    func test_donor_whoseLeaderDiesBeforeTheUnion_servesAgain() throws {
+        run("mset {db1}a 1 {db2}b 1")
+        grow()
+        var dead: TestHost?
+        onAccept(where: { !$0.parts.isEmpty }, during: dismissNewNodes) {
+            ring.nodes.kill($0)
+            dead = $0
+        }
+        ring.nodes.run(for: .seconds(3))
+        XCTAssertEqual(shardCounts, [2])
+        XCTAssertEqual(run("incr {db1}a; incr {db2}b"), ":2 :2")
+        _ = try ring.nodes.restart(try XCTUnwrap(dead))
+        settle(at: 1)
+        XCTAssertEqual(run("mget {db1}a {db2}b"), "*2 2 2")
+    }
+
+    /// Runs the same named transaction before and after a change of shape.
+    private func countAfterRetry(_ defect: Defect?, isMerge: Bool) -> String {
+        ring = Self.makeRing(defect)
+        if isMerge { grow() }
+        func send(isRetry: Bool) {
+            let name = ClientRequest(id: RequestID(origin: RequestID.originOfClient(7), number: 1), isRetry: isRetry)
+            let host = ring.leader
+            let token = ring.nodes.submit(host, transaction("incr {db1}a; incr {db2}b"), Array("{db1}a".utf8), as: name)
+            ring.nodes.run(until: { host.answers[token] != nil })
+            if defect == nil { XCTAssertEqual(DatabaseRing.text(of: host.answers[token]), ":1 :1") }
+        }
+        send(isRetry: false)
+        if isMerge { shrink() } else { grow() }
+        send(isRetry: true)
+        return run("get {db1}a")
+    }
+
+    func test_retry_acrossASplitOrMerge_takesEffectOnce() {
+        for isMerge in [false, true] {
+            XCTAssertEqual(countAfterRetry(nil, isMerge: isMerge), "1")
+            #if DEFECTS
+                if !isMerge { XCTAssertEqual(countAfterRetry(.retryPastTheAnchor, isMerge: false), "2") }
+                XCTAssertEqual(countAfterRetry(.reshapeWithoutRequestIDs, isMerge: isMerge), "2")
+            #endif
+        }
+    }
+
+    /// One connection sends both while the shard is closed for its split.
+    private func valueAfterPipelineAcrossASplit(_ defect: Defect?) -> String {
+        ring = Self.makeRing(defect)
+        var answers: [() -> Outcome?] = []
+        ring.nodes.hosts.forEach { $0.onSend = nil }
+        onAccept(where: { $0.outcomes.count > 1 }, during: join) { _ in
+            answers = ring.send(transaction("mset {db1}a 1 {db2}b 1"), to: ring.followers[0])
+            answers += ring.send(ring.commands("set {db2}b 2", in: .zero), in: slots[1], to: ring.followers[0])
+        }
+        XCTAssertEqual(answers.map { DatabaseRing.text(of: ring.wait(for: $0)) }, ["+OK", "+OK"])
+        return run("get {db2}b")
+    }
+
+    func test_pipeline_thatIsOpenAtASplit_keepsItsOrder() {
+        XCTAssertEqual(valueAfterPipelineAcrossASplit(nil), "2")
+        #if DEFECTS
+            XCTAssertEqual(valueAfterPipelineAcrossASplit(.resendTogetherAfterSplit), "1")
+        #endif
+    }
+
+    private func keysAfterFlushAndSplit(_ defect: Defect?) -> String {
+        ring = Self.makeRing(defect)
+        run("mset " + (0..<600).map { "{db\($0 % 2 + 1)}\($0) 1" }.joined(separator: " "))
+        run("flushdb")
+        grow()
+        return run("exists {db1}98 {db2}99")
+    }
+
+    func test_split_waitsForAFlush() {
+        XCTAssertEqual(keysAfterFlushAndSplit(nil), ":0")
+        #if DEFECTS
+            XCTAssertNotEqual(keysAfterFlushAndSplit(.reshapeWhileFlushing), ":0")
+        #endif
+    }
+
+    /// A backup reads the first slot before a split, and the second one right after it.
+    private func secondSlotOfABackup(_ defect: Defect?) -> [String]? {
+        ring = Self.makeRing(defect)
+        run("mset {db1}a old {db2}b old")
+        guard case .answer(.count(let number)) = ring.ask(.query(.openCut)) else { return nil }
+        func values(in slot: Slot) -> [String]? {
+            guard case .answer(.piece(let piece)) = ring.ask(.query(.page(after: nil, cut: Cut(number: number))), in: slot) else {
+                return ["no answer"]
+            }
+            return piece?.entries.entries.map { String(decoding: $0.entry.value, as: UTF8.self) }
+        }
+        XCTAssertEqual(values(in: slots.min()!), ["old"])
+        run("mset {db1}a new {db2}b new")
+        grow()
+        return values(in: slots.max()!)
+    }
+
+    func test_backup_acrossASplit_tearsNoWrite() {
+        XCTAssertNotEqual(secondSlotOfABackup(nil), ["new"])
+        #if DEFECTS
+            XCTAssertEqual(secondSlotOfABackup(.reshapeWithoutCutMarks), ["new"])
+        #endif
+    }
+}
