@@ -79,6 +79,19 @@ extension ProcedureRun {
         context.reply.ok()
     }
 
+    /// True if the command has failed because it was sent to a ring of one shard, which has split since. The commands after a SELECT
+    /// must not run in the wrong database, and a plain SCAN must not become a transaction on all slots.
+    func hasOutlivedOneShard(_ command: RESPCommand, _ fault: RedisFault, isAlone: Bool) -> Bool {
+        guard view != nil, !draft.spansRing, let info = CommandTable.find(command) else { return false }
+        return switch info.kind {
+        case .session(.select): fault == .otherDatabase
+        case .node(.flushAll): true
+        case .node(let kind): isAlone && kind.isOfDatabase && fault == .crossSlot
+        case .data: isAlone && fault == .otherDatabase
+        default: false
+        }
+    }
+
     /// In a ring of one shard.
     func flushAll(_ command: RESPCommand) throws(RedisFault) {
         guard NodeCommand.isFlush(command) else { throw .syntax }

@@ -127,7 +127,7 @@ extension Outcome {
     @inline(__always)
     var isTransientFailure: Bool {
         switch self {
-        case .busy, .unavailable, .unknown, .refused(.interrupted): true
+        case .busy, .unavailable, .unknown, .refused(.interrupted), .refused(.ringHasSplit): true
         default: false
         }
     }

@@ -43,8 +43,12 @@ extension ShardService: ReplicationDelegate {
 
     /// A lock and a flush marker of database 0 mean something else in a ring of one shard than in one of several.
     package func mayReshape(_ replica: Replica) -> Bool {
-        lockTable.lockedSlots(of: replica).isEmpty && replica.tally.spaces.locks == 0
-            && (keyspace.latestFlush(of: .zero, in: replica.firstSlot) == nil || replicator.has(.reshapeWhileFlushing))
+        guard keyspace.latestFlush(of: .zero, in: replica.firstSlot) == nil || replicator.has(.reshapeWhileFlushing) else {
+            return false
+        }
+        if lockTable.lockedSlots(of: replica).isEmpty, replica.tally.spaces.locks == 0 { return true }
+        if longCommands.commands(in: replica).isEmpty { lockDrain.request(for: replica) }
+        return false
     }
 
     package func willReshape(_ replicas: [Replica], into firstSlots: [Slot]) {
@@ -53,6 +57,7 @@ extension ShardService: ReplicationDelegate {
 
     package func onReshape(from old: [Replica], to new: [Replica]) {
         backupCuts.passSnapshots(of: old, to: new)
+        lockDrain.onReshape(from: old)
         for replica in old {
             keyEvents.discardEvents(of: replica)
             admission.resume(replica)

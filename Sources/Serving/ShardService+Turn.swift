@@ -11,6 +11,7 @@ extension ShardService {
         if memory.hasMemoryLimits { evictor.onTick() }
         replicator.integrity.stopCorruptCopies()
         reservations.onTick()
+        lockDrain.onTick()
         lockTable.onTick(replica: replicator.replica)
         backupCuts.onTick()
         busyNotices.onTick()

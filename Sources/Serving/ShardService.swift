@@ -19,6 +19,7 @@ package final class ShardService {
     package let lockTable: LockTable = LockTable()
     package let admission: Admission
     let keyLocks: KeyLocks
+    let lockDrain: LockDrain
     package let parking: Parking
     let busyNotices: BusyNotices
     let requestRuns: RequestRuns
@@ -53,6 +54,7 @@ package final class ShardService {
         let queue: WaitQueue = WaitQueue()
         admission = Admission(replicator, queue, lockTable)
         keyLocks = KeyLocks(replicator)
+        lockDrain = LockDrain(replicator)
         parking = Parking(replicator, queue)
         busyNotices = BusyNotices(replicator)
         responder = Responder(replicator)
@@ -81,7 +83,8 @@ package final class ShardService {
         writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, earlyAnswers)
         requestRuns = RequestRuns(replicator, inPlaceReads, writePath, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
-            admission, keyLocks, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads, writePath, writeSets,
+            admission, keyLocks, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads, writePath,
+            writeSets,
             earlyAnswers,
             executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,

@@ -253,6 +253,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     }
 
     private func onSettingsChanged(isAdopted: Bool) {
+        // A node that joins would give the first epoch the shape of the new layout.
+        if isInRing, sharedSettings?.layout ?? .sharded != layout { foundingPlan = nil }
         (layout, placementRules) = (sharedSettings?.layout ?? .sharded, replicatedSettings.placementRules)
         replicator.confirmations.usesLeases =
             sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases

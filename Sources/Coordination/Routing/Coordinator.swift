@@ -245,7 +245,7 @@ package final class Coordinator: LocalCoordinator {
 
     private func server(for request: RequestInFlight, _ replica: Replica) -> NodeID? {
         if request.consistency == .one, !request.isWrite {
-            if service.admission.mayShow(replica) { return replicator.me.node }
+            if service.admission.mayShow(request.slot, of: replica) { return replicator.me.node }
             return replica.configuration?.members.first { replicator.isReachable($0) }?.node
         }
         guard let primary = replica.primary, replicator.isReachable(primary) else { return nil }

@@ -51,6 +51,8 @@ final class CrossSlotDriver {
     private(set) var thread: SlicedRun<CrossSlotRun.Progress>?
     private(set) var isComputing: Bool = false
     private var isKilled: Bool = false
+    /// Where an attempt had staged effects. A slot takes those of only one transaction, so the next attempt locks it whole.
+    private var stagedSlots: Set<Slot> = []
 
     init(_ requests: [CrossSlotRequest], _ id: TransactionID, at coordinator: Coordinator) {
         (self.requests, self.id, self.coordinator) = (requests, id, coordinator)
@@ -138,6 +140,7 @@ final class CrossSlotDriver {
         var fetch: SlotFetch = whole
         (fetch.ticket, fetch.isBrief) = (held[slot]?.ticket, requests.first?.isRelocation == true)
         fetch.isShared = replicator.replica(slot).isWide && !requests.contains { $0.operation.isWrite }
+        fetch.locksSlot = replicator.replica(slot).isWide && stagedSlots.contains(slot)
         fetch.names = Array(whole.names.dropFirst(done).prefix(Self.namesPerFetchMax))
         steps.add(.crossSlot(.fetch(fetch)), to: slot) { [self, fetch] outcome in
             guard case .answer(.fetched(let answer)) = outcome else { return note(failure: outcome, of: steps) }
@@ -291,6 +294,7 @@ final class CrossSlotDriver {
             }
         }
         decision.others.reverse()
+        stagedSlots.formUnion(decision.stagedSlots)
         steps.run { [self, decision] in
             guard failure == nil else { return abandonAttempt() }
             guard let homeLock else { return succeed(with: decision.answers, at: replicator.wallTime) }

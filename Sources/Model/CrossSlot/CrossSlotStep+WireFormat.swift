@@ -5,7 +5,7 @@ import TorcBase
 extension CrossSlotStep: WireFormat {
     package func write(to writer: inout ByteWriter) {
         switch self {
-        case .fetch(let fetch): writer.write(kind: fetch.isShared ? 7 : 1, fetch)
+        case .fetch(let fetch): writer.write(kind: fetch.isShared ? 7 : fetch.locksSlot ? 8 : 1, fetch)
         case .renew(let owner): writer.write(kind: 2, owner)
         case .validate(let ticket): writer.write(kind: 3, ticket)
         case .release(let ticket): writer.write(kind: 4, ticket)
@@ -22,7 +22,8 @@ extension CrossSlotStep: WireFormat {
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        switch try reader.readUInt8() {
+        let kind: UInt8 = try reader.readUInt8()
+        switch kind {
         case 1: self = .fetch(try reader.read())
         case 2: self = .renew(try reader.read())
         case 3: self = .validate(try reader.read())
@@ -32,9 +33,9 @@ extension CrossSlotStep: WireFormat {
             self = try .decide(
                 reader.read(), reader.read(), others: reader.readArray(elementBytesMin: SlotLock.ID.wireBytes),
                 reply: reader.readBool() ? reader.readBytes(max: Limits.valueBytesMax) : nil)
-        case 7:
+        case 7, 8:
             var fetch: SlotFetch = try reader.read()
-            fetch.isShared = true
+            (fetch.isShared, fetch.locksSlot) = (kind == 7, kind == 8)
             self = .fetch(fetch)
         default: throw .invalid("step of a transaction")
         }

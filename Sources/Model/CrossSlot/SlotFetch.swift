@@ -26,6 +26,8 @@ package struct SlotFetch: Equatable, Sendable {
     package var isBrief: Bool = false
     /// True if the transaction only reads, so that other readers may share its locks. Only a wide shard understands it.
     package var isShared: Bool = false
+    /// True if it wants all keys of the slot. Only a wide shard understands it.
+    package var locksSlot: Bool = false
     package var watches: [Watch] = []
     package var walk: Walk?
     /// Where the walk has stopped before.

@@ -16,6 +16,8 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
     case wrongType = 11
     case damaged = 12
     case relocationTooLarge = 13
+    /// Only a ring of one shard could have run it.
+    case ringHasSplit = 14
     case killed = 20
     /// Only a coordinator says this, so it is in no log and no message.
     case reservedKey = 32
@@ -30,6 +32,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
         case .reservedKey: "this key is reserved for the ring's own records: choose another"
         case .otherSlot: "keys of one write must be of one slot: give them one {tag}"
         case .interrupted: "the node that was to run it went away; nothing was done"
+        case .ringHasSplit: "the ring has just split into several shards; nothing was done"
         case .procedureTooLarge:
             "a command, script or transaction may have 512 MiB each of arguments, effects and reply, and work on 2 GiB; nothing was done"
         case .procedureTooSlow:

@@ -74,7 +74,7 @@ package struct RedisFault: Error, Equatable, Sendable {
         case .notFinite: self = .notFinite
         case .wrongType: self = .wrongType
         case .otherSlot: self = .crossSlot
-        case .interrupted: self = RedisFault("TRYAGAIN \(fault.message)")
+        case .interrupted, .ringHasSplit: self = RedisFault("TRYAGAIN \(fault.message)")
         case .damaged, .procedureTooLarge, .relocationTooLarge, .procedureTooSlow, .killed, .reservedKey:
             self = RedisFault("ERR \(fault.message)")
         case .batchTooLarge:

@@ -86,7 +86,10 @@ package final class ConfigurationSpreader: ReplicationPart {
     }
 
     func onConfigurations(_ list: [ShardConfiguration], from node: NodeID) {
-        if list.contains(where: { $0.configuration.slots != nil }) { reshaper.adopt(table: list, from: node) }
+        let hasWideShard: Bool = list.contains { $0.configuration.slots != nil }
+        if hasWideShard { reshaper.adopt(table: list, from: node) }
+        // Only a table can be this long, and a table is no introduction.
+        let mayIntroduce: Bool = !hasWideShard || list.count <= Self.newsMax
         var later: [ShardConfiguration] = []
         var answered: ShardSet = ShardSet()
         for item in list {
@@ -96,7 +99,7 @@ package final class ConfigurationSpreader: ReplicationPart {
                 answered.insert(known.shard)
             } else if known.epoch < item.configuration.epoch {
                 epochs.adopt(item.configuration, of: known, from: node)
-            } else if item.configuration.primary.node == node, known.isComplete {
+            } else if mayIntroduce, item.configuration.primary.node == node, known.isComplete {
                 replicator.declare(known)
             }
         }
@@ -116,9 +119,11 @@ package final class ConfigurationSpreader: ReplicationPart {
     }
 
     private func sendNews() {
-        var rest: ArraySlice<ShardConfiguration> = exchange(&news, with: [])[...]
-        guard !rest.isEmpty else { return }
-        let nodes = replicator.connectedPeers + replicator.peers.gateways
+        if !news.isEmpty { send(exchange(&news, with: []), to: replicator.connectedPeers + replicator.peers.gateways) }
+    }
+
+    private func send(_ list: [ShardConfiguration], to nodes: [NodeID]) {
+        var rest: ArraySlice<ShardConfiguration> = list[...]
         while !rest.isEmpty {
             let message = PeerMessage.configurations(Array(rest.prefix(Self.newsMax)))
             for node in nodes { send(message, to: node) }
@@ -138,7 +143,7 @@ package final class ConfigurationSpreader: ReplicationPart {
                 missing[flow.member.node, default: []].append(configuration)
             }
         }
-        for node in missing.keys.sorted() { send(.configurations(missing[node] ?? []), to: node) }
+        for node in missing.keys.sorted() { send(missing[node] ?? [], to: [node]) }
     }
 
 }

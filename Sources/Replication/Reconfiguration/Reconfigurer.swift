@@ -122,12 +122,18 @@ package final class Reconfigurer: ReplicationPart {
         stepClosing(replica, leadership, next: next, since: now)
     }
 
+    /// How long a split waits for a member that lags. Only the parts can replace one that never catches up.
+    private static let splitPatience: Duration = .seconds(5)
+
     /// The parts move to their targets afterwards, as any shard does.
     private func planSplit(of replica: Replica, _ leadership: Leadership) {
         watch(replica)
+        let since: Instant = leadership.splitWantedSince ?? now
+        leadership.splitWantedSince = since
         guard let present = replica.configuration?.members, now >= leadership.nextPlanAt, !replicator.isStopping,
             closingCount < closingMax,
-            delegate?.delaysTransfer(of: replica) != true, mayReshape(replica, leadership)
+            delegate?.delaysTransfer(of: replica) != true,
+            mayReshape(replica, leadership, awaitsAll: now.since(since) < Self.splitPatience)
         else { return }
         let parts: [SlotSet] = replicator.targets.parts(of: replica.slots)
         delegate?.willReshape([replica], into: parts.compactMap { $0.first(from: 0) })
@@ -135,14 +141,14 @@ package final class Reconfigurer: ReplicationPart {
     }
 
     /// Whether the shard could close for a split or merge now, and would soon be settled.
-    func mayReshape(_ replica: Replica, _ leadership: Leadership) -> Bool {
+    func mayReshape(_ replica: Replica, _ leadership: Leadership, awaitsAll: Bool = true) -> Bool {
         guard leadership.phase == .open, replica.isTrusted, !replica.isSealed, !replica.isDisputed, !leadership.hasProposed,
             replicator.failure == nil, replicator.hasRoom(replica), let configuration = replica.configuration
         else { return false }
         // A member that is behind now would have to compare its whole copy afterwards.
         let living: [Member] = configuration.members.filter { $0 != me && isAlive($0) }
-        return living.count + 1 >= configuration.majority
-            && living.allSatisfy { standing(of: $0, in: replica, leadership).contains(.isReady) }
+        let readyCount: Int = living.count { standing(of: $0, in: replica, leadership).contains(.isReady) }
+        return readyCount + 1 >= configuration.majority && (readyCount == living.count || !awaitsAll)
             && delegate?.mayReshape(replica) != false
     }
 

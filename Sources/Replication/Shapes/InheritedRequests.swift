@@ -75,17 +75,30 @@ final class InheritedRequests {
     /// The first contents of the new shard's own table.
     private(set) lazy var marks: CopyTail = {
         let tails: [CopyTail] = sources.map { $0.table.tail(latest: 0) }
-        var used: Set<Version> = []
-        let marks: [RememberedRequest] = tails.flatMap(\.requests).map { mark in
-            // A mark is stored under its version, and two sources may have used the same.
-            var version: Version = min(mark.version, position)
-            while !used.insert(version).inserted { version = Version(rawValue: version.rawValue &- 1) }
-            return RememberedRequest(request: mark.request, version: version, timestamp: mark.timestamp, answer: BriefAnswer())
+        // A mark is stored under its version, and two sources may have used the same.
+        var (marks, free): ([RememberedRequest], Version) = ([], position)
+        for mark in Self.highestMarks(in: tails) {
+            let version: Version = min(mark.version, free)
+            marks.append(
+                RememberedRequest(request: mark.request, version: version, timestamp: mark.timestamp, answer: BriefAnswer()))
+            free = Version(rawValue: version.rawValue &- 1)
         }
         let unmarked: [UnmarkedRequests] = tails.compactMap(\.unmarked)
         return CopyTail(
-            requests: marks.sorted { $0.version < $1.version }, forgotten: position,
+            requests: marks.reversed(), forgotten: position,
             unmarked: UnmarkedRequests(
                 clients: unmarked.map(\.clients).max() ?? .zero, coordinators: unmarked.map(\.coordinators).max() ?? .zero))
     }()
+
+    /// For each origin, its highest number under its latest version. The latest come first.
+    private static func highestMarks(in tails: [CopyTail]) -> [RememberedRequest] {
+        var highest: [UInt64: RememberedRequest] = [:]
+        for mark in tails.lazy.flatMap(\.requests) {
+            let known: RememberedRequest = highest[mark.request.origin] ?? mark
+            highest[mark.request.origin] = RememberedRequest(
+                request: mark.request.number > known.request.number ? mark.request : known.request,
+                version: max(mark.version, known.version), timestamp: max(mark.timestamp, known.timestamp), answer: BriefAnswer())
+        }
+        return highest.values.sorted { ($0.version, $0.request.origin) > ($1.version, $1.request.origin) }
+    }
 }

@@ -15,7 +15,9 @@ final class Merger: ReplicationPart {
     private static let donorsMax: Int = 256
     /// A union searches the request ids of all its parts, and those that they have inherited, until they expire.
     private static let inheritedSourcesMax: Int = 32
-    private static let retryInterval: Duration = .milliseconds(200)
+    /// Each merge sends all configurations to all nodes. This is the pause after it, for each shard and node.
+    private static let pause: Duration = .microseconds(7)
+    private static let idleInterval: Duration = .seconds(1)
 
     private var nextAt: Instant = .zero
     private var latestDonors: [ShardID] = []
@@ -29,10 +31,11 @@ final class Merger: ReplicationPart {
         guard now >= nextAt, replicator.targets.shapesShards, !replicator.isStopping, reconfigurer.closingCount == 0,
             case let led = replicator.configurations.led.shards(of: me), led.count > 1
         else { return }
-        nextAt = now + Self.retryInterval
         let groups: [Int: [Replica]] = Dictionary(grouping: led.map(replica).filter { !$0.needsSplit }) {
             replicator.targets.group(of: $0.firstSlot)
         }
+        let pause: Duration = Self.pause * (replicator.configurations.shards.count * (replicator.connectedPeers.count + 1))
+        nextAt = now + (groups.count < led.count ? pause : max(pause, Self.idleInterval))
         for (_, group) in groups.sorted(by: { $0.key < $1.key }) where group.count > 1 {
             guard case let ready = group.lazy.filter(isReady).prefix(Self.donorsMax + 1), ready.count > 1 else { continue }
             return begin(Array(ready))

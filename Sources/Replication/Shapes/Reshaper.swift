@@ -52,6 +52,16 @@ package final class Reshaper: ReplicationPart {
         replicator.saveRecord(of: replica)
     }
 
+    /// Removes the wide shard of a ring that this node never finished founding. The ring that it joins may have none.
+    package func discardEmptyLeftovers() {
+        let empty: [Replica] = replicator.replicas.filter {
+            $0.isWide && $0.epoch == 0 && $0.log.position == .zero && $0.bytes == 0
+        }
+        replicator.flushUnsaved()
+        empty.forEach(erase)
+        replicator.remove(empty)
+    }
+
     func askForTable(_ node: NodeID?) {
         if let node, node != me.node, asked.insert(node).inserted { spreader.sendDigests(to: node) }
     }

@@ -13,6 +13,9 @@ extension Replica {
     /// True if the shard has all slots of the ring.
     @inline(__always)
     package var spansRing: Bool { wide?.spansRing ?? false }
+    /// True for a wide shard that has only some of the slots.
+    @inline(__always)
+    package var isPartial: Bool { wide?.spansRing == false }
     var needsSplit: Bool { wide?.needsSplit ?? false }
     package var slots: SlotSet { wide?.slots ?? SlotSet([firstSlot]) }
     package var slotCount: Int { wide?.slots.count ?? 1 }

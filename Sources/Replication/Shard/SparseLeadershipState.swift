@@ -10,9 +10,11 @@ final class SparseLeadershipState: SparseState {
     var proven: Vouch?
     var reshaping: Reshaping?
     var mustRenew: Bool = false
+    var splitWantedSince: Instant?
 
     var isEmpty: Bool {
         reconfiguration == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil && reshaping == nil && !mustRenew
+            && splitWantedSince == nil
     }
 }
 
@@ -43,6 +45,11 @@ extension Leadership {
     var mustRenew: Bool {
         get { sparse?.mustRenew ?? false }
         set { SparseLeadershipState.change(&sparse, isNeeded: newValue) { $0.mustRenew = newValue } }
+    }
+
+    var splitWantedSince: Instant? {
+        get { sparse?.splitWantedSince }
+        set { SparseLeadershipState.change(&sparse, isNeeded: newValue != nil) { $0.splitWantedSince = newValue } }
     }
 
     var nextPlanAt: Instant {

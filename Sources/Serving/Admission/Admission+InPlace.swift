@@ -25,25 +25,26 @@ extension Admission {
 
     /// Whether a read at `one` may be answered from this node's copy.
     @inline(__always)
-    package func mayShow(_ replica: Replica) -> Bool {
+    package func mayShow(_ slot: Slot, of replica: Replica) -> Bool {
         replica.isTrusted && (!replicator.isReader || replicator.readReplicas.isFresh(replica))
-            && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(replica))
+            && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(slot, of: replica))
     }
 
     /// At a lone node such a read waits for pending writes, so that every pipeline there reads its own writes.
     @inline(__always)
-    func mayReadCopy(_ replica: Replica) -> Bool {
-        mayShow(replica) && !(replica.memberCount == 1 && replica.log.pendingCount > 0 && replicator.hasNoPeers)
+    func mayReadCopy(_ replica: Replica, in slot: Slot) -> Bool {
+        mayShow(slot, of: replica) && !(replica.memberCount == 1 && replica.log.pendingCount > 0 && replicator.hasNoPeers)
     }
 
     /// Whether a read needs neither another member nor a pending write.
     @inline(__always)
     func mayReadLocally(_ replica: Replica, in slot: Slot, at consistency: Consistency) -> Bool {
         failure == nil
-            && (consistency == .one ? mayReadCopy(replica) : replica.memberCount == 1 && mayReadInPlace(replica, in: slot))
+            && (consistency == .one
+                ? mayReadCopy(replica, in: slot) : replica.memberCount == 1 && mayReadInPlace(replica, in: slot))
     }
 
-    package func mayShow(_ slot: Slot) -> Bool { mayShow(replica(slot)) }
+    package func mayShow(_ slot: Slot) -> Bool { mayShow(slot, of: replica(slot)) }
 
     /// Whether nothing stops a read and all members follow, so that it needs only their confirmation.
     @inline(__always)
@@ -56,9 +57,9 @@ extension Admission {
             && (isLedSteadily(replica) || isFollowed(replica, by: replica.memberCount / 2))
     }
 
-    /// The locks in single slots of a wide shard do not make it unsteady.
+    /// The locks and waiters in single slots of a wide shard do not make it unsteady.
     @inline(__always)
-    func mayMeetLock(in slot: Slot, _ replica: Replica) -> Bool { lockTable.mayBlock(slot, replica) }
+    func mayMeetLock(in slot: Slot, _ replica: Replica) -> Bool { lockTable.mayBlock(slot, replica) || queue.hasAny(in: slot) }
 
     func isFollowed(_ replica: Replica, by count: Int) -> Bool {
         isClear(replica, .forReadInPlace)

@@ -5,7 +5,7 @@ import TorcWire
 
 /// The gate in front of every shard. It decides whether work runs now, waits or goes elsewhere, always from the shard's `Obstacles`.
 ///
-/// Invariants: a waiting request is passed by no later one from the same connection, except for the steps that end a lock. Other
+/// Invariants: a waiting request is passed by no later one of its `WaitQueue.Sender`, except for the steps that end a lock. Other
 /// connections of its node pass it only in a wide shard, whose locks hold just some of its keys. It keeps its age
 /// when its reason for waiting changes, and leaves the queue once its coordinator must have given it up.
 package final class Admission: ServingPart {
@@ -24,7 +24,7 @@ package final class Admission: ServingPart {
     /// A write may wait this long for its majority before procedures are kept out.
     private static let stuckAfter: Duration = .milliseconds(100)
 
-    private let queue: WaitQueue
+    let queue: WaitQueue
     let lockTable: LockTable
     /// Parked requests that were refused because the disk was too slow.
     package private(set) var parkedRefusals: UInt64 = 0
@@ -51,7 +51,7 @@ package final class Admission: ServingPart {
         if !replica.isComplete { found.formUnion(.incomplete) }
         if replica.isCorrupt { found.formUnion(.corrupt) }
         if replica.isDisputed { found.formUnion(.disputed) }
-        if queue.hasAny(in: replica) { found.formUnion(.waiters) }
+        if queue.hasAny(in: replica), !replica.isPartial { found.formUnion(.waiters) }
         return found
     }
 
@@ -73,7 +73,7 @@ package final class Admission: ServingPart {
     {
         guard failure == nil else { return .refuse(responder.failureReason) }
         let isWrite: Bool = request.operation.isWrite
-        if request.consistency == .one, !isWrite, mayReadCopy(replica) { return .readCopy }
+        if request.consistency == .one, !isWrite, mayReadCopy(replica, in: request.slot) { return .readCopy }
         // This node will hear of the later configuration in a moment.
         if request.epoch > replica.epoch { return .waitForShard }
         guard let leadership = replica.leadership else { return .redirect }
@@ -113,9 +113,11 @@ package final class Admission: ServingPart {
     private func followsOwnRequest(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Bool {
         // The node's own requests include the steps of unrelated transactions, which must not wait for each other.
         guard !has(.passOwnLongCommands), request.lane != .own else { return false }
-        return queue[replica]?.hasAny(in: request.lane, of: origin) == true
+        let sender: WaitQueue.Sender = WaitQueue.Sender(of: request, from: origin, isPartial: replica.isPartial)
+        return queue[replica]?.hasAny(of: sender) == true
             || longCommands.commands.contains {
-                $0.origin == origin && $0.request.lane == request.lane && replica.holds($0.request.slot)
+                WaitQueue.Sender(of: $0.request, from: $0.origin, isPartial: replica.isPartial) == sender
+                    && replica.holds($0.request.slot)
             }
     }
 
@@ -170,14 +172,16 @@ package final class Admission: ServingPart {
 
     // MARK: Waiting
 
-    func hasWaiting(in replica: Replica) -> Bool { queue.hasAny(in: replica) }
+    func hasWaiting(for slot: Slot, in replica: Replica) -> Bool {
+        replica.isPartial ? queue.hasAny(in: slot) : queue.hasAny(in: replica)
+    }
 
     func waiting(in replica: Replica) -> [HeldRequest] {
         queue[replica].map { line in (0..<line.requests.count).map { line.requests[$0] } } ?? []
     }
 
     func isIdle(_ replica: Replica) -> Bool {
-        isClear(replica, .waiters + .longCommand + .reservation)
+        !queue.hasAny(in: replica) && isClear(replica, .longCommand + .reservation)
     }
 
     func hold(

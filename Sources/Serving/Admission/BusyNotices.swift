@@ -29,7 +29,15 @@ package final class BusyNotices: ServingPart {
         for replica in shards.map(replica) {
             guard replica.leadership != nil, isBusy(replica) else { continue }
             for command in longCommands.commands(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
-            admission.renewWaiting(in: replica) { tellToWait(for: $0.request, at: $0.origin) }
+            var renewed: Set<WaitQueue.Sender> = []
+            admission.renewWaiting(in: replica) { held in
+                guard replica.isPartial else { return tellToWait(for: held.request, at: held.origin) }
+                // Work in other slots or on other keys must not keep a request alive whose own obstacle is stuck.
+                let sender: WaitQueue.Sender = WaitQueue.Sender(of: held.request, from: held.origin, isPartial: true)
+                guard held.request.lane != .own && renewed.contains(sender) || waitsForWork(held, replica) else { return false }
+                renewed.insert(sender)
+                return tellToWait(for: held.request, at: held.origin)
+            }
             executor.snapshots.renew(in: replica, now: now)
         }
     }
@@ -38,15 +46,28 @@ package final class BusyNotices: ServingPart {
     private func isBusy(_ replica: Replica) -> Bool {
         guard
             !longCommands.commands(in: replica).isEmpty
-                || reservations.all(in: replica).contains(where: { reservations.isActive($0) && !$0.isBrief })
-                || lockTable.lockedSlots(of: replica).compactMap({ slotLocks.lock(at: $0) })
-                    .contains(where: { $0.isOfLongCommand || $0.intent != nil && $0.state != .open }),
+                || reservations.all(in: replica).contains(where: isAtWork)
+                || lockTable.lockedSlots(of: replica).contains(where: resolvesEffects),
             admission.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true
         else { return false }
         guard let oldest = replica.log.entries(after: replica.log.commit).first else { return true }
         let bytes: Int = replica.log.entries(after: replica.log.commit).reduce(0) { $0 + $1.size }
         let patience: Duration = Self.commitPatience + Self.commitPatiencePerMiB * (bytes >> 20)
         return oldest.timestamp.milliseconds &+ patience.wholeMilliseconds > wallTime.milliseconds
+    }
+
+    private func waitsForWork(_ held: HeldRequest, _ replica: Replica) -> Bool {
+        let slot: Slot = held.request.slot
+        let holders: [Reservation] =
+            lockTable.hasStoredLock(at: slot, replica) || admission.queue.hasClaim(on: slot)
+            ? lockTable.reservations(in: slot) : keyLocks.holders(against: held, replica)
+        return lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || holders.contains(where: isAtWork)
+    }
+
+    private func isAtWork(_ held: Reservation) -> Bool { reservations.isActive(held) && !held.isBrief }
+
+    private func resolvesEffects(in slot: Slot) -> Bool {
+        slotLocks.lock(at: slot).map { $0.isOfLongCommand || $0.intent != nil && $0.state != .open } ?? false
     }
 
     /// - Returns: whether the coordinator was told.

@@ -38,15 +38,34 @@ final class KeyLocks: ServingPart {
     private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
         guard case .fetch(let fetch) = step else { return backupCuts.holdsBack(step, replica) }
         // The requests that have waited for a lock get it first.
-        if fetch.ticket == nil, slotLocks.isAnyFreed { return true }
+        if fetch.ticket == nil, slotLocks.isAnyFreed || lockDrain.isUnderWay(in: replica) || yieldsToClaim(fetch, in: slot) {
+            return true
+        }
         // A transaction that has lost its reservation is told so at once.
         guard lockTable.mayBlock(slot, replica), fetch.ticket.map({ reservations.reservation($0, in: slot) != nil }) ?? true
         else { return false }
+        return !endAll(holders(against: fetch, in: slot, replica), if: { fetch.owner < $0.owner }, replica)
+    }
+
+    /// A request that needs the whole slot would starve if new transactions kept locking its keys. An older transaction than the
+    /// present holders does not yield, since they may be waiting for it.
+    private func yieldsToClaim(_ fetch: SlotFetch, in slot: Slot) -> Bool {
+        admission.queue.hasClaim(on: slot)
+            && lockTable.reservations(in: slot).allSatisfy { $0.isPrepared || $0.owner < fetch.owner }
+    }
+
+    /// The reservations that a waiting request waits for.
+    func holders(against held: HeldRequest, _ replica: Replica) -> [Reservation] {
+        let request: ForwardedRequest = held.request
+        if case .crossSlot(.fetch(let fetch)) = request.operation { return holders(against: fetch, in: request.slot, replica) }
+        return (held.awaited?.claim ?? claim(of: request, replica)).map { holders(against: $0, replica) } ?? []
+    }
+
+    private func holders(against fetch: SlotFetch, in slot: Slot, _ replica: Replica) -> [Reservation] {
         let keys: [RecordKey]? = fetch.lockedKeys(in: slot)?.map { RecordKey(slot: slot, name: $0) }
         let claim: Claim = Claim(
             scope: keys.map(Claim.Scope.keys) ?? .slot(slot), isWrite: !fetch.isShared && !has(.shareKeyLocks))
-        let others: [Reservation] = holders(against: claim, replica).filter { $0.owner != fetch.owner || $0.isPrepared }
-        return !endAll(others, if: { fetch.owner < $0.owner }, replica)
+        return holders(against: claim, replica).filter { $0.owner != fetch.owner || $0.isPrepared }
     }
 
     /// Ends the reservations only if that clears the way.
@@ -75,13 +94,11 @@ final class KeyLocks: ServingPart {
             }
             return Claim(scope: .keys(keys), isWrite: request.operation.isWrite)
         }
+        if request.operation.claimsSlot { return Claim(scope: .slot(slot), isWrite: request.operation.isWrite) }
         return switch request.operation {
         case .get, .write: claim([request.key])
         case .batch(let items): claim(items.map(\.key))
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): claim(keys)
-        case .query(.keys), .query(.names), .query(.place), .query(.page), .query(.changes):
-            Claim(scope: .slot(slot), isWrite: false)
-        case .relocation(.lock): Claim(scope: .slot(slot), isWrite: true)
         case .query, .procedure, .relocation, .crossSlot: nil
         }
     }
@@ -113,9 +130,20 @@ final class KeyLocks: ServingPart {
     }
 }
 
-extension SlotFetch {
-    /// Nil if it lists keys, and so locks the slot. A page needs no lock, since its head has one.
-    func lockedKeys(in slot: Slot) -> [[UInt8]]? {
-        if case .keys = walk { nil } else { names.filter { Space(of: $0, in: slot) != .pages } }
+extension Operation {
+    /// True if it needs all keys of its slot, present or missing.
+    var claimsSlot: Bool {
+        switch self {
+        case .query(.keys), .query(.names), .query(.place), .query(.page), .query(.changes), .relocation(.lock): true
+        case .crossSlot(.fetch(let fetch)): fetch.claimsSlot
+        default: false
+        }
     }
+}
+
+extension SlotFetch {
+    fileprivate var claimsSlot: Bool { if case .keys = walk { true } else { locksSlot } }
+
+    /// Nil if it locks the slot. A page needs no lock, since its head has one.
+    func lockedKeys(in slot: Slot) -> [[UInt8]]? { claimsSlot ? nil : names.filter { Space(of: $0, in: slot) != .pages } }
 }

@@ -18,7 +18,7 @@ struct Obstacles: OptionSet {
     /// A long command that has read nothing yet, and one that has.
     static var queuedCommand: Obstacles { Obstacles(rawValue: 1 << 8) }
     static var runningCommand: Obstacles { Obstacles(rawValue: 1 << 9) }
-    /// Requests are in the wait queue.
+    /// Requests are in the wait queue. A partial shard tracks that by slot instead.
     static var waiters: Obstacles { Obstacles(rawValue: 1 << 10) }
 
     static var longCommand: Obstacles { queuedCommand + runningCommand }

@@ -9,6 +9,9 @@ struct HeldRequest {
     let origin: Origin
     var since: Instant
     var awaited: Awaited?
+
+    /// True if it needs all keys of its slot.
+    var claimsSlot: Bool { if case .slot = awaited?.claim?.scope { true } else { request.operation.claimsSlot } }
 }
 
 /// What a procedure has come upon while it ran, and found locked.
@@ -24,8 +27,8 @@ enum Awaited {
 /// Every request that waits at this node's gate, in the order of arrival. Each shard has a line of requests that wait for the shard itself.
 /// A request that waits for the disk is *parked* in a line of its client connection instead, so that it delays no other client.
 ///
-/// Invariants: an empty line is removed and never reused. A shard with waiters is never cached as steady, so no request runs in place ahead
-/// of them.
+/// Invariants: an empty line is removed and never reused. No request runs in place ahead of a waiter of its shard, or in a partial shard of its
+/// slot.
 final class WaitQueue {
     struct Key: Hashable {
         let shard: ShardID
@@ -40,10 +43,15 @@ final class WaitQueue {
         var isParked: Bool { lane != nil }
     }
 
-    /// A client connection.
-    fileprivate struct Sender: Hashable {
-        let session: UInt64
-        let lane: Lane
+    /// The requests that keep their order: those of a client connection, in a partial shard for each slot.
+    struct Sender: Hashable {
+        private let session: UInt64
+        private let lane: Lane
+        private let slot: Slot?
+
+        init(of request: ForwardedRequest, from origin: Origin, isPartial: Bool) {
+            (session, lane, slot) = (origin.session, request.lane, isPartial ? request.slot : nil)
+        }
     }
 
     final class Line {
@@ -51,17 +59,20 @@ final class WaitQueue {
         /// Orders the lines by their creation.
         fileprivate let number: UInt64
         fileprivate(set) var requests: Deque<HeldRequest> = Deque()
-        /// The number of requests of each sender, in a shard of several slots.
+        /// The number of requests of each sender, in a wide shard.
         fileprivate var senders: [Sender: Int]?
+        fileprivate var isPartial: Bool = false
         /// How many fetches the first request has waited for, and since when.
         var fetches: (count: Int, since: Instant) = (0, .zero)
 
         fileprivate init(_ key: Key, number: UInt64) { (self.key, self.number) = (key, number) }
 
-        func hasAny(in lane: Lane, of origin: Origin) -> Bool { senders?[Sender(session: origin.session, lane: lane)] != nil }
+        func hasAny(of sender: Sender) -> Bool { senders?[sender] != nil }
 
         fileprivate func count(_ held: HeldRequest, by difference: Int) {
-            guard senders != nil, case let sender = Sender(session: held.origin.session, lane: held.request.lane) else { return }
+            guard senders != nil, case let sender = Sender(of: held.request, from: held.origin, isPartial: isPartial) else {
+                return
+            }
             let count: Int = (senders?[sender] ?? 0) + difference
             senders?[sender] = count > 0 ? count : nil
         }
@@ -76,10 +87,16 @@ final class WaitQueue {
     private var createdCount: UInt64 = 0
     /// The shards that have a line of their own, for a test without hashing.
     private var shards: ShardSet = ShardSet()
+    /// For the slots of partial shards: how many requests wait, and how many of them claim the whole slot.
+    private var slots: [Slot: (all: Int, claims: Int)] = [:]
     private(set) var parkedCount: Int = 0
 
     var longestCount: Int { lines.values.map { $0.key.isParked ? 0 : $0.requests.count }.max() ?? 0 }
     func hasAny(in replica: Replica) -> Bool { shards.contains(replica.shard) }
+    /// These two answer only for the slots of partial shards.
+    @inline(__always)
+    func hasAny(in slot: Slot) -> Bool { !slots.isEmpty && slots[slot] != nil }
+    func hasClaim(on slot: Slot) -> Bool { !slots.isEmpty && slots[slot]?.claims ?? 0 > 0 }
     subscript(replica: Replica) -> Line? { hasAny(in: replica) ? lines[Key(replica.shard)] : nil }
     subscript(key: Key) -> Line? { lines[key] }
 
@@ -93,9 +110,9 @@ final class WaitQueue {
         let key: Key = isParked ? Key(replica.shard, held.request.lane, of: held.origin) : Key(replica.shard)
         let line: Line = lines[key] ?? Line(key, number: createdCount)
         if line.requests.isEmpty { (lines[key], createdCount) = (line, createdCount + 1) }
-        if replica.isWide, !isParked, line.senders == nil { line.senders = [:] }
+        if replica.isWide, !isParked, line.senders == nil { (line.senders, line.isPartial) = ([:], replica.isPartial) }
         line.requests.append(held)
-        line.count(held, by: 1)
+        count(held, in: line, by: 1)
         if isParked {
             parkedCount += 1
         } else {
@@ -134,8 +151,14 @@ final class WaitQueue {
         }
     }
 
+    private func count(_ held: HeldRequest, in line: Line, by difference: Int) {
+        line.count(held, by: difference)
+        guard line.isPartial, case let (all, claims) = slots[held.request.slot] ?? (0, 0) else { return }
+        slots[held.request.slot] = all + difference > 0 ? (all + difference, claims + (held.claimsSlot ? difference : 0)) : nil
+    }
+
     private func noteRemoval(of held: HeldRequest, from line: Line) {
-        line.count(held, by: -1)
+        count(held, in: line, by: -1)
         if line.key.isParked { parkedCount -= 1 }
         guard line.requests.isEmpty else { return }
         lines[line.key] = nil

@@ -20,6 +20,7 @@ final class BackupCuts: ServingPart {
 
     func hasSnapshot(of slot: Slot) -> Bool { cuts.hasSnapshot(of: slot) }
 
+    private static let markPatience: Duration = .milliseconds(500)
     private static let cutRenewalInterval: Duration = .seconds(1)
     /// A cut further ahead of the ring's time is ignored. It cannot be this ring's, and would force later cuts above it.
     private static let cutLeadMillisecondsMax: UInt64 = 24 * 3_600 * 1_000
@@ -112,12 +113,14 @@ final class BackupCuts: ServingPart {
     }
 
     /// Transactions share the log of a wide shard, and have to pass its mark in the order of their cuts. So one that would raise the
-    /// mark waits for those that are prepared. Their cuts are lower, so none of them waits for it.
+    /// mark waits for those that are prepared. Their cuts are lower, so none of them waits for it. Without an open cut, or
+    /// after `markPatience`, it raises the mark anyway and forbids a snapshot.
     func holdsBack(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
         switch step {
         case .prepare(_, _, let effects), .decide(_, let effects, _, _):
             effects.cut > 0 && effects.cut > latestMark(of: replica) && !has(.prepareAcrossCuts)
-                && reservations.all(in: replica).contains(where: \.isPrepared)
+                && cuts.isAnyOpen
+                && reservations.all(in: replica).contains { $0.isPrepared && now.since($0.since) < Self.markPatience }
         case .fetch, .renew, .validate, .release: false
         }
     }

@@ -146,7 +146,8 @@ package final class SlotLocks: ServingPart {
     /// Resumes the slot's waiting requests at the end of the turn.
     func noteUnlocked(_ slot: Slot, _ replica: Replica) {
         if blockedClients.areAny(in: slot) { blockedClients.retryDeferred() }
-        if admission.hasWaiting(in: replica) { (isAnyFreed, nextStepAt) = (true, now) }
+        if admission.hasWaiting(for: slot, in: replica) { (isAnyFreed, nextStepAt) = (true, now) }
+        if lockDrain.isUnderWay(in: replica) { replicator.attend(replica) }
     }
 
     func resolveLocks() {

@@ -224,6 +224,18 @@ final class ShapeTests: XCTestCase {
         #endif
     }
 
+    func test_commandsThatNeedOneShard_andMeetItsSplit_areRefusedWhole() {
+        let texts = ["set {db1}a 1; select 1; set b 1", "set {db1}a 1; flushall"]
+        var answers: [() -> Outcome?] = []
+        var count = Procedure([RESPCommand([Array("dbsize".utf8)])], in: .zero, .two, isWrite: false)
+        count.manner = .alone
+        onAccept(where: { $0.outcomes.count > 1 }, during: join) { _ in
+            answers = (texts.map(transaction) + [.procedure(count)]).flatMap { ring.send($0, to: ring.followers[0]) }
+        }
+        XCTAssertEqual(answers.map { ring.wait(for: $0) }, Array(repeating: .refused(.ringHasSplit), count: 3))
+        XCTAssertEqual(run("exists {db1}a"), ":0")
+    }
+
     private func keysAfterFlushAndSplit(_ defect: Defect?) -> String {
         ring = Self.makeRing(defect)
         run("mset " + (0..<600).map { "{db\($0 % 2 + 1)}\($0) 1" }.joined(separator: " "))

@@ -80,6 +80,36 @@ final class KeyLockTests: XCTestCase {
         XCTAssertNil(soon(command("keys {db1}*", isWrite: false)))
     }
 
+    func test_waiter_holdsUpNoOtherSlotOrKeyOfOtherConnections() {
+        _ = lock("{db1}a")
+        XCTAssertNil(soon(command("get {db1}a", isWrite: false)))
+        XCTAssertEqual(DatabaseRing.text(of: soon(command("set {db1}b 1", from: 1))), "+OK")
+        XCTAssertEqual(ring.replica(at: ring.leader).map { ring.leader.node?.service.admission.isLedSteadily($0) }, true)
+    }
+
+    func test_scan_isNotStarvedByYoungerTransactions() {
+        let first = lock("{db1}a")
+        let scan = command("keys {db1}*", isWrite: false)
+        XCTAssertNil(soon(scan))
+        let younger = fetch("{db1}b", age: 6)
+        XCTAssertNil(soon(younger))
+        _ = soon(step(.release(first.version), in: first.slot))
+        XCTAssertEqual(DatabaseRing.text(of: soon(scan)), "*0")
+        XCTAssertNotNil(soon(younger))
+    }
+
+    func test_requestBehindAStuckIntent_timesOutWhileOtherTransactionsWork() {
+        // The home renews its reservation and never decides.
+        let (home, stuck, busy) = (lock("{db2}home", age: 6), lock("{db1}a"), lock("{db1}b", age: 6))
+        XCTAssertEqual(soon(step(.prepare(stuck.version, home: home, setting("{db1}a")), in: stuck.slot))?.mayHaveWritten, true)
+        let read = command("get {db1}a", isWrite: false)
+        for _ in 0..<40 where read() == nil {
+            _ = (fetch("{db2}home", age: 6, ticket: home.version), fetch("{db1}b", age: 6, ticket: busy.version))
+            ring.nodes.run(for: .milliseconds(100))
+        }
+        guard case .busy = read() else { return XCTFail(String(describing: read())) }
+    }
+
     func test_sharedLock_admitsReadersAndNoWriter() {
         _ = (lock("{db1}a", age: 5, isShared: true), lock("{db1}a", age: 6, isShared: true))
         XCTAssertEqual(DatabaseRing.text(of: soon(command("get {db1}a", isWrite: false))), "$-1")
@@ -107,6 +137,7 @@ final class KeyLockTests: XCTestCase {
 
     /// - Returns: what became of a transaction after a cut while one before it was prepared, and of a late one before it.
     private func transactionsAroundACut() -> (after: Outcome?, late: Outcome?) {
+        _ = ring.ask(.query(.openCut))
         let (home, before, after, late) = (lock("{db2}home"), lock("{db1}a"), lock("{db1}b", age: 6), lock("{db1}c", age: 7))
         XCTAssertEqual(
             soon(step(.prepare(before.version, home: home, setting("{db1}a", cut: 10)), in: before.slot))?.mayHaveWritten, true)

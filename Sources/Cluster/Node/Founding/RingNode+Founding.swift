@@ -21,6 +21,7 @@ extension RingNode {
         guard ownDisk.mustTakeUpLeftovers() else { return }
         try replicator.bootstrap.restoreLeftovers()
         guard replicator.replicas.contains(where: { _ in true }) else { return }
+        replicator.reshaper.discardEmptyLeftovers()
         service.endTurn()
         store.setMeta(.ring, to: nil)
         discardTicket = store.commit(mustSync: true)

@@ -77,10 +77,10 @@ package final class EarlyAnswers: ServingPart {
     }
 
     /// Whether a failover has undone the write of that version.
-    func isUndone(_ version: Version, in replica: Replica) -> Bool {
+    func isUndone(_ version: Version, in slot: Slot, of replica: Replica) -> Bool {
         guard version != .zero, version.epoch < replica.epoch else { return false }
         return replica.bases.next(after: version.epoch).map { $0.base < version }
-            ?? (replica.isWide ? asyncDatabases.areAny : asyncDatabases.mayHaveKeys(in: replica.firstSlot))
+            ?? (replica.spansRing ? asyncDatabases.areAny : asyncDatabases.mayHaveKeys(in: slot))
     }
 
     // MARK: Reads

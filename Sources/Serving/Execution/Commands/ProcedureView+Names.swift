@@ -55,7 +55,7 @@ extension ProcedureView {
 
     @discardableResult
     func beginNewNames() -> NewNames {
-        let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { _, _ in true }.map(\.record)
+        let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { draft.holds($1) }.map(\.record)
         let index: NewNames = NewNames(pending: pending.map { draft.unread($0.name, in: $0.slot) })
         draft.newNames = index
         return index

@@ -155,14 +155,12 @@ extension LongCommands {
     }
 
     /// True if this copy may hold some effects of a command and lack others.
-    func isHalfApplied(_ replica: Replica) -> Bool {
+    func isHalfApplied(_ slot: Slot, of replica: Replica) -> Bool {
         guard !has(.showHalfAppliedEffects) else { return false }
-        // Only the leader of such a shard knows which of its slots have the locks.
-        return replica.isWide && !replica.spansRing
-            || lockTable.lockedSlots(of: replica).contains { slot in
-                var reader: ByteReader = ByteReader(keyspace.tableEntry(SlotLock.name(in: slot), in: slot)?.value ?? [])
-                return (try? SlotLock(from: &reader)).map { $0.relocation == nil && $0.state == .committed } ?? false
-            }
+        return (replica.isPartial ? [slot] : lockTable.lockedSlots(of: replica)).contains { slot in
+            var reader: ByteReader = ByteReader(keyspace.tableEntry(SlotLock.name(in: slot), in: slot)?.value ?? [])
+            return (try? SlotLock(from: &reader)).map { $0.relocation == nil && $0.state == .committed } ?? false
+        }
     }
 }
 

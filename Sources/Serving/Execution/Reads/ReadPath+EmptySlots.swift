@@ -14,14 +14,27 @@ extension ReadPath {
         let unheard: [PeerConnection] = replicator.peers.all.filter { $0.confirmedRound < read.round && !$0.isReader }
         guard !unheard.contains(where: \.isConnected) || now.since(read.since) >= Self.confirmationPatience else { return nil }
         var empty: SlotSet = SlotSet()
+        let changing: SlotSet = slotsWithPendingWrites
         for slot in replicator.ledSlots {
             guard let replica = replicator.replicasBySlot[slot.index], replica.tally(of: slot).keys == 0,
-                replica.log.pendingCount == 0, !admission.mayMeetLock(in: slot, replica),
+                replica.isWide ? !changing.contains(slot) : replica.log.pendingCount == 0,
+                !admission.mayMeetLock(in: slot, replica),
                 holds(read.round, in: replica, unheard: unheard.count)
             else { continue }
             empty.insert(slot)
         }
         return .answer(.slots(empty.words))
+    }
+
+    /// Of the wide shards that this node leads.
+    private var slotsWithPendingWrites: SlotSet {
+        var slots: SlotSet = SlotSet()
+        for replica in replicator.configurations.wideShards.map({ replica($0.shard) }) where replica.leadership != nil {
+            for entry in replica.log.entries(after: replica.log.commit) {
+                entry.forEachKey(of: replica.shard) { slots.insert($1) }
+            }
+        }
+        return slots
     }
 
     /// Whether a read of the slot's table holds by the confirmations of that round.

@@ -42,7 +42,7 @@ package final class ReadPath: ServingPart {
         // A validation whose copy had to be repaired meanwhile.
         if case .crossSlot = request.operation { return .refused(.interrupted) }
         guard case .query(let query) = request.operation else { return readEntry(request.key, in: request.slot) }
-        if case .holders(let version) = query, earlyAnswers.isUndone(version, in: replica) { return .notFound }
+        if case .holders(let version) = query, earlyAnswers.isUndone(version, in: request.slot, of: replica) { return .notFound }
         let answer = answer(to: query, in: request.slot, of: replica)
         guard failure == nil else { return .unavailable(responder.failureReason) }
         return answer.map { .answer($0) } ?? .refused(.batchTooLarge)
