@@ -214,6 +214,10 @@ final class CrossSlotDriver {
         guard failure == .refused(.interrupted) else {
             return requests.count > 1 ? separate() : end(with: failure ?? .refused(.interrupted))
         }
+        // A shard of all slots refuses staged effects at once, so this would loop without ever ending its turn.
+        guard stagedSlots.isEmpty || !service.isOneShard else {
+            return end(with: .busy("the ring has just become one shard"))
+        }
         guard id.attempt < Self.attemptsMin || replicator.now.since(startedAt) < replicator.settings.requestTimeout else {
             return end(with: .busy("other transactions kept taking the slots of this one"))
         }

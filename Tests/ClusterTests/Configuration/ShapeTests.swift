@@ -177,6 +177,69 @@ final class ShapeTests: XCTestCase {
         XCTAssertEqual(run("mget {db1}a {db2}b"), "*2 2 2")
     }
 
+    /// The leader dies when the others have accepted the union, and before they hear that it is decided.
+    private func votedEpochsOfTheDonor(_ defect: Defect?) -> Set<Epoch> {
+        ring = Self.makeRing(defect)
+        grow()
+        var (proposer, acceptors): (TestHost?, Int) = (nil, 0)
+        for host in running {
+            host.onSend = { [unowned host] in
+                if case .accept(let accept) = $0, !accept.value.parts.isEmpty { proposer = proposer ?? host }
+                if case .accepted = $0, proposer != nil { acceptors += 1 }
+            }
+        }
+        ring.nodes.isSilenced = { acceptors > 0 && $0 === proposer }
+        dismissNewNodes()
+        XCTAssertTrue(ring.nodes.run(until: { acceptors > 1 }))
+        var donorEpochs: Set<Epoch> = []
+        for host in running {
+            host.onSend = { [slots] in
+                if case .prepare(let prepare) = $0, prepare.shard.firstSlot == slots.max() { donorEpochs.insert(prepare.epoch) }
+            }
+        }
+        proposer.map(ring.nodes.kill)
+        ring.nodes.run(for: .seconds(5))
+        if defect == nil { XCTAssertEqual(shardCounts, [1]) }
+        return donorEpochs
+    }
+
+    func test_donor_doesNotVoteWhileItsUnionMayBeDecided() {
+        XCTAssertEqual(votedEpochsOfTheDonor(nil), [])
+        #if DEFECTS
+            XCTAssertNotEqual(votedEpochsOfTheDonor(.thawEarly), [])
+        #endif
+    }
+
+    private func acceptsAUnionWithAPartThatItLacks(_ defect: Defect?) throws -> Bool {
+        ring = Self.makeRing(defect)
+        grow()
+        let first = slots.min()!
+        let host = try XCTUnwrap(running.first { $0.node?.replicator.replica(first).isComplete == true })
+        let replicator = try XCTUnwrap(host.node?.replicator)
+        let (receiver, donor) = (replicator.replica(first), replicator.replica(slots.max()!))
+        let epoch = max(receiver.epoch, donor.epoch) + 1
+        let end = try XCTUnwrap(max(receiver.log.position, donor.log.position).next(in: epoch - 1))
+        let union = Configuration(
+            epoch: epoch, members: try XCTUnwrap(receiver.configuration).members, base: end, slots: SlotSet(slots),
+            shapeEpoch: epoch,
+            reshaping: .union([
+                .init(shard: receiver.shard, epoch: receiver.epoch, end: receiver.log.position),
+                .init(shard: donor.shard, epoch: donor.epoch, end: end),
+            ]))
+        let ballot = Ballot(round: 1, proposer: replicator.me)
+        replicator.paxos.onAccept(
+            Accept(shard: receiver.shard, epoch: receiver.epoch, ballot: ballot, value: union, holder: replicator.me),
+            from: host.id)
+        return receiver.acceptor.accepted != nil
+    }
+
+    func test_member_thatLacksAPart_acceptsNoUnion() throws {
+        XCTAssertFalse(try acceptsAUnionWithAPartThatItLacks(nil))
+        #if DEFECTS
+            XCTAssertTrue(try acceptsAUnionWithAPartThatItLacks(.uniteWithoutTheParts))
+        #endif
+    }
+
     /// Runs the same named transaction before and after a change of shape.
     private func countAfterRetry(_ defect: Defect?, isMerge: Bool) -> String {
         ring = Self.makeRing(defect)
@@ -234,6 +297,14 @@ final class ShapeTests: XCTestCase {
         }
         XCTAssertEqual(answers.map { ring.wait(for: $0) }, Array(repeating: .refused(.ringHasSplit), count: 3))
         XCTAssertEqual(run("exists {db1}a"), ":0")
+    }
+
+    func test_largeTransaction_thatFindsTheRingMerged_isRefused() {
+        let host = ring.leader
+        let operation = transaction("mset " + (0..<600).map { "{db\($0 % 2 + 1)}\($0) 1" }.joined(separator: " "))
+        ring.nodes.turn(host) { $0.coordinator.crossSlot.begin(operation, in: slots[0], .quorum, token: 1, as: nil) }
+        XCTAssertEqual(ring.wait { host.answers[1] }, .busy("the ring has just become one shard"))
+        XCTAssertEqual(run("dbsize"), ":0")
     }
 
     private func keysAfterFlushAndSplit(_ defect: Defect?) -> String {

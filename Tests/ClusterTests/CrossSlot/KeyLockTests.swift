@@ -75,6 +75,19 @@ final class KeyLockTests: XCTestCase {
         XCTAssertTrue(DatabaseRing.text(of: soon(write)).hasPrefix("-ERR value is not an integer"))
     }
 
+    private func plainReadOfALockedKey() -> Outcome? {
+        _ = lock("{db1}a")
+        return soon(ring.send(.get, key: Array("{db1}a".utf8), to: ring.followers[0])[0])
+    }
+
+    func test_lock_holdsAPlainRead() {
+        XCTAssertNil(plainReadOfALockedKey())
+        #if DEFECTS
+            ring = Self.makeRing { $0.replication.defect = .servePastKeyLocks }
+            XCTAssertEqual(plainReadOfALockedKey(), .notFound)
+        #endif
+    }
+
     func test_lock_ofAMissingKey_holdsScansOfItsSlot() {
         _ = lock("{db1}a")
         XCTAssertNil(soon(command("keys {db1}*", isWrite: false)))

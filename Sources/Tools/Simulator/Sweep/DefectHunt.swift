@@ -17,7 +17,7 @@ package struct DefectHunt: Sendable {
         .keepCutsSecret, .keepCutNumbersSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero,
         .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch, .readShardsUnmarked,
         .prepareAcrossCuts, .reshapeWithoutRequestIDs, .reshapeWhileFlushing, .reshapeWithoutCutMarks, .retryPastTheAnchor,
-        .resendTogetherAfterSplit,
+        .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly,
     ]
 
     package let defect: Defect
