@@ -98,7 +98,7 @@ extension ProcedureRun {
         guard let view else { return }
         let all: [Database] = [.zero] + Database.others.filter { $0.slot.map(draft.holds) == true }
         for database in all { try context.enter(database) }
-        // One marker is written in any case, since clients that cache keys expect to hear of every flush.
+        // One database is flushed in any case, since clients that cache keys expect to hear of every flush.
         let occupied: Set<Database> = view.occupiedDatabases().union([database])
         for database in all where occupied.contains(database) { draft.flush(database) }
         context.reply.ok()

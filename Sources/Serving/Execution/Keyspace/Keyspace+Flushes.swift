@@ -90,7 +90,13 @@ extension Keyspace {
         }
         guard isNew || marker != before else { return false }
         let entry: DraftEntry = draft.marker(of: database)
-        if isNew, marker.keys == 0 { draft.remove(entry) } else { draft.put(.plain(marker.value), expiry: nil, at: entry) }
+        if isNew, marker.keys == 0 {
+            draft.remove(entry)
+            // No marker will tell them, and clients that cache keys hear of every flush, as in Redis.
+            keyEvents.changes?.noteFlush()
+        } else {
+            draft.put(.plain(marker.value), expiry: nil, at: entry)
+        }
         if isNew {
             setFlushing(true, in: entry.slot)
             flushCollector.wake()
