@@ -6,21 +6,16 @@ package enum Digits {
     /// - Parameter start: there is room for `countMax` bytes.
     /// - Returns: how many it wrote.
     package static func write(_ number: UInt64, to start: UnsafeMutablePointer<UInt8>) -> Int {
-        var count = 1
-        var bound: UInt64 = 10
-        while number >= bound, count < countMax {
-            count += 1
-            // Past the largest number it does not matter: `countMax` ends the loop.
-            bound &*= 10
+        var (count, high): (Int, UInt64) = (1, number)
+        while high >= 10_000 { (count, high) = (count &+ 4, high / 10_000) }
+        count &+= high >= 100 ? (high >= 1_000 ? 3 : 2) : high >= 10 ? 1 : 0
+        var (rest, place): (UInt64, UnsafeMutablePointer<UInt8>) = (number, start + count)
+        while rest >= 10 {
+            let pair: UInt8 = UInt8(truncatingIfNeeded: rest % 100)
+            (rest, place) = (rest / 100, place - 2)
+            (place[0], place[1]) = (UInt8(ascii: "0") | pair / 10, UInt8(ascii: "0") | pair % 10)
         }
-        var rest = number
-        var place = start + count
-        repeat {
-            let tenth = rest / 10
-            place -= 1
-            place.pointee = UInt8(ascii: "0") | UInt8(truncatingIfNeeded: rest &- tenth &* 10)
-            rest = tenth
-        } while place > start
+        if place > start { start.pointee = UInt8(ascii: "0") | UInt8(truncatingIfNeeded: rest) }
         return count
     }
 }

@@ -34,8 +34,10 @@ package struct IDSet<Element: SmallID>: Sendable, Hashable {
         words[id.index >> 6] & (1 << UInt64(id.index & 63)) != 0
     }
 
-    package mutating func insert(_ id: Element) {
-        guard !contains(id) else { return }
+    @inline(__always)
+    package mutating func insert(_ id: Element) { if !contains(id) { add(id) } }
+
+    private mutating func add(_ id: Element) {
         words[id.index >> 6] |= 1 << UInt64(id.index & 63)
         count += 1
     }

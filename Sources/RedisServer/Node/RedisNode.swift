@@ -34,6 +34,7 @@ package final class RedisNode {
     package var answersClusterProbes: Bool = false
     /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
     var spanningScripts: Set<[UInt8]> = []
+    package var hasPeers: () -> Bool = { true }
     /// See `Coordinator.submitTogether`.
     package var submitTogether: (SplitCommand, _ submit: () -> Void) -> Bool = { _, _ in false }
     /// The commands that CLIENT PAUSE holds, or nil if there is no pause.

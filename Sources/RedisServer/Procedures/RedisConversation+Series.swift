@@ -53,9 +53,9 @@ extension RedisConversation {
         return count >= Self.seriesCountMin || count == requests.count && size == reader.pendingBytes
     }
 
-    /// Whether the plain commands that come next are better sent as a burst.
+    /// Whether the plain commands that come next are better sent as a burst. A lone node has no messages to save.
     var startsBurstOfWrites: Bool {
-        ahead.waiting.count >= Self.seriesCountMin && mayBeBurst && ahead.waiting.allSatisfy(\.isWrite)
+        ahead.waiting.count >= Self.seriesCountMin && mayBeBurst && ahead.waiting.allSatisfy(\.isWrite) && redis.hasPeers()
     }
 
     /// Sends a command on strings together with the rest of its pipeline, as one procedure.

@@ -127,7 +127,7 @@ package final class Replica {
     func shareTally() {
         guard !isWide, case let own = tally else { return }
         widen(to: slots)
-        wide?[firstSlot] = own
+        wide?.replace(by: own)
         if own.needsUpkeep { node.delegate?.onUpkeepChange(in: firstSlot, own) }
     }
 
@@ -139,11 +139,14 @@ package final class Replica {
     /// - Parameter new: of one of the shard's slots.
     @inline(__always)
     func setTally(_ new: Tally) {
-        let old: Tally = tally(of: new.slot)
+        let old: Tally
         if let wide {
-            wide[new.slot] = new
-            tally.replace(old, by: new)
+            old = wide.replace(by: new)
+            var sum: Tally = tally
+            sum.replace(old, by: new)
+            tally = sum
         } else {
+            old = tally
             tally = new
         }
         if new.differsInUpkeep(from: old) { node.delegate?.onUpkeepChange(in: new.slot, new) }

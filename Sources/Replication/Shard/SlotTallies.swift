@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcStore
 
@@ -24,12 +25,15 @@ package final class SlotTallies {
     }
 
     @inline(__always)
-    subscript(slot: Slot) -> Tally {
-        get { slot.index < table.tallies.count ? table.tallies[slot.index] : Tally(of: slot) }
-        set {
-            if table.tallies.isEmpty { table.tallies = Slot.all.map(Tally.init(of:)) }
-            if newValue.keysOfZero > 0 { occupied.insert(slot) } else { occupied.remove(slot) }
-            table.tallies[slot.index] = newValue
-        }
+    subscript(slot: Slot) -> Tally { slot.index < table.tallies.count ? table.tallies[slot.index] : Tally(of: slot) }
+
+    /// Sets a slot's tally, and returns the previous one.
+    @inline(__always)
+    @discardableResult
+    func replace(by new: Tally) -> Tally {
+        if table.tallies.isEmpty { table.tallies = Slot.all.map(Tally.init(of:)) }
+        let old: Tally = exchange(&table.tallies[new.slot.index], with: new)
+        if new.keysOfZero == 0 { occupied.remove(new.slot) } else if old.keysOfZero == 0 { occupied.insert(new.slot) }
+        return old
     }
 }

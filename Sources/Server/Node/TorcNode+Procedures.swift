@@ -24,6 +24,7 @@ extension TorcNode {
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
         let coordinator: Coordinator = ringNode.coordinator
         redis.submitTogether = { [unowned coordinator] in coordinator.submitTogether(in: $0.parts.lazy.map(\.slot), $1) }
+        redis.hasPeers = { [unowned replicator = ringNode.replicator] in !replicator.hasNoPeers }
         coordinator.crossSlot.mayEscalate = { [unowned redis] in redis.mayEscalate($0) }
         redis.runner.log = { [log = log.unrecorded] line, level in
             let text = "a script says: " + line

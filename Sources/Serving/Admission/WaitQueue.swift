@@ -89,14 +89,15 @@ final class WaitQueue {
     private var shards: ShardSet = ShardSet()
     /// For the slots of partial shards: how many requests wait, and how many of them claim the whole slot.
     private var slots: [Slot: (all: Int, claims: Int)] = [:]
+    private var hasSlots: Bool = false
     private(set) var parkedCount: Int = 0
 
     var longestCount: Int { lines.values.map { $0.key.isParked ? 0 : $0.requests.count }.max() ?? 0 }
     func hasAny(in replica: Replica) -> Bool { shards.contains(replica.shard) }
     /// These two answer only for the slots of partial shards.
     @inline(__always)
-    func hasAny(in slot: Slot) -> Bool { !slots.isEmpty && slots[slot] != nil }
-    func hasClaim(on slot: Slot) -> Bool { !slots.isEmpty && slots[slot]?.claims ?? 0 > 0 }
+    func hasAny(in slot: Slot) -> Bool { hasSlots && slots[slot] != nil }
+    func hasClaim(on slot: Slot) -> Bool { hasSlots && slots[slot]?.claims ?? 0 > 0 }
     subscript(replica: Replica) -> Line? { hasAny(in: replica) ? lines[Key(replica.shard)] : nil }
     subscript(key: Key) -> Line? { lines[key] }
 
@@ -155,6 +156,7 @@ final class WaitQueue {
         line.count(held, by: difference)
         guard line.isPartial, case let (all, claims) = slots[held.request.slot] ?? (0, 0) else { return }
         slots[held.request.slot] = all + difference > 0 ? (all + difference, claims + (held.claimsSlot ? difference : 0)) : nil
+        hasSlots = !slots.isEmpty
     }
 
     private func noteRemoval(of held: HeldRequest, from line: Line) {
