@@ -142,8 +142,11 @@ package final class Replicator {
     package func replica(_ shard: ShardID) -> Replica { replica(shard.firstSlot) }
 
     /// The replica that has the slot's records.
-    package func replica(_ slot: Slot) -> Replica {
-        if let known = replicasBySlot[slot.index] { return known }
+    @inline(__always)
+    package func replica(_ slot: Slot) -> Replica { replicasBySlot[slot.index] ?? makeReplica(slot) }
+
+    @inline(never)
+    private func makeReplica(_ slot: Slot) -> Replica {
         let new = Replica(shard: ShardID(startingAt: slot), node: census)
         replicasBySlot[slot.index] = new
         shardsWithReplicas.insert(new.shard)
@@ -208,9 +211,9 @@ package final class Replicator {
 
     /// The ring records have changed.
     package func onTargets(_ targets: Targets) {
+        if !targets.placesLike(self.targets) { merger.onNewPlacement() }
         self.targets = targets
         for (shard, slots) in configurations.wideShards { replica(shard).wide?.needsSplit = targets.divides(slots) }
-        merger.onTargets()
         peers.setReadReplicas(targets.readers)
         census.onNewTargets(for: configurations.shards)
         for replica in configuredReplicas

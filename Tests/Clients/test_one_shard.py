@@ -1,4 +1,4 @@
-"""A ring of one shard: three nodes on disk, beside redis-server."""
+"""A ring of one shard: three nodes with default flags, beside redis-server."""
 
 import concurrent.futures
 import functools
@@ -20,16 +20,13 @@ from differ import Differ
 from processes import HOST, Node, Ring, Server, until
 from test_single_database import ask_json, torc
 
-ONE_SHARD: tuple[str, str] = ("-sharding", "never")
+NEVER: tuple[str, str] = ("-sharding", "never")
 KEYS: list[str] = [f"key{number}" for number in range(20)]
 
 
 @functools.cache
 def ring() -> Ring:
-    """Only its founders get the flag: every later start has to do without it."""
-    made = Ring(settings.binaries, 3, "-fsync", "always", *ONE_SHARD, storage="rocksdb")
-    del made.flags[-len(ONE_SHARD) :]
-    return made
+    return Ring(settings.binaries, 3, "-fsync", "always", storage="rocksdb")
 
 
 def leader() -> Node:
@@ -210,8 +207,8 @@ class Operating(Base):
         values = set(writer.mget(KEYS))
         self.assertEqual([len(values), None in values], [1, False], values)
 
-    def test_a_backup_moves_data_to_a_default_ring_and_back(self) -> None:
-        other = Ring(settings.binaries, 3, storage="rocksdb")
+    def test_a_backup_moves_data_to_a_ring_with_a_log_for_each_slot_and_back(self) -> None:
+        other = Ring(settings.binaries, 3, "-sharding", "always", storage="rocksdb")
         self.addCleanup(other.close)
         self.client().mset(dict.fromkeys(KEYS, "zero"))
         self.client(database=1).rpush("list", *range(5_000))
@@ -252,12 +249,21 @@ class Operating(Base):
     def test_a_pin_of_any_key_moves_the_whole_shard(self) -> None:
         chosen = follower()
         code, said, errors = torc(chosen, "MOVE", "some-key", chosen.name)
-        self.assertEqual([code, f"the shard is to be led by {chosen.name}" in said], [0, True], said + errors)
+        self.assertEqual([code, f"is to be led by {chosen.name}" in said], [0, True], said + errors)
         until(lambda: leader() is chosen, 30, "the pinned node leads")
         self.assertEqual(json.loads(ask_json(chosen, type="STATUS")["value"])["databases"][0]["leader"], chosen.name)
-        self.assertIn("sharding=never", torc(chosen, "RING")[1])
 
-    def test_db0_single_is_refused_beside_it(self) -> None:
+    def test_sharding_never_keeps_one_shard_on_four_nodes(self) -> None:
+        other = Ring(settings.binaries, 3, *NEVER, storage="rocksdb")
+        self.addCleanup(other.close)
+        del other.flags[-len(NEVER) :]  # A node that joins takes the ring's choice.
+        added = other.add().await_ready()
+        until(lambda: "the shard is to be led by n4" in torc(added, "MOVE", "some-key", "n4")[1], 30, "the ring takes a pin")
+        until(lambda: other.leader("any") is added, 30, "the pinned node leads")
+        self.assertEqual(added.status()["ring"]["shards"], 1)
+        self.assertIn("sharding=never", torc(added, "RING")[1])
+
+    def test_db0_single_is_refused_beside_sharding_never(self) -> None:
         program = os.path.join(settings.binaries, "torc-node")
-        code, _, errors = processes.run([program, "-storage", "memory", "-addr", f"{HOST}:1", *ONE_SHARD, "-db0", "single"], 30)
+        code, _, errors = processes.run([program, "-storage", "memory", "-addr", f"{HOST}:1", *NEVER, "-db0", "single"], 30)
         self.assertEqual([code, "leave -db0 single out" in errors], [2, True], errors)

@@ -1,6 +1,8 @@
 """Rings that split and merge, on disk and under load."""
 
 import concurrent.futures
+import contextlib
+import itertools
 import os
 import pathlib
 import signal
@@ -10,6 +12,7 @@ import unittest
 import redis
 
 import settings
+from cuts import CuttableRing
 from processes import Node, Ring, until
 from test_single_database import torc
 
@@ -41,9 +44,9 @@ class Bank:
                 self.acknowledged[index] += 1
                 assert sum(int(balance or 0) for balance in balances) == 0, balances
 
-    def await_progress(self) -> None:
-        before = list(self.acknowledged)
-        until(lambda: all(new > old + 20 for new, old in zip(self.acknowledged, before, strict=True)), 30, "every client gets on")
+    def await_progress(self, without: int | None = None) -> None:
+        before = {index: count for index, count in enumerate(self.acknowledged) if index != without}
+        until(lambda: all(self.acknowledged[index] > count + 20 for index, count in before.items()), 60, "every client gets on")
 
     def stop(self) -> None:
         self.is_over.set()
@@ -54,8 +57,8 @@ class Bank:
 
 @unittest.skipUnless(settings.target == "torc", "about Torc")
 class Base(unittest.TestCase):
-    def found(self, *flags: str) -> None:
-        self.ring = Ring(settings.binaries, 3, "-fsync", "always", *flags, storage="rocksdb")
+    def found(self, *flags: str, kind: type[Ring] = Ring) -> None:
+        self.ring = kind(settings.binaries, 3, "-fsync", "always", *flags, storage="rocksdb")
         self.addCleanup(self.ring.close)
         self.client = self.enterContext(redis.Redis(*self.ring.nodes[0].address, decode_responses=True))
         self.client.mset({f"key{number}": number for number in range(KEY_COUNT)})
@@ -83,38 +86,85 @@ class Base(unittest.TestCase):
         self.assertEqual(self.select_in_transaction()[-1], "0")
 
 
+class UnderFaults(Base):
+    def setUp(self) -> None:
+        self.found(kind=CuttableRing)
+        self.bank = Bank(self.ring.nodes[:3])
+        self.addCleanup(self.bank.stop)
+        self.pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(1))
+        self.rounds = itertools.count()
+        self.backups: list[str] = []
+
+    def disturb(self) -> None:
+        """Kills, pauses or cuts off one of the first three nodes until the others' clients get on, while a backup runs."""
+        number = next(self.rounds)
+        index = (number + number // 3) % 3
+        victim, other = self.ring.nodes[index], self.ring.nodes[(index + 1) % 3]
+        path = os.path.join(self.ring.folder, f"backup{number}")
+        backup = self.pool.submit(torc, other, "backup", path)
+        with contextlib.ExitStack() as undo:
+            if number % 3 == 0:
+                victim.end()
+                undo.callback(lambda: victim.start(other).await_ready(120))
+            elif number % 3 == 1:
+                victim.process.send_signal(signal.SIGSTOP)
+                undo.callback(victim.process.send_signal, signal.SIGCONT)
+            else:
+                for node in self.ring.nodes:
+                    self.ring.cut(victim, node)
+                undo.callback(self.ring.heal)
+            self.bank.await_progress(without=index)
+        self.bank.await_progress()
+        if backup.result()[0] == 0:
+            self.backups.append(path)
+
+    def assert_backups_are_whole(self) -> None:
+        self.assertGreater(len(self.backups), 3)
+        scratch = self.enterContext(contextlib.closing(Ring(settings.binaries, 1, "-replicas", "1")))
+        client = self.enterContext(redis.Redis(*scratch.nodes[0].address))
+        for path in self.backups[:6] + self.backups[6:][-3:]:
+            client.flushall()
+            scratch.order("restore", path)
+            self.assertEqual([sum(int(balance or 0) for balance in client.mget(ACCOUNTS)), len(client.keys("key*"))], [0, KEY_COUNT])
+
+    def test_from_three_nodes_to_five_and_back(self) -> None:
+        first = self.ring.nodes[0]
+        self.await_shards(1)
+        self.assertEqual(self.select_in_transaction()[-1], "0")
+        self.assertIn("would split", torc(first, "PLAN", "-join", "another")[1])
+        self.bank.await_progress()
+        self.ring.add().await_ready()
+        self.await_shards(12)
+        self.assertNotIn("would split", torc(first, "PLAN", "-join", "another")[1])
+        self.assertEqual(self.bank.unknown, [0, 0, 0])
+
+        fifth = self.ring.add()
+        until(lambda: len(first.status()["nodes"]) == 5, 30, "the ring knows the fifth node")
+        for _ in range(3):
+            self.disturb()
+        fifth.await_ready()
+        self.ring.await_settled()
+        for node in first.status()["nodes"]:
+            self.assertAlmostEqual(node["keys"] / KEY_COUNT, 3 / 5, delta=0.08)
+
+        added = self.ring.nodes[3:]
+        for node in added:
+            node.process.send_signal(signal.SIGINT)
+        for _ in range(3):
+            self.disturb()
+        for node in added:
+            self.assertEqual(node.process.wait(120), 0)
+            self.ring.nodes.remove(node)
+            node.door.close()
+        until(lambda: self.disturb() or first.status()["ring"]["shards"] == 1, 300, "the ring is one shard")
+        self.await_shards(1)
+        self.assert_nothing_is_lost(self.bank)
+        self.assert_backups_are_whole()
+
+
 class Growing(Base):
     def setUp(self) -> None:
         self.found()
-
-    def test_from_three_nodes_to_five_and_back(self) -> None:
-        self.await_shards(1)
-        self.assertEqual(self.select_in_transaction()[-1], "0")
-        self.assertIn("would split", torc(self.ring.nodes[0], "PLAN", "-join", "another")[1])
-        bank = Bank(self.ring.nodes[:2])
-        self.addCleanup(bank.stop)
-        bank.await_progress()
-
-        for _ in range(2):
-            self.ring.add().await_ready()
-        added = self.ring.nodes[3:]
-        until(self.ring.settled, 60, "the ring is at rest")
-        for node in self.ring.nodes[0].status()["nodes"]:
-            self.assertAlmostEqual(node["keys"] / KEY_COUNT, 3 / 5, delta=0.08)
-        self.assertNotIn("would split", torc(self.ring.nodes[0], "PLAN", "-join", "another")[1])
-        self.assertEqual(bank.unknown, [0, 0])
-
-        victim = self.ring.nodes[2]
-        victim.end()
-        bank.await_progress()
-        victim.start(*self.ring.nodes[:1])
-        victim.await_ready()
-        self.assert_keys_are_there()
-
-        for node in added:
-            self.assertEqual(self.ring.remove(node, signal.SIGINT), 0)
-        self.await_shards(1, seconds=120)
-        self.assert_nothing_is_lost(bank)
 
     def test_commands_on_whole_databases_after_a_split(self) -> None:
         self.ring.add().await_ready()

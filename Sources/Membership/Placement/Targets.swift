@@ -113,6 +113,9 @@ package struct Targets: Equatable, Sendable {
         return parts
     }
 
+    /// True if every slot has the same targets in both, as after the restart of a node.
+    package func placesLike(_ other: Targets) -> Bool { rules == other.rules && members == other.members && table == other.table }
+
     package func areOf(_ ring: Ring, _ rules: PlacementRules) -> Bool { ringDigest == ring.digest && self.rules == rules }
 
     /// The members that should hold `slot`, with the leader first. Empty if no node is active.

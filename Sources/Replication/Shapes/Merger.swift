@@ -22,15 +22,16 @@ final class Merger: ReplicationPart {
     private var nextAt: Instant = .zero
     private var latestDonors: [ShardID] = []
 
-    func onTargets() { nextAt = now + settings.mergeAfter }
+    func onNewPlacement() { nextAt = now + settings.mergeAfter }
 
     // MARK: At the leader
 
     /// Begins at most one merge.
     func onTick() {
-        guard now >= nextAt, replicator.targets.shapesShards, !replicator.isStopping, reconfigurer.closingCount == 0,
-            case let led = replicator.configurations.led.shards(of: me), led.count > 1
-        else { return }
+        guard now >= nextAt, !replicator.isStopping, reconfigurer.closingCount == 0 else { return }
+        guard replicator.targets.shapesShards, case let led = replicator.configurations.led.shards(of: me), led.count > 1 else {
+            return nextAt = now + Self.idleInterval
+        }
         let groups: [Int: [Replica]] = Dictionary(grouping: led.map(replica).filter { !$0.needsSplit }) {
             replicator.targets.group(of: $0.firstSlot)
         }

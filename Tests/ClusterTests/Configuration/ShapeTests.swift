@@ -134,6 +134,18 @@ final class ShapeTests: XCTestCase {
         XCTAssertEqual(run("get {db1}a"), "1")
     }
 
+    func test_restartOfAMember_doesNotPostponeTheMerge() throws {
+        ring = DatabaseRing { ($0.layout, $0.replication.mergeAfter) = (.auto, .seconds(20)) }
+        grow()
+        dismissNewNodes()
+        ring.nodes.run(for: .seconds(12))
+        let member = ring.followers[0]
+        ring.nodes.kill(member)
+        _ = try ring.nodes.restart(member)
+        ring.nodes.run(for: .seconds(12))
+        XCTAssertEqual(shardCounts, [1])
+    }
+
     func test_restartOfAll_keepsEachShape() throws {
         run("mset {db1}a 1 {db2}b 1")
         for (count, change) in [(2, { self.grow() }), (1, { self.shrink() })] {
