@@ -20,13 +20,14 @@ import reference  # noqa: E402
 import scenes  # noqa: E402
 import security  # noqa: E402
 import settings  # noqa: E402
+import shards  # noqa: E402
 import tables  # noqa: E402
 import upkeep  # noqa: E402
 from stores import Redis8, Valkey  # noqa: E402
 
 # What docs/performance.md shows.
 PAGE = {'reference': reference.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
-SCENES = PAGE | scenes.ALL | {'async': asynchronous.scene, 'security': security.scene}
+SCENES = PAGE | scenes.ALL | shards.SCENES | {'async': asynchronous.scene, 'security': security.scene}
 
 
 def output(*command):

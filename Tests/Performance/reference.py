@@ -35,7 +35,7 @@ class Contest:
             for policy in ('everysec', 'always'))
         self.stores = [self.torc, self.everysec, self.always]
         for store in self.stores: reference_loads.prepare(store, database, shape(1, 1, 0).keys)
-        # A client that knows one address finds the leader of database 1 there in one case of three.
+        # A client that knows one address finds the leader there in one case of three.
         self.entry = next(node for node in self.torc.nodes if node is not self.torc.ring.leader('db1'))
 
     def end(self) -> None:
@@ -93,14 +93,14 @@ class Contest:
                 self.row(load, 'its system calls', 'a request', AT_MOST, None, [calls] if calls else [])]
 
     def leased(self) -> list[Row]:
-        """GET on one connection at the leader of database 1, which leads a third of database 0."""
+        """GET on one connection at the leader."""
         leader, rows = self.torc.ring.leader('db1'), []
 
         def rate(store: object) -> float:
             return self.generator.run(reference_loads.GET, shape(1, 1, 500), [leader if store is self.torc else store], self.database)[0]
         for setting in ('no', 'yes'):
             leader.ask('CONFIG', 'SET', 'read-leases', setting)
-            goal = goals.REFERENCE_LEASED if setting == 'yes' and self.database else None
+            goal = goals.REFERENCE_LEASED if setting == 'yes' else None
             rows.append(Row('GET on one connection ÷ Valkey', f'database {self.database}, read-leases {setting}', 'requests/s', AT_LEAST,
                             goal, *self.interleaved(rate, self.torc, self.everysec)))
         leader.ask('CONFIG', 'SET', 'read-leases', 'no')

@@ -1,0 +1,107 @@
+"""Rings that split and merge: their speed beside a log for each slot, and how long a change of shape holds writes."""
+
+import concurrent.futures
+import datetime
+import functools
+import pathlib
+import signal
+import threading
+import time
+
+import loads
+import processes
+import reference
+import reference_loads
+import settings
+import usage
+from goals import AT_LEAST, AT_MOST
+from loads import Load, lines
+from row import Row
+from scenes import interleaved
+from stores import Torc
+from wire import Link
+
+NAMES = ("GET", "SET", "INCR", "MSET of 10", "MULTI of 5", "rate limiter in Lua")
+LOADS = [
+    *(load for load in reference_loads.ALL if load.name in NAMES),
+    Load("GET and SET", lines("GET key:0000????????", "SET key:0000???????? VALUE"), writes=True),
+]
+SHAPES = {"50 connections": (50, 1, 300), "pipeline 16": (50, 16, 400)}
+# A write counts for a change of shape if it was open this close to the line in the log.
+MARGIN_SECONDS = 0.25
+
+
+def rate(generator: loads.Generator, load: Load, shape: str, store: Torc) -> float:
+    # A pipeline of transactions across slots runs one at a time, and would outlast its run many times over.
+    connections, pipeline, milliseconds = SHAPES[shape]
+    how = reference.shape(connections, 1 if load.name == "MSET of 10" else pipeline, milliseconds)
+    result = generator.run(load, how, store.nodes[:1], 0)[0]
+    usage.await_background(store.pids, lambda: True)
+    return result
+
+
+def speed(count: int) -> list[Row]:
+    generator = loads.Generator()
+    stores = [Torc(count, "-fsync", "always", "-sharding", choice, storage="rocksdb") for choice in ("auto", "always")]
+    for store in stores:
+        loads.prepare(store, database=0)
+        store.load(settings.amount(1_000, reference_loads.KEYS))
+    rows = []
+    for load in LOADS:
+        for shape in list(SHAPES)[: 1 if load.name == "MSET of 10" else 2]:
+            sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=settings.runs or 3)
+            rows.append(Row(f"{count} nodes: sharding auto ÷ always", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
+    for store in stores:
+        store.end()
+    return rows
+
+
+def write_until(is_over: threading.Event, node: processes.Node) -> list[tuple[float, float]]:
+    """When each write began and ended."""
+    link, spans = Link(node.address), []
+    while not is_over.is_set():
+        began = time.time()
+        reply = link.ask(b"SET", b"probe:%d" % len(spans), b"1")
+        spans.append((began, time.time()))
+        if reply != b"+OK\r\n":
+            raise RuntimeError(reply.decode())
+    link.close()
+    return spans
+
+
+def longest_wait(ring: processes.Ring, change: "functools.partial[None]") -> float:
+    """The longest wait of a writer, in milliseconds, around the changes of shape that `change` causes."""
+    is_over = threading.Event()
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        writer = pool.submit(write_until, is_over, ring.nodes[0])
+        try:
+            change()
+        finally:
+            is_over.set()
+    spans = writer.result()
+    log = pathlib.Path(ring.nodes[0].folder, "log").read_text().splitlines()
+    times = [datetime.datetime.fromisoformat(line.split()[0]).timestamp() for line in log if "slots now form" in line]
+    return 1_000 * max(end - began for began, end in spans if any(began - MARGIN_SECONDS < at < end + MARGIN_SECONDS for at in times))
+
+
+def resize(ring: processes.Ring, count: int) -> None:
+    if count > len(ring.nodes):
+        ring.add().await_ready(300)
+    else:
+        ring.remove(ring.nodes[-1], signal.SIGINT)
+    log = pathlib.Path(ring.nodes[0].folder, "log")
+    processes.until(lambda: count > 3 or "16384 slots now form one shard" in log.read_text(), 300, "the ring is one shard")
+    ring.await_settled(300)
+
+
+def holds() -> list[Row]:
+    store = Torc(3, "-fsync", "always", storage="rocksdb")
+    keys = settings.amount(1_000, 1_000_000)
+    store.load(keys)
+    usage.await_background(store.pids, lambda: True)
+    waits = {name: longest_wait(store.ring, functools.partial(resize, store.ring, count)) for name, count in (("split", 4), ("merge", 3))}
+    store.end()
+    return [Row(f"The longest wait of a write, with {keys:,} keys", name, "ms", AT_MOST, None, [wait]) for name, wait in waits.items()]
+
+
+SCENES = {"five": functools.partial(speed, 5), "twelve": functools.partial(speed, 12), "reshape": holds}
