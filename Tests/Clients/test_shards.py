@@ -95,9 +95,9 @@ class UnderFaults(Base):
         self.rounds = itertools.count()
         self.backups: list[str] = []
 
-    def disturb(self) -> None:
+    def disturb(self, may_kill: bool = True) -> None:
         """Kills, pauses or cuts off one of the first three nodes until the others' clients get on, while a backup runs."""
-        number = next(self.rounds)
+        number = next(number for number in self.rounds if may_kill or number % 3)
         index = (number + number // 3) % 3
         victim, other = self.ring.nodes[index], self.ring.nodes[(index + 1) % 3]
         path = os.path.join(self.ring.folder, f"backup{number}")
@@ -156,7 +156,8 @@ class UnderFaults(Base):
             self.assertEqual(node.process.wait(120), 0)
             self.ring.nodes.remove(node)
             node.door.close()
-        until(lambda: self.disturb() or first.status()["ring"]["shards"] == 1, 300, "the ring is one shard")
+        # A leader merges nothing in the minute after its start.
+        until(lambda: self.disturb(may_kill=False) or first.status()["ring"]["shards"] == 1, 300, "the ring is one shard")
         self.await_shards(1)
         self.assert_nothing_is_lost(self.bank)
         self.assert_backups_are_whole()
