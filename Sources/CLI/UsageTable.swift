@@ -6,15 +6,17 @@ enum UsageTable {
     static func lines(of status: TorcStatus) -> [String] {
         guard !status.databases.isEmpty else { return ["this node is of an earlier release, and knows no figures of databases"] }
         let header: [String] = ["DATABASE", "LEADER", "POLICY", "DURABILITY", "KEYS", "BYTES", "LIMIT", "HIT RATE", "EVICTED"]
-        return Columns.lines([header] + status.databases.map(row), firstNumber: 4) + [""]
+        let leader: String? = status.ring.first { $0.name == "leader" }?.value
+        return Columns.lines([header] + status.databases.map { row($0, ringLeader: leader) }, firstNumber: 4) + [""]
             + Columns.lines([["NODE", "MEMORY", "DISK", "DISK FREE", "ERRORS/S"]] + status.nodes.map(row), firstNumber: 1)
     }
 
-    private static func row(_ database: TorcStatus.Database) -> [String] {
+    private static func row(_ database: TorcStatus.Database, ringLeader: String?) -> [String] {
         let lookups: Double = Double(database.hits) + Double(database.misses)
         let limit: String = Amount.bytes(database.maxmemory) + (database.sharesMaxmemory ? " shared" : "")
         return [
-            "\(database.number)", database.leader ?? "all", database.evictionPolicy.rawValue, database.durability.rawValue,
+            "\(database.number)", database.leader ?? ringLeader ?? "all", database.evictionPolicy.rawValue,
+            database.durability.rawValue,
             "\(database.keys)", Amount.bytes(database.bytes), database.maxmemory == 0 ? "-" : limit,
             lookups == 0 ? "-" : "\(Int(100 * Double(database.hits) / lookups)) %", "\(database.evictedKeys)",
         ]

@@ -251,7 +251,8 @@ class Operating(Base):
         code, said, errors = torc(chosen, "MOVE", "some-key", chosen.name)
         self.assertEqual([code, f"is to be led by {chosen.name}" in said], [0, True], said + errors)
         until(lambda: leader() is chosen, 30, "the pinned node leads")
-        self.assertEqual(json.loads(ask_json(chosen, type="STATUS")["value"])["databases"][0]["leader"], chosen.name)
+        self.assertEqual(json.loads(ask_json(chosen, type="STATUS")["value"])["ring"]["leader"], chosen.name)
+        self.assertRegex(torc(chosen, "DATABASES")[1], rf"\n0 +{chosen.name} ")
 
     def test_sharding_never_keeps_one_shard_on_four_nodes(self) -> None:
         other = Ring(settings.binaries, 3, *NEVER, storage="rocksdb")

@@ -11,7 +11,7 @@ const DATABASE_COLUMNS = [
     {title: 'Evicted', text: database => count(database.evicted_keys), isNumber: true, hint: 'Keys, since each node started'},
     {title: 'Policy', text: database => database.maxmemory_policy},
     {title: 'Durability', text: database => database.durability},
-    {title: 'Leader', text: database => database.leader ?? 'all nodes'},
+    {title: 'Leader', text: database => database.leader ?? state.cluster.ring.leader ?? 'all nodes'},
 ];
 
 function limitOf({maxmemory, shares_maxmemory: isShared}) { return maxmemory ? `${bytes(maxmemory)}${isShared ? ', shared' : ''}` : '–'; }

@@ -83,10 +83,9 @@ function calmVerdict(cluster) {
 }
 
 /** All nodes are well, but keys have fewer copies than `replicas`. */
-function sharding({ring, nodes}) {
+function sharding({ring}) {
     if (!ring.shards) return '';
-    const leader = nodes.find(node => node.leads);
-    return ring.shards > 1 ? `The keys are in ${count(ring.shards)} shards.` : `The ring is one shard${leader ? `, led by ${leader.id}` : ''}.`;
+    return ring.shards > 1 ? `The keys are in ${count(ring.shards)} shards.` : `The ring is one shard${ring.leader ? `, led by ${ring.leader}` : ''}.`;
 }
 
 function shortageVerdict({ring, slots}, well, number) {

@@ -9,7 +9,7 @@ struct DatabaseReport {
     let settings: Parameters.OfDatabase
     /// The bound of the databases that have none of their own.
     let ringMaxmemory: UInt64
-    /// Nil for a database 0 of which every node leads a part.
+    /// Nil for a database 0 that is spread over the slots, even in a ring of one shard: released programs rely on that.
     let leader: NodeID?
 
     /// Database 0, and each other one that has keys or settings or has been read.
@@ -34,7 +34,7 @@ struct DatabaseReport {
             let database: Database = layout.resolve(Database(number: figures.number))
             return DatabaseReport(
                 figures: figures, settings: parameters[database], ringMaxmemory: parameters.maxmemory,
-                leader: anySlot(of: database).flatMap(leader))
+                leader: database.slot.flatMap(leader))
         }
     }
 

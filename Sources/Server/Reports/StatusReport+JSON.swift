@@ -11,6 +11,7 @@ extension StatusReport {
             object.add("replicas", replicas)
             object.add("nodes", nodes.count)
             if let shards { object.add("shards", shards) }
+            if let leader { object.add("leader", leader.text) }
         }
         text.addObjects("nodes", nodes, write)
         text.addObjects("waiting", itemsOfAllNodes(\.waiting)) { waiting, object in

@@ -23,6 +23,8 @@ struct StatusReport {
     var redundancy: Redundancy = Redundancy()
     /// Nil in a ring with a shard for each slot.
     var shards: Int?
+    /// Nil unless the ring is one shard.
+    var leader: NodeID?
     var summary: String?
     var machineWarning: String?
     var databases: [DatabaseReport] = []
