@@ -222,3 +222,21 @@ let package = Package(
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
 )
+
+/// The names of all targets that this one depends on, directly or not.
+func dependencyNames(of name: String, among targets: [Target]) -> Set<String> {
+    var (found, open): (Set<String>, [String]) = ([], [name])
+    while let next = open.popLast() {
+        for case .byNameItem(let other, _) in targets.first(where: { $0.name == next })?.dependencies ?? []
+        where found.insert(other).inserted {
+            open.append(other)
+        }
+    }
+    return found
+}
+
+// SwiftPM recompiles a module only when a direct dependency changes, but optimized code also contains the field offsets of indirect
+// ones. Without this, an incremental build can link stale code that crashes.
+for target in package.targets where !target.dependencies.isEmpty {
+    target.dependencies = dependencyNames(of: target.name, among: package.targets).sorted().map { .byName(name: $0) }
+}
