@@ -59,7 +59,8 @@ struct Inquiries<Answer> {
 
     /// Returns the completions for the caller to run, because they may begin new inquiries.
     mutating func removeFinished() -> [() -> Void] {
-        guard open.contains(where: \.awaited.isEmpty) else { return [] }
+        // This runs in every tick, and a key path into a generic type is built anew at each use.
+        guard !open.isEmpty else { return [] }
         let finished = open.filter(\.awaited.isEmpty)
         open.removeAll(where: \.awaited.isEmpty)
         return finished.map { inquiry in { inquiry.completion(inquiry.answers) } }
