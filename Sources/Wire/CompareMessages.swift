@@ -85,3 +85,28 @@ extension Difference: WireFormat {
             tail: try reader.readOptional())
     }
 }
+
+/// Answers `Fetch.Want.equalSlots`, as of the position `applied`.
+package struct EqualSlots: Equatable, Sendable {
+    /// So many of the first slots have the sender's digests.
+    package let equalCount: UInt32
+    /// So many after those are to be compared in chunks.
+    package let comparedCount: UInt32
+    package let applied: Version
+
+    package init(equalCount: UInt32, comparedCount: UInt32, applied: Version) {
+        (self.equalCount, self.comparedCount, self.applied) = (equalCount, comparedCount, applied)
+    }
+}
+
+extension EqualSlots: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(equalCount)
+        writer.write(comparedCount)
+        writer.write(applied)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        try self.init(equalCount: reader.readUInt32(), comparedCount: reader.readUInt32(), applied: reader.read())
+    }
+}

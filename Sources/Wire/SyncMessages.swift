@@ -12,6 +12,8 @@ package struct Fetch: Equatable, Sendable {
         case compare(KeyRange, digest: UInt64)
         /// The sender has these entries there, in key order, and wants what makes them right.
         case difference(KeyRange, names: [EntryName])
+        /// The sender has these digests in the next slots of a wide shard, and wants to know which of them it can skip.
+        case equalSlots(from: Slot, digests: [UInt64])
 
         package var isLog: Bool {
             if case .log = self { true } else { false }
@@ -56,6 +58,10 @@ extension Fetch: WireFormat {
             writer.write(UInt8(5))
             writer.write(range)
             writer.write(names)
+        case .equalSlots(let first, let digests):
+            writer.write(UInt8(6))
+            writer.write(first)
+            writer.write(digests)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -78,6 +84,9 @@ extension Fetch: WireFormat {
         case 5:
             let range: KeyRange = try reader.read()
             return .difference(range, names: try reader.readArray(elementBytesMin: 16))
+        case 6:
+            let first: Slot = try reader.read()
+            return .equalSlots(from: first, digests: try reader.readArray(elementBytesMin: 8))
         default: throw .invalid("fetch")
         }
     }
@@ -132,11 +141,12 @@ package struct Supply: Equatable, Sendable {
         /// What the sender has from the key asked for up to `through` is not what the receiver has there.
         case differs(through: [UInt8]?)
         case difference(Difference)
+        case equalSlots(EqualSlots)
 
         /// Whether who takes it gives up the table that it has.
         package var replacesTable: Bool {
             switch self {
-            case .copyNeeded, .chunk, .differs, .difference: true
+            case .copyNeeded, .chunk, .differs, .difference, .equalSlots: true
             case .log, .refused, .later: false
             }
         }
@@ -228,6 +238,9 @@ extension Supply: WireFormat {
         case .difference(let difference):
             writer.write(UInt8(6))
             writer.write(difference)
+        case .equalSlots(let slots):
+            writer.write(UInt8(8))
+            writer.write(slots)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -257,6 +270,7 @@ extension Supply: WireFormat {
         case 7: return .later
         case 5: return .differs(through: try reader.readOptionalKey())
         case 6: return .difference(try reader.read())
+        case 8: return .equalSlots(try reader.read())
         default: throw .invalid("supply")
         }
     }

@@ -28,7 +28,8 @@ final class PeerMessageTests: XCTestCase {
         let supplies: [Supply.Content] = [
             .log(previous: version, entries: [set, lost], commit: version, digest: 5), .copyNeeded, .refused, .later,
             .log(previous: version, entries: [], commit: version, digest: nil),
-            .differs(through: nil), .differs(through: [1]),
+            .equalSlots(EqualSlots(equalCount: 3, comparedCount: 7, applied: version)), .differs(through: nil),
+            .differs(through: [1]),
             .difference(
                 Difference(
                     entries: [KeyedEntry(key: [1], entry: entry)], lacking: [0, 7], through: [1], applied: version, tail: nil)),
@@ -46,7 +47,8 @@ final class PeerMessageTests: XCTestCase {
         ]
         let wants: [Fetch.Want] = [
             .log(heldEpoch: 1, position: version), .copy(after: nil), .copy(after: [9]),
-            .compare(KeyRange(after: nil, through: [1]), digest: 9), .compare(KeyRange(after: [1], through: nil), digest: 0),
+            .equalSlots(from: slot, digests: [0, 9]), .compare(KeyRange(after: nil, through: [1]), digest: 9),
+            .compare(KeyRange(after: [1], through: nil), digest: 0),
             .difference(KeyRange(after: [], through: nil), names: [EntryName(high: 1, low: 2)]),
         ]
         let results: [ForwardedResponse.Result] = [

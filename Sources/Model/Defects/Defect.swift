@@ -83,6 +83,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case copyPastTheLog = "copy-past-the-log"
     case applyBeyondTheHeldEpoch = "apply-beyond-the-held-epoch"
     case resumeWithoutTheLog = "resume-without-the-log"
+    case skipSlotsOfPartialCopies = "skip-slots-of-partial-copies"
     case compareWithoutDeletions = "compare-without-deletions"
 
     // Collections

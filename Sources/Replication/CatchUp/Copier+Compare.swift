@@ -21,16 +21,22 @@ extension Copier {
         guard capacity.hasSpaceForTable(of: replica) else { return capacity.postpone(replica) }
         if after == nil { replica.pull?.isEmptyAhead = false }
         if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
-        // Read ahead for the following chunks.
-        if let after { _ = replicator.prepareChunk(of: replica, after: after) }
-        guard let (entries, range) = replicator.ownPiece(of: replica, KeyRange(after: after, through: nil)) else { return }
+        var through: [UInt8]?
+        if let after {
+            guard !askForEqualSlots(of: replica, after: after, from: source) else { return }
+            through = replica.pull?.former?.comparedThrough
+            // Read ahead for the following chunks.
+            _ = replicator.prepareChunk(of: replica, after: after)
+        }
+        guard let (entries, range) = replicator.ownPiece(of: replica, KeyRange(after: after, through: through)) else { return }
+        let isAtEnd: Bool = entries.isEmpty && through == nil
         let tallies: [Tally] = replica.tallies(of: entries)
         // A tally hashes names, which are paths only in a shard of one slot.
         let digest: UInt64 = replica.isWide ? entries.digest : tallies.first?.digest ?? 0
         // The stream may still write to a held table.
-        replica.pull?.isEmptyAhead = entries.isEmpty && !replica.isHeld
+        replica.pull?.isEmptyAhead = isAtEnd && !replica.isHeld
         replica.pull?.compared = replica.isHeld ? nil : (range, tallies)
-        fetch(entries.isEmpty ? .copy(after: after) : .compare(range, digest: digest), of: replica, from: source)
+        fetch(isAtEnd ? .copy(after: after) : .compare(range, digest: digest), of: replica, from: source)
     }
 
     /// The source's digest of the chunk differs.

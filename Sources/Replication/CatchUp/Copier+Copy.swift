@@ -26,11 +26,11 @@ extension Copier {
         advance(replica, from: cursor, through: piece.through, applied: piece.applied, tail: piece.tail, pull)
     }
 
-    private typealias Cursor = (after: [UInt8]?, start: Version)
+    typealias Cursor = (after: [UInt8]?, start: Version)
 
     /// The last key copied, and the source's commit position from which the log is needed. The first chunk starts the copy.
     /// - Parameter applied: the source's commit position when it made the chunk.
-    private func cursor(of replica: Replica, at applied: Version, _ pull: Pull) -> Cursor? {
+    func cursor(of replica: Replica, at applied: Version, _ pull: Pull) -> Cursor? {
         guard case .copying(let after, let started) = pull.phase else { return nil }
         guard applied.epoch <= replica.epoch, applied >= started ?? applied, applied >= pull.newestChunk else {
             failPull(of: replica)
@@ -41,7 +41,7 @@ extension Copier {
         return (after, started ?? applied)
     }
 
-    private func advance(
+    func advance(
         _ replica: Replica, from cursor: Cursor, through: [UInt8]?, applied: Version, tail: CopyTail?, _ pull: Pull
     ) {
         replicator.markProgress(of: replica)
@@ -68,7 +68,7 @@ extension Copier {
     func suspendCopy(of replica: Replica, _ pull: Pull) {
         guard case .copying(let after?, let start?) = pull.phase, replica.holding == .partial else { return }
         replica.suspendedCopy = SuspendedCopy(
-            after: after, start: start, newestChunk: pull.newestChunk, generation: replica.generation)
+            after: after, start: start, newestChunk: pull.newestChunk, former: pull.former, generation: replica.generation)
     }
 
     /// Asks for the log first. If the source has trimmed it, the comparison starts over.
@@ -79,6 +79,7 @@ extension Copier {
         }
         replica.pull?.phase = .copying(after: copy.after, start: copy.start)
         replica.pull?.newestChunk = copy.newestChunk
+        replica.pull?.former = copy.former
         fetch(.log(heldEpoch: replica.epoch, position: copy.start), of: replica, from: source)
         return true
     }
@@ -161,6 +162,9 @@ extension Copier {
         }
         if replica.isHeld { replica.floor = max(replica.floor, replica.log.position) }
         replica.log = ShardLog(at: start)
+        // The tallies of a partial copy do not cover all of its records.
+        let isCounted: Bool = replica.holding == .whole && !replica.isCorrupt || has(.skipSlotsOfPartialCopies)
+        replica.pull?.former = replica.isWide && isCounted ? FormerTallies(of: replica) : nil
         replica.resetTallies()
         integrity.forgetScrub(of: replica)
         replica.generation &+= 1

@@ -173,6 +173,7 @@ package final class Copier: ReplicationPart {
             onChunk(entries, through: through, applied: applied, tail: tail, for: replica, pull)
         case .differs(let through): fetchDifference(of: replica, through: through, pull)
         case .difference(let difference): onDifference(difference, for: replica, pull)
+        case .equalSlots(let slots): onEqualSlots(slots, for: replica, pull)
         case .log(let previous, let entries, let commit, let digest):
             onLog(entries, after: previous, commit: commit, digest: digest, for: replica, pull)
         }
@@ -304,7 +305,7 @@ extension Copier {
         case .log: store.isPreparing(where: replica(supply.shard).holds)
         case .chunk: store.isBehind
         case .difference(let difference): !difference.entries.isEmpty && store.isBehind
-        case .later, .refused, .copyNeeded, .differs: false
+        case .later, .refused, .copyNeeded, .differs, .equalSlots: false
         }
     }
 }

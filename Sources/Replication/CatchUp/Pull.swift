@@ -32,6 +32,8 @@ struct Pull {
     var compared: (covered: KeyRange, tallies: [Tally])?
     /// The commit position at which entries were last named to the source.
     var namedAt: Version?
+    /// Nil if no slot can be skipped.
+    var former: FormerTallies?
     var lastHeard: Instant
     /// The latest commit position at which a chunk was read. The table may have entries up to that version.
     var newestChunk: Version = .zero
@@ -42,6 +44,7 @@ struct SuspendedCopy {
     let after: [UInt8]
     let start: Version
     let newestChunk: Version
+    let former: FormerTallies?
     /// The replica's generation. If that has changed, something else has replaced the table.
     let generation: UInt32
 }

@@ -108,6 +108,7 @@ package final class Supplier: ReplicationPart {
             case .copy(let after): chunk(of: replica, after: after, for: member)
             case .compare(let range, let digest): comparison(of: replica, range, digest: digest, for: member)
             case .difference(let range, let names): difference(of: replica, range, names: names, for: member)
+            case .equalSlots(let first, let digests): equalSlots(of: replica, from: first, digests: digests, for: member)
             }
         answer(fetch, with: content, to: member)
     }
@@ -166,6 +167,12 @@ package final class Supplier: ReplicationPart {
         return difference([], lacking: [], covered, of: replica)
     }
 
+    private func equalSlots(of replica: Replica, from first: Slot, digests: [UInt64], for member: Member) -> Supply.Content {
+        guard replica.holds(first) else { return .refused }
+        renewPin(of: replica, for: member.node)
+        return .equalSlots(EqualSlots(among: digests, from: first, in: replica, chunkBytes: settings.chunkBytesMax))
+    }
+
     private func difference(of replica: Replica, _ range: KeyRange, names: [EntryName], for member: Member) -> Supply.Content {
         guard let (entries, covered) = replicator.ownPiece(of: replica, range) else { return .refused }
         let theirs = Set(names)
@@ -198,7 +205,7 @@ extension Fetch.Want {
     /// The key after which the table is read; nil if it is read from the start, or not at all.
     fileprivate var cursor: [UInt8]? {
         switch self {
-        case .log: nil
+        case .log, .equalSlots: nil
         case .copy(let after): after
         case .compare(let range, _), .difference(let range, _): range.after
         }

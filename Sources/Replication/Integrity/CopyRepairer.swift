@@ -75,7 +75,7 @@ final class CopyRepairer: ReplicationPart {
         case .difference(let difference) where supply.epoch == replica.epoch:
             onDifference(difference, for: replica)
         case .later: break
-        case .refused, .copyNeeded, .chunk, .log, .difference:
+        case .refused, .copyNeeded, .chunk, .log, .difference, .equalSlots:
             // The next step tries another source.
             replica.scrub = nil
         }

@@ -10,14 +10,14 @@ package struct DefectHunt: Sendable {
     /// Within so many seeds each defect must show.
     package static let seedsMax: UInt64 = 1_000
     /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
-    /// `OneShardTests` and `GatewayTests`.
+    /// `OneShardTests`, `EqualSlotsTests` and `GatewayTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
         .keepCutsSecret, .keepCutNumbersSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero,
         .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch, .readShardsUnmarked,
         .prepareAcrossCuts, .reshapeWithoutRequestIDs, .reshapeWhileFlushing, .reshapeWithoutCutMarks, .retryPastTheAnchor,
-        .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly,
+        .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly, .skipSlotsOfPartialCopies,
     ]
 
     package let defect: Defect
