@@ -57,6 +57,7 @@ extension PartAccess {
     var lockTable: LockTable { service.lockTable }
     var admission: Admission { service.admission }
     var keyLocks: KeyLocks { service.keyLocks }
+    var heldKeyRules: HeldKeyRules { service.heldKeyRules }
     var lockDrain: LockDrain { service.lockDrain }
     var parking: Parking { service.parking }
     var busyNotices: BusyNotices { service.busyNotices }

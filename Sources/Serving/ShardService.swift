@@ -19,6 +19,7 @@ package final class ShardService {
     package let lockTable: LockTable = LockTable()
     package let admission: Admission
     let keyLocks: KeyLocks
+    let heldKeyRules: HeldKeyRules
     let lockDrain: LockDrain
     package let parking: Parking
     let busyNotices: BusyNotices
@@ -54,6 +55,7 @@ package final class ShardService {
         let queue: WaitQueue = WaitQueue()
         admission = Admission(replicator, queue, lockTable)
         keyLocks = KeyLocks(replicator)
+        heldKeyRules = HeldKeyRules(replicator)
         lockDrain = LockDrain(replicator)
         parking = Parking(replicator, queue)
         busyNotices = BusyNotices(replicator)
@@ -83,7 +85,8 @@ package final class ShardService {
         writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, earlyAnswers)
         requestRuns = RequestRuns(replicator, inPlaceReads, writePath, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
-            admission, keyLocks, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads, writePath,
+            admission, keyLocks, heldKeyRules, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads,
+            writePath,
             writeSets,
             earlyAnswers,
             executor,

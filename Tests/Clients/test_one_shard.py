@@ -154,6 +154,25 @@ class Concurrently(Base):
 
         self.assertEqual(self.at_every_node(work), 0)
 
+    def test_a_rename_of_a_large_list_holds_only_its_keys(self) -> None:
+        zero, other = self.client(), self.client()
+        for _ in range(20):
+            zero.rpush("large", *["e" * 500] * 5_000)
+
+        def is_served_meanwhile() -> bool:
+            """Memory has grown by a quarter, so the copy is being written. The same transaction shows that it has not taken effect."""
+            has_grown = other.info("memory")["used_memory_dataset"] > before * 5 // 4
+            return has_grown and other.pipeline().incr("other").llen("large").exists("moved").execute()[1:] == [100_000, 0]
+
+        before = other.info("memory")["used_memory_dataset"]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            renamed = pool.submit(zero.rename, "large", "moved")
+            seen = False
+            while not (seen or renamed.done()):
+                seen = is_served_meanwhile()
+            self.assertEqual([seen, renamed.result()], [True, True])
+        self.assertEqual([other.exists("large"), other.llen("moved")], [0, 100_000])
+
     def test_a_long_script_holds_only_its_own_database(self) -> None:
         zero, one = self.client(), self.client(database=1)
         with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -10,7 +10,13 @@ extension Admission {
     /// The locks on the databases that the request names, and on `awaited`.
     func locks(against request: ForwardedRequest, in replica: Replica, awaited: Awaited? = nil) -> Obstacles {
         guard replica.isWide else { return lockTable.obstacles(in: replica) }
-        return homes(of: request, in: replica, awaited: awaited).reduce(Obstacles()) { $0 + lockTable.obstacles(at: $1, replica) }
+        return homes(of: request, in: replica, awaited: awaited).reduce(Obstacles()) { all, home in
+            let found: Obstacles = lockTable.obstacles(at: home, replica)
+            let passes: Bool =
+                found == .keyedCommand && awaited?.database?.home(in: replica.shard) != home
+                && heldKeyRules.lets(request, passAt: home)
+            return passes ? all : all + found
+        }
     }
 
     func homes(of request: ForwardedRequest, in replica: Replica, awaited: Awaited?) -> [Slot] {

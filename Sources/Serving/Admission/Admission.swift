@@ -63,7 +63,7 @@ package final class Admission: ServingPart {
         var found: Obstacles = obstacles(in: replica)
         if replica.isWide, found.includeAny(.locks) || lockTable.mayBlock(slot, replica) {
             found = found.subtracting(.locks) + lockTable.obstacles(at: lockTable.home(of: database, for: slot, replica), replica)
-            if !lockTable.reservations(in: slot).isEmpty { found.formUnion(.reservation) }
+            if !lockTable.reservations(in: slot).isEmpty || heldKeyRules.holdsAnyKey(in: slot) { found.formUnion(.reservation) }
         }
         return !found.includeAny(relevant)
     }

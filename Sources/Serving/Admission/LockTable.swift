@@ -4,7 +4,7 @@ import TorcReplication
 /// Says what holds each slot in the shards that this node leads: a long command, a stored `SlotLock`, or reservations.
 ///
 /// A long command and a stored lock hold their slot. In a ring of one shard they are at a database's home slot (`Database.home`)
-/// instead, and hold that database. A reservation holds keys (`KeyLocks`), or its slot if the shard is not wide.
+/// instead, and hold that database, or some keys in it (`HeldKeys`). A reservation holds keys (`KeyLocks`), or its slot if the shard is not wide.
 ///
 /// Invariant: a row ends with its leadership. The next leader finds the stored locks in the shard itself.
 package final class LockTable {
@@ -42,6 +42,10 @@ package final class LockTable {
     @inline(__always)
     func mayBlock(_ slot: Slot, _ replica: Replica) -> Bool { !held.isEmpty && (held.contains(slot) || replica.spansRing) }
 
+    /// False if no database of a ring of one shard is locked.
+    @inline(__always)
+    var mayHoldDatabases: Bool { !homes.isEmpty }
+
     /// The slots of a wide shard for which `mayBlock`.
     func heldSlots(of replica: Replica) -> SlotSet { held.isEmpty ? held : held.intersection(replica.slots) }
 
@@ -57,7 +61,7 @@ package final class LockTable {
         var found: Obstacles = hasStoredLock(at: slot, replica) ? .storedLock : Obstacles()
         guard !rows.isEmpty else { return found }
         if !replica.isWide, !rows[slot.index].reservations.isEmpty { found.formUnion(.reservation) }
-        if let command = longCommand(at: slot) { found.formUnion(command.allowsRemovals ? .queuedCommand : .runningCommand) }
+        if let command = longCommand(at: slot) { found.formUnion(command.obstacle) }
         return found
     }
 

@@ -20,8 +20,10 @@ struct Obstacles: OptionSet {
     static var runningCommand: Obstacles { Obstacles(rawValue: 1 << 9) }
     /// Requests are in the wait queue. A partial shard tracks that by slot instead.
     static var waiters: Obstacles { Obstacles(rawValue: 1 << 10) }
+    /// A long command that holds only some keys of its databases (`HeldKeys`).
+    static var keyedCommand: Obstacles { Obstacles(rawValue: 1 << 11) }
 
-    static var longCommand: Obstacles { queuedCommand + runningCommand }
+    static var longCommand: Obstacles { queuedCommand + runningCommand + keyedCommand }
     static var locks: Obstacles { storedLock + reservation + longCommand }
     private static var notWritable: Obstacles { notServing + closing + incomplete + corrupt }
 
@@ -38,7 +40,7 @@ struct Obstacles: OptionSet {
     /// Expiry, eviction, flushes and garbage collection.
     static var forUpkeep: Obstacles { notWritable + sealed + storedLock + reservation + runningCommand }
     /// Trying the commands of blocked clients. That changes nothing, and a hot shard may never be without a reservation.
-    static var forWaking: Obstacles { notWritable + storedLock + longCommand }
+    static var forWaking: Obstacles { notWritable + storedLock + queuedCommand + runningCommand }
     /// Looking for abandoned locks, and applying or removing what a decided lock holds.
     static var forLockRecovery: Obstacles { notWritable }
     static var forUnlocking: Obstacles { notWritable + sealed + disputed }

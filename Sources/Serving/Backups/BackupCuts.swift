@@ -106,9 +106,10 @@ final class BackupCuts: ServingPart {
             ?? 0
     }
 
-    /// Whether some effects in a wide shard are prepared or staged, and not yet applied.
+    /// Whether some effects in a wide shard are prepared, staged or written ahead, and not yet applied.
     func hasUnresolvedLocks(_ replica: Replica) -> Bool {
         reservations.all(in: replica).contains(where: \.isPrepared)
+            || longCommands.commands(in: replica).contains { $0.pagesWrittenAt != nil }
             || lockTable.lockedSlots(of: replica).contains { lockTable.hasStoredLock(at: $0, replica) }
     }
 

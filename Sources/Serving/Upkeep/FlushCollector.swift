@@ -91,6 +91,7 @@ final class FlushCollector: ServingPart {
         guard walk.lastWrite <= replica.log.commit else { return }
         var (marker, changes, left, isLast): (FlushMarker, [LogEntry.KeyedChange], Int, Bool) = (marker, [], work, false)
         repeat {
+            guard !heldKeyRules.holdsAnyKey(in: walk.slot) else { break }
             walk.after = addRemovals(after: walk.after, in: walk.slot, &marker, to: &changes, work: &left)
             guard walk.after == nil else { continue }
             left -= Self.workPerSlot

@@ -64,11 +64,17 @@ package final class Executor: ServingPart {
         if snapshot != nil { view.draft.ignoreFlushes() }
         if isPlainRead { view.verifiesEntries = false }
         let answer: WriteAnswer = run(procedure, by: runner, on: view, as: request)
-        guard lockTable.mayBlock(slot, replica), overrun != slot, !cold.hasMissed,
-            let claim = keyLocks.conflict(of: view, isWrite: procedure.isWrite, replica)
+        guard lockTable.mayBlock(slot, replica) || lockTable.mayHoldDatabases, overrun != slot, !cold.hasMissed,
+            let needed = conflict(of: view, isWrite: procedure.isWrite, replica)
         else { return answer }
-        awaited = .keys(claim)
+        awaited = needed
         return .refused(.interrupted)
+    }
+
+    private func conflict(of view: ProcedureView, isWrite: Bool, _ replica: Replica) -> Awaited? {
+        if isWrite, let database = heldKeyRules.conflict(of: view.draft) { return .database(database) }
+        return lockTable.mayBlock(view.slot, replica)
+            ? keyLocks.conflict(of: view, isWrite: isWrite, replica).map(Awaited.keys) : nil
     }
 
     @inline(__always)

@@ -25,8 +25,9 @@ extension ProcedureView {
     private func has(_ name: [UInt8], in slot: Slot) -> Bool { draft.entry(name, in: slot).isThere }
 
     func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
-        hasScanned = true
         let (index, space): (NewNames, Space?) = (newNames(), Space(of: prefix, in: slot))
+        // Pages are covered by the lock on their key.
+        if space != .pages { hasScanned = true }
         let resumed: [UInt8]? = after.flatMap { $0.lexicographicallyPrecedes(prefix) ? nil : $0 }
         let start: [UInt8] = resumed ?? prefix
         // One more than is wanted shows whether the walk ends here.
@@ -140,7 +141,6 @@ extension ProcedureView {
     }
 
     func keyCount(of database: Database) -> Int {
-        hasScanned = true
         let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { Database(of: $0, in: $1) == database }.map(
             \.record)
         let changed: [RecordKey] = Set(draft.changedKeys(of: database) + pending).sorted()
@@ -148,7 +148,8 @@ extension ProcedureView {
     }
 
     func committedKeyCount(of database: Database) -> Int {
-        isTableFlushed(database) ? 0 : Int(clamping: service.keyQueries.keyCount(of: database, in: replica, at: draft.now))
+        hasScanned = true
+        return isTableFlushed(database) ? 0 : Int(clamping: service.keyQueries.keyCount(of: database, in: replica, at: draft.now))
     }
 
     /// How many more of these keys exist in the draft's view than in the table.

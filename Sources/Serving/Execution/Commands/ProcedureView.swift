@@ -16,7 +16,7 @@ final class ProcedureView: SlotView {
     var mayLeaveReplyUnlogged: Bool = false
     /// True once the procedure has used a database other than its own.
     var hasEnteredOthers: Bool = false
-    /// True once it has walked or counted keys, so that its result depends on keys that its draft does not have.
+    /// True once it has walked, counted or flushed keys, so that its result depends on keys that its draft does not have.
     var hasScanned: Bool = false
     /// The long command that has this view to itself.
     weak var command: LongCommand?
@@ -26,7 +26,7 @@ final class ProcedureView: SlotView {
         owner = Unmanaged.passUnretained(service)
         let writeSets: Unmanaged<WriteSets> = Unmanaged.passUnretained(service.writeSets)
         if let gate {
-            draft = Draft { entry, draft in gate.pass { writeSets.takeUnretainedValue().read(entry, into: draft) } }
+            draft = Draft { entry, draft in gate.pass { writeSets.takeUnretainedValue().readAndHold(entry, into: draft) } }
         } else {
             draft = Draft { entry, draft in writeSets._withUnsafeGuaranteedRef { $0.read(entry, into: draft) } }
         }

@@ -4,7 +4,8 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// A procedure that needs more than its share of a turn (docs/design/long-commands.md). It holds its databases until it is answered.
+/// A procedure that needs more than its share of a turn (docs/design/long-commands.md). Until it is answered it holds its databases,
+/// or only the keys that it uses there.
 final class LongCommand {
     ///     queued ──▶ running ──▶ computed ──▶ (answered: a read, a refusal, or effects that fit one log entry)
     ///                               └──▶ staging ──▶ applying ──▶ (answered)
@@ -14,6 +15,7 @@ final class LongCommand {
         /// The node is at its limit of long commands, or eviction or upkeep has to catch up.
         case queued
         case running(SlicedRun<LongResult>, ProcedureView)
+        /// The pages of new collections are written in this phase.
         case computed(WriteAnswer)
         case staging(WriteAnswer, SlotLock)
         /// The decision is in the log.
@@ -25,11 +27,17 @@ final class LongCommand {
     let procedure: Procedure
     /// Where it has its locks: the home slot of its own database, then those of others that it has entered.
     var homes: [Slot]
+    /// Nil if it holds its databases whole.
+    var heldKeys: HeldKeys?
     /// What kept it out of another database. It starts again when that is free.
     var awaited: Awaited?
     var phase: Phase = .queued
     /// The effects still to be logged, one piece for each log entry, in reverse order.
     var effects: [[LogEntry.KeyedChange]] = []
+    /// The same for its `NewPages`.
+    var pages: [[LogEntry.KeyedChange]] = []
+    /// The entry with the latest piece of those; nil before the first.
+    var pagesWrittenAt: Version?
     /// The keyspace events that no log entry carries yet.
     var events: ArraySlice<NameEvent> = []
     var dueAt: Instant
@@ -52,6 +60,8 @@ final class LongCommand {
     /// True until the command reads anything. False if it watches keys, since those were checked before it was queued.
     var allowsRemovals: Bool { if case .queued = phase { procedure.expectations.isEmpty } else { false } }
 
+    var obstacle: Obstacles { heldKeys != nil ? .keyedCommand : allowsRemovals ? .queuedCommand : .runningCommand }
+
     /// True while one of its scripts may still be running.
     var runsScript: Bool {
         switch phase {
@@ -59,6 +69,9 @@ final class LongCommand {
         case .computed, .staging, .applying: false
         }
     }
+
+    /// Drops its result and runs it again, with its databases held whole.
+    func restartExclusively() { (heldKeys, phase, effects, pages, pagesWrittenAt) = (nil, .queued, [], [], nil) }
 
     func countTime(until now: Instant) {
         runTime += min(now.since(steppedAt), .seconds(1))

@@ -15,11 +15,25 @@ extension LongCommands {
     /// The most uncommitted entries of one command. A member may receive them all in one turn.
     static let stagedEntriesMax: Int = 2
 
+    /// Appends the next piece of the command's `NewPages`, once the one before it is committed.
+    func writePages(of command: LongCommand, _ replica: Replica) {
+        guard command.pagesWrittenAt ?? .zero <= replica.log.commit, replicator.hasRoom(replica),
+            let piece = command.pages.popLast()
+        else { return }
+        let markers: [LogEntry.KeyedChange] = has(.writePagesUnmarked) ? [] : NewPages.marking(piece)
+        guard let version = replicator.propose(.several(markers + piece), in: command.homes[0]) else {
+            return requeue(command, replica)
+        }
+        (command.pagesWrittenAt, command.dueAt) = (version, now + service.settings.slicePause)
+    }
+
     func appendEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
         guard let version = replica.nextVersion else { return requeue(command, replica) }
         guard !replica.isWide || replicator.hasRoom(replica) else { return }
         guard command.effects.count <= 1 else {
             let id: SlotLock.ID = SlotLock.ID(slot: command.homes[0], version: version)
+            // Staged effects are applied in pieces, which nobody may see.
+            command.heldKeys = nil
             return stage(command, answer, under: SlotLock(id, home: id, for: nil), replica, leadership)
         }
         let view: ProcedureView = writeSets.begin(version, in: command.request.slot, of: replica)

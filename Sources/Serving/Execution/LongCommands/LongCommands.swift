@@ -7,8 +7,9 @@ import TorcWire
 /// Reruns procedures that have exceeded their share of a turn, from the start and in slices (docs/design/long-commands.md).
 ///
 /// Invariant: from the moment a long command enters a database to its answer, the leader admits no other request for that database in
-/// the shard (`LockTable`). From the first slice on it does no upkeep there either. So all slices see the same state, and the command
-/// is atomic. It never waits for a database while it holds another.
+/// the shard (`LockTable`), or none that changes the command's keys (`HeldKeyRules`). The same goes for upkeep from the first slice on. So all
+/// slices see the same state, and the command is atomic. A database has one long command at a time, which never waits for another
+/// database while it holds this one.
 package final class LongCommands: ServingPart {
     /// In the order of their next steps.
     private(set) var commands: [LongCommand] = []
@@ -37,8 +38,13 @@ package final class LongCommands: ServingPart {
             return executor.noteAwaited(.keys(claim))
         }
         let home: Slot = lockTable.home(of: procedure.database, for: request.slot, replica)
+        if lockTable.obstacles(at: home, replica) == .keyedCommand {
+            executor.clearOverrun()
+            return executor.noteAwaited(.database(procedure.database))
+        }
         replicator.check(!lockTable.isLocked(at: home, replica), "a long command begins only in a free database")
         let command: LongCommand = LongCommand(procedure, for: request, from: origin, at: home, now: now)
+        if replica.spansRing, !writeSets.view.hasScanned { command.heldKeys = HeldKeys(for: procedure) }
         lockTable.set(longCommand: command, at: home, replica)
         pauses[home, default: UpkeepPause()].onCommandQueued(at: now)
         executor.clearOverrun()
@@ -51,7 +57,8 @@ package final class LongCommands: ServingPart {
     func admit(to database: Database, _ command: LongCommand?, in replica: Replica) -> Bool {
         let home: Slot = database.home(in: replica.shard)
         if command?.homes.contains(home) == true { return true }
-        // A procedure on the loop is checked for key locks when it has run.
+        // A procedure on the loop is checked for locks on keys when it has run.
+        if command == nil, lockTable.obstacles(at: home, replica) == .keyedCommand { return true }
         let claim: Claim? = command == nil ? nil : keyLocks.conflict(ofAllKeysFor: home, isWrite: true, replica)
         if let awaited: Awaited = lockTable.isLocked(at: home, replica) ? .database(database) : claim.map(Awaited.keys) {
             guard !has(.selectPastLocks) else { return true }
@@ -95,6 +102,7 @@ package final class LongCommands: ServingPart {
                     .outcome(.full(reason)), to: command.request.number, at: command.origin)
             }
         }
+        if command.heldKeys.map(heldKeyRules.mustGiveUp) == true { command.restartExclusively() }
         switch command.phase {
         case .queued where waitsForUpkeep(command, replica): command.skipTime(until: now)
         case .queued, .running:
@@ -106,6 +114,7 @@ package final class LongCommands: ServingPart {
                 readPath.awaitConfirmation(
                     of: command.request, from: command.origin, replica, outcome: executor.outcome(ofRead: answer, replica))
             }
+        case .computed where !command.pages.isEmpty: if leadership.phase == .open { writePages(of: command, replica) }
         case .computed(let answer): if leadership.phase == .open { appendEffects(of: command, answer, replica, leadership) }
         case .staging(let answer, let lock):
             if leadership.phase == .open { stage(command, answer, under: lock, replica, leadership) }
@@ -147,13 +156,18 @@ package final class LongCommands: ServingPart {
         if replica.isWide { own.draft.idVersion = reservations.issueTicket(in: replica) }
         if !procedure.isWrite { own.verifiesEntries = false }
         let (slot, request): (GatedView, RequestID) = (GatedView(own, behind: gate), command.request.request)
+        let holdsKeys: Bool = command.heldKeys != nil
         // This node may be gone before the thread ends, but not while the gate is open.
         let node: Unmanaged<LongCommands> = Unmanaged.passUnretained(self)
         let run: SlicedRun<LongResult>? = SlicedRun(behind: gate) {
             let reply: [UInt8]
             do throws(OperationFault) { reply = try runner.run(procedure, on: slot) } catch { return LongResult(.refused(error)) }
             guard procedure.isWrite else { return LongResult(.written(.reply(reply))) }
-            if slot.draft.makesPages || gate.pass({ node.takeUnretainedValue().writeSets.mustSeeHeads(own.replica) }) == true {
+            if slot.draft.databasesUnderFlush.contains(where: slot.draft.hasFlushed) { gate.pass { own.hasScanned = true } }
+            // This also reads, and so holds, every key that the command has replaced without looking.
+            if slot.draft.makesPages || holdsKeys
+                || gate.pass({ node.takeUnretainedValue().writeSets.mustSeeHeads(own.replica) }) == true
+            {
                 slot.draft.updateTimers()
                 slot.draft.noteGarbage()
             }
@@ -182,12 +196,14 @@ package final class LongCommands: ServingPart {
 
     private func advance(_ command: LongCommand) {
         guard case .running(let run, let own) = command.phase else { return }
-        switch writeSets.showing(own, { run.advance(by: service.settings.slice) }) {
+        let progress: SlicedRun<LongResult>.Progress = writeSets.showing(own) { run.advance(by: service.settings.slice) }
+        if own.hasScanned, command.heldKeys != nil { return command.restartExclusively() }
+        switch progress {
         case .reading: command.dueAt = now + service.settings.slicePause
         case .computing: break
         case .finished(let result):
             (command.phase, command.effects, command.events) = (.computed(result.answer), result.effects, result.events[...])
-            (command.capacityNeeded, command.dueAt) = (result.capacityNeeded, now)
+            (command.pages, command.capacityNeeded, command.dueAt) = (result.pages, result.capacityNeeded, now)
         }
     }
 

@@ -7,6 +7,8 @@ struct LongResult {
     let answer: WriteAnswer
     /// One piece for each log entry, in reverse order.
     private(set) var effects: [[LogEntry.KeyedChange]] = []
+    /// The same for the `NewPages`, which are written first.
+    private(set) var pages: [[LogEntry.KeyedChange]] = []
     private(set) var events: [NameEvent] = []
     private(set) var capacityNeeded: Write?
 
@@ -16,22 +18,17 @@ struct LongResult {
     init(_ answer: WriteAnswer, changesOf view: GatedView, countMax: Int?) {
         let draft: Draft = view.draft
         (self.answer, events, capacityNeeded) = (answer, draft.events ?? [], view.capacityNeeded)
-        var (piece, bytes): ([LogEntry.KeyedChange], Int) = ([], 0)
+        var pieces: EffectPieces = EffectPieces(changesMax: countMax)
+        var newPages: NewPages? = draft.spansRing ? countMax.map(NewPages.init(changesMax:)) : nil
         // A flush comes first, so that it does not hide the keys that the command set afterwards.
         for marker in draft.databasesUnderFlush.filter(draft.hasFlushed).map(draft.marker(of:)) {
-            piece.append(draft.change(of: marker))
+            pieces.append(draft.change(of: marker))
         }
         draft.forEachChanged { entry in
-            guard Space(of: entry.name, in: entry.slot) != .flush else { return }
-            let size: Int = entry.name.count + entry.bytes.count
-            if let countMax, !piece.isEmpty, piece.count >= countMax || bytes + size > Limits.piecePayloadMax {
-                effects.append(exchange(&piece, with: []))
-                bytes = 0
-            }
-            piece.append(draft.change(of: entry))
-            bytes += size
+            guard Space(of: entry.name, in: entry.slot) != .flush, newPages?.add(entry, of: draft) != true else { return }
+            pieces.append(draft.change(of: entry))
         }
-        if !piece.isEmpty { effects.append(piece) }
-        effects.reverse()
+        for change in newPages?.unmarking ?? [] { pieces.append(change) }
+        (effects, pages) = (pieces.reversed, newPages?.reversedPieces ?? [])
     }
 }

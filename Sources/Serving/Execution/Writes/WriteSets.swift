@@ -57,6 +57,15 @@ package final class WriteSets: ServingPart {
         if let found = keyspace.tableEntry(Array(entry.name), in: slot) { draft.fill(entry, with: found) }
     }
 
+    /// The same for a long command, which may hold only the keys that it reads.
+    func readAndHold(_ entry: DraftEntry, into draft: Draft) {
+        read(entry, into: draft)
+        guard entry.database != nil, let command = view.command, command.heldKeys != nil else { return }
+        command.heldKeys?.add(entry, of: draft)
+        // Until now, other requests could add pages to that key.
+        draft.newNames = nil
+    }
+
     private var showsPendingWrites: Bool { view.isOfCopy ? has(.showPendingOnCopies) : !has(.runOnTheTable) }
 
     /// Completes the draft as the slot's next write.

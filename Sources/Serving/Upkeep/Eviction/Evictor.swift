@@ -78,6 +78,11 @@ final class Evictor: ServingPart {
         return pools[index].isFull || policy.isVolatile && pools[index].isStarved
     }
 
+    /// True if the database evicts keys, and its pool is far over the limit.
+    func isFarBehind(in database: Database) -> Bool {
+        parameters[database].policy != .noEviction && poolIndices[Int(database.number)].map { pools[$0].isFarOver } == true
+    }
+
     var hasPools: Bool { !pools.isEmpty }
     var isAnyPoolFull: Bool { pools.contains { $0.isFull || $0.isStarved } }
 

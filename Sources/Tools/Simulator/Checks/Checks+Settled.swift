@@ -8,7 +8,8 @@ extension Checks {
         if let problem = misplaced(in: world) ?? expiring(in: world) { return problem }
         let problems: [String?] = [
             world.collections?.unsettled, world.relocations?.unsettled, world.flushes?.unsettled, world.longCommands?.unsettled,
-            world.databaseLocks?.unsettled, world.channels?.unsettled, world.cache?.unsettled, world.crossSlot?.unsettled,
+            world.databaseLocks?.unsettled, world.moves?.unsettled, world.channels?.unsettled, world.cache?.unsettled,
+            world.crossSlot?.unsettled,
         ]
         return problems.compactMap(\.self).first ?? unsettledGateways(in: world)
     }

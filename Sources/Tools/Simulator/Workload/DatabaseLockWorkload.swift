@@ -21,7 +21,7 @@ final class DatabaseLockWorkload: SideWorkload {
 
     private var numbers: Set<Substring> = []
 
-    init(_ world: World) { super.init(world, number: 45) }
+    init(_ world: World) { super.init(world, number: 48) }
 
     private static func script(_ byte: UInt8, _ text: String) -> Script {
         Script(sha: Array(repeating: byte, count: Script.shaBytes), text: Array(text.utf8), isReadOnly: false)

@@ -21,6 +21,7 @@ extension World {
         channels?.start()
         longCommands?.start()
         databaseLocks?.start()
+        moves?.start()
         cache?.start()
         tracking?.start()
         crossSlot?.start()

@@ -26,6 +26,7 @@ package final class World {
     private(set) lazy var relocations = settings.hasRelocations ? RelocationWorkload(self) : nil
     private(set) lazy var databaseLocks: DatabaseLockWorkload? =
         settings.isOneShard && settings.hasLongCommands ? DatabaseLockWorkload(self) : nil
+    private(set) lazy var moves: MoveWorkload? = settings.isOneShard && settings.hasLongCommands ? MoveWorkload(self) : nil
     private(set) lazy var longCommands: LongWorkload? = settings.hasLongCommands ? LongWorkload(self) : nil
     private(set) lazy var flushes: FlushWorkload? = settings.hasFlushes ? FlushWorkload(self) : nil
     private(set) lazy var early: AsyncWorkload? = settings.serving.alwaysAsync.map { AsyncWorkload(self, in: $0) }
@@ -39,7 +40,7 @@ package final class World {
     var sideClients: [SideClients] {
         [
             collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, databaseLocks?.clients,
-            early?.clients, cache?.clients,
+            moves?.clients, early?.clients, cache?.clients,
             tracking?.clients, crossSlot?.clients, backups?.clients, measuringClients,
         ].compactMap { $0 }
     }
@@ -95,7 +96,7 @@ package final class World {
         if settings.hasCrossSlot { slots.formUnion(CrossSlotWorkload.slots) }
         if settings.hasRelocations { slots.formUnion(RelocationWorkload.databases.compactMap(\.slot)) }
         if settings.hasFlushes { slots.formUnion(FlushWorkload.databases.compactMap(\.slot)) }
-        if settings.isOneShard, settings.hasLongCommands { slots.formUnion(DatabaseLockWorkload.slots) }
+        if settings.isOneShard, settings.hasLongCommands { slots.formUnion(DatabaseLockWorkload.slots + MoveWorkload.slots) }
         if settings.hasLongCommands { slots.insert(LongWorkload.database.slot(of: [])) }
         if settings.hasTracking { slots.insert(TrackingWorkload.database.slot(of: [])) }
         return (slots.sorted(), keys)
