@@ -1,10 +1,11 @@
-"""Rings that split and merge: their speed beside a log for each slot, and how long a change of shape holds writes."""
+"""Rings that split and merge: their speed beside the last release, and how long a change of shape holds writes."""
 
 import concurrent.futures
 import datetime
 import functools
 import pathlib
 import signal
+import subprocess
 import threading
 import time
 
@@ -42,7 +43,8 @@ def rate(generator: loads.Generator, load: Load, shape: str, store: Torc) -> flo
 
 def speed(count: int) -> list[Row]:
     generator = loads.Generator()
-    stores = [Torc(count, "-fsync", "always", "-sharding", choice, storage="rocksdb") for choice in ("auto", "always")]
+    released = subprocess.check_output([pathlib.Path(__file__).parents[2] / "scripts" / "build-release"], text=True).strip()
+    stores = [Torc(count, "-fsync", "always", binaries=binaries, storage="rocksdb") for binaries in (None, released)]
     for store in stores:
         loads.prepare(store, database=0)
         store.load(settings.amount(1_000, reference_loads.KEYS))
@@ -50,7 +52,7 @@ def speed(count: int) -> list[Row]:
     for load in LOADS:
         for shape in list(SHAPES)[: 1 if load.name == "MSET of 10" else 2]:
             sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=settings.runs or 3)
-            rows.append(Row(f"{count} nodes: sharding auto ÷ always", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
+            rows.append(Row(f"{count} nodes ÷ the last release", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
     for store in stores:
         store.end()
     return rows
