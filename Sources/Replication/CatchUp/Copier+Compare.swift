@@ -91,7 +91,7 @@ extension Copier {
     /// corrupt entry at the source from spreading.
     func matchesSourceDigest(_ replica: Replica, commit: Version, digest: UInt64?, _ pull: Pull) -> Bool {
         guard case .replaying = pull.phase, let digest, replica.log.commit == commit else { return true }
-        sync.counters.copiesTaken += 1
+        sync.counters.copiesTaken += UInt64(replica.slotCount)
         guard replica.tally.digest != digest else { return true }
         // Either side may be wrong, so the source recounts and this copy is compared again.
         send(.doubt(replica.shard), to: pull.source.node)

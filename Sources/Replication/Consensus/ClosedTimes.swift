@@ -1,13 +1,13 @@
-/// A histogram of how long reconfigurations kept shards closed to writes and to reads at `quorum`.
+/// A histogram of how long reconfigurations kept slots closed to writes and to reads at `quorum`.
 struct ClosedTimes {
     /// One bucket for each millisecond. The last one counts all longer times.
     private var counts = [UInt32](repeating: 0, count: 1_024)
     private(set) var count = 0
     private var longest = Duration.zero
 
-    mutating func add(_ duration: Duration) {
-        counts[min(Int(duration.wholeMicroseconds / 1_000), counts.count - 1)] += 1
-        count += 1
+    mutating func add(_ duration: Duration, slots: Int = 1) {
+        counts[min(Int(duration.wholeMicroseconds / 1_000), counts.count - 1)] += UInt32(slots)
+        count += slots
         longest = max(longest, duration)
     }
 

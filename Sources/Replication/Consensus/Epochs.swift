@@ -56,7 +56,7 @@ package final class Epochs: ReplicationPart {
             lead(replica, configuration)
             if configuration.epoch > 1 { replica.leadership?.reconfiguration = closedSince.map { (.kept, $0) } ?? (.taken, now) }
         } else if let closedSince {
-            reconfigurationTimes.add(.given, since: closedSince, now: now)
+            reconfigurationTimes.add(.given, slots: replica.slotCount, since: closedSince, now: now)
         }
         if isRemembered, replica.isComplete {
             if replica.leadership != nil { openIfPossible(replica) } else { spreader.declare(replica.shard) }
@@ -164,7 +164,9 @@ package final class Epochs: ReplicationPart {
         guard complete.count + 1 >= configuration.majority else { return }
         replicator.check(replica.log.position == configuration.base, "a leader opens at the base of its epoch")
         leadership.phase = .open
-        if let (kind, since) = leadership.reconfiguration { reconfigurationTimes.add(kind, since: since, now: now) }
+        if let (kind, since) = leadership.reconfiguration {
+            reconfigurationTimes.add(kind, slots: replica.slotCount, since: since, now: now)
+        }
         leadership.reconfiguration = nil
         leadership.opened = replica.digestReport
         replicator.hurryStream(of: replica)

@@ -16,8 +16,8 @@ package struct ReconfigurationTimes {
     /// Since the start.
     package private(set) var histograms: [Kind: DurationHistogram] = [:]
 
-    mutating func add(_ kind: Kind, since: Instant, now: Instant) {
-        times[kind, default: ClosedTimes()].add(now.since(since))
+    mutating func add(_ kind: Kind, slots: Int, since: Instant, now: Instant) {
+        times[kind, default: ClosedTimes()].add(now.since(since), slots: slots)
         histograms[kind, default: DurationHistogram()].note(now.since(since))
         lastAt = now
     }

@@ -24,14 +24,14 @@ final class ClosedTimesTests: XCTestCase {
         let at = Instant(microseconds: 5_000_000)
         XCTAssertNil(times.takeSummary(now: at, quietFor: .seconds(1)))
         for (kind, milliseconds) in [(ReconfigurationTimes.Kind.kept, 2), (.given, 3), (.given, 4)] {
-            times.add(kind, since: Instant(microseconds: 5_000_000 - UInt64(milliseconds) * 1_000), now: at)
+            times.add(kind, slots: 10, since: Instant(microseconds: 5_000_000 - UInt64(milliseconds) * 1_000), now: at)
         }
         XCTAssertNil(times.takeSummary(now: at + .milliseconds(999), quietFor: .seconds(1)))
         let words = times.takeSummary(now: at + .seconds(1), quietFor: .seconds(1))
         XCTAssertEqual(
             words,
-            "1 slots kept, closed for 2 ms (median), 2 ms (p99), 2 ms at most; "
-                + "2 slots given away, closed for 4 ms (median), 4 ms (p99), 4 ms at most")
+            "10 slots kept, closed for 2 ms (median), 2 ms (p99), 2 ms at most; "
+                + "20 slots given away, closed for 4 ms (median), 4 ms (p99), 4 ms at most")
         XCTAssertNil(times.takeSummary(now: at + .seconds(9), quietFor: .zero))
         XCTAssertEqual(times.histograms.mapValues(\.count), [.kept: 1, .given: 2], "since the start")
     }
