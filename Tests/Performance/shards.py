@@ -27,7 +27,7 @@ LOADS = [
     *(load for load in reference_loads.ALL if load.name in NAMES),
     Load("GET and SET", lines("GET key:0000????????", "SET key:0000???????? VALUE"), writes=True),
 ]
-SHAPES = {"50 connections": (50, 1, 300), "pipeline 16": (50, 16, 400)}
+SHAPES = {"50 connections": (50, 1, 1_000), "pipeline 16": (50, 16, 1_000)}
 # A write counts for a change of shape if it was open this close to the line in the log.
 MARGIN_SECONDS = 0.25
 
@@ -51,7 +51,7 @@ def speed(count: int) -> list[Row]:
     rows = []
     for load in LOADS:
         for shape in list(SHAPES)[: 1 if load.name == "MSET of 10" else 2]:
-            sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=settings.runs or 3)
+            sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=settings.runs or 5)
             rows.append(Row(f"{count} nodes ÷ the last release", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
     for store in stores:
         store.end()
