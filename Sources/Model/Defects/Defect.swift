@@ -196,6 +196,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case neverRenewEpochs = "never-renew-epochs"
 
     // Bugs that the simulator found. Each has a plan in Tests/Plans or a unit test.
+    case deleteCopiedRequestIDs = "delete-copied-request-ids"
     case applyStaleDifferences = "apply-stale-differences"
     case inquireInDatabaseZero = "inquire-in-database-zero"
     case abandonAcceptedRepairs = "abandon-accepted-repairs"

@@ -180,6 +180,7 @@ extension Copier {
     }
 
     private func replaceRequests(_ tail: CopyTail, into replica: Replica) {
+        if !has(.deleteCopiedRequestIDs) { reshaper.deleteFormerRequests(of: replica.shard) }
         for old in replica.requests?.kept ?? [] {
             store.setMeta(.request(replica.shard, old.version), to: nil)
         }

@@ -16,12 +16,20 @@ struct FormerRequests: ~Copyable {
         stored.append((old.shard, table, 0))
     }
 
-    mutating func onTick(at replicator: Replicator) {
-        var left: Int = Self.deletionsPerTickMax
+    mutating func onTick(at replicator: Replicator) { delete(upTo: Self.deletionsPerTickMax, at: replicator) }
+
+    /// Call this before a copy stores its ids. They may have the same shard name and versions, and must not be deleted later.
+    mutating func deleteAll(of shard: ShardID, at replicator: Replicator) {
+        guard (0..<stored.count).contains(where: { stored[$0].shard == shard }) else { return }
+        delete(upTo: .max, at: replicator)
+    }
+
+    private mutating func delete(upTo count: Int, at replicator: Replicator) {
+        var left: Int = count
         while left > 0, var item = stored.popFirst() {
             // A new shard of the same name may have stored a mark in the place of an id.
             let marks: Set<Version> = Set(replicator.replica(item.shard).requests?.marks.map(\.version) ?? [])
-            let end: Int = min(item.table.count, item.next + left)
+            let end: Int = item.next + min(item.table.count - item.next, left)
             for version in (item.next..<end).map(item.table.version) where !marks.contains(version) {
                 replicator.store.setMeta(.request(item.shard, version), to: nil)
             }

@@ -66,6 +66,8 @@ package final class Reshaper: ReplicationPart {
         if let node, node != me.node, asked.insert(node).inserted { spreader.sendDigests(to: node) }
     }
 
+    func deleteFormerRequests(of shard: ShardID) { formerRequests.deleteAll(of: shard, at: replicator) }
+
     func onTick() {
         if !asked.isEmpty { asked = [] }
         formerRequests.onTick(at: replicator)

@@ -2,6 +2,7 @@ import TorcModel
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
 @testable import TorcReplication
 @testable import TorcServing
 
@@ -88,6 +89,31 @@ final class OneShardTests: XCTestCase {
         let back = try ring.nodes.restart(away)
         assertCopiesAreEqual()
         XCTAssertEqual(back.node?.replicator.reporter.syncCounters.entriesTaken, 2)
+    }
+
+    /// A member returns with its old data under a new disk id, takes a copy, and restarts.
+    private func remembersRequestsAfterACopy(_ change: @escaping (inout NodeSettings) -> Void) throws -> Bool {
+        ring = Self.makeRing(change)
+        let (id, old) = (RequestID(origin: 1 << 63 | 7, number: 1), ring.followers[0])
+        _ = ring.nodes.submit(
+            ring.leader, .set(value: [1], ttlMilliseconds: nil), Array("{db1}a".utf8), as: ClientRequest(id: id, isRetry: false))
+        ring.nodes.run(for: .seconds(1))
+        ring.nodes.kill(old)
+        try old.remember(ring: XCTUnwrap(old.remembered).ring, incarnation: 0)
+        var settings = old.settings
+        settings.member = Member(node: old.id, disk: DiskID(rawValue: 33))
+        let renewed = try ring.nodes.restart(old, settings)
+        XCTAssertTrue(ring.nodes.run(until: { ring.replica(at: renewed)?.isComplete == true }))
+        ring.nodes.run(for: .seconds(1))
+        ring.nodes.kill(renewed)
+        return try ring.replica(at: ring.nodes.restart(renewed))?.findRequest(id) != nil
+    }
+
+    func test_copy_overLeftovers_keepsItsRequestIDsOnDisk() throws {
+        XCTAssertTrue(try remembersRequestsAfterACopy { _ in })
+        #if DEFECTS
+            XCTAssertFalse(try remembersRequestsAfterACopy { $0.replication.defect = .deleteCopiedRequestIDs })
+        #endif
     }
 
     func test_corruptRecord_inTheSecondSlot_isFoundAndRepaired() throws {

@@ -18,6 +18,7 @@ package struct DefectHunt: Sendable {
         .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch, .readShardsUnmarked,
         .prepareAcrossCuts, .reshapeWithoutRequestIDs, .reshapeWhileFlushing, .reshapeWithoutCutMarks, .retryPastTheAnchor,
         .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly, .skipSlotsOfPartialCopies,
+        .deleteCopiedRequestIDs,
     ]
 
     package let defect: Defect
