@@ -57,6 +57,10 @@ final class Checks {
         return nil
     }
 
+    func expectStart(of slot: Slot, at position: Version) {
+        if let index = index(of: slot) { models[index].expectStart(at: position) }
+    }
+
     func start(_ slot: Slot, at position: Version) {
         if let index = index(of: slot) { models[index].start(at: position) }
     }

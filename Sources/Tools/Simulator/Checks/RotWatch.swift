@@ -81,7 +81,9 @@ struct RotWatch {
         for index in all.indices where all[index].mayBeReported {
             let (node, slot) = (world.nodes[all[index].node], all[index].slot)
             if let repairedAt = all[index].repairedAt {
-                all[index].mayBeReported = world.now < max(repairedAt, world.promptSince) + Self.reportDelayMax
+                // A copy that was begun before the repair may have taken the rot, and finds that out at its end.
+                let isCopied: Bool = world.nodes.contains { $0.process?.replicator.replica(slot).holding == .partial }
+                all[index].mayBeReported = isCopied || world.now < max(repairedAt, world.promptSince) + Self.reportDelayMax
             } else if node.isRetired && !node.isUp || node.disk.live.tables[slot] == nil && node.disk.safe.tables[slot] == nil {
                 all[index].repairedAt = world.now
             }

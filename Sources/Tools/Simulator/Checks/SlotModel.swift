@@ -34,6 +34,7 @@ struct SlotModel {
     private(set) var committed: [Version: Committed] = [:]
     /// The position of a copy that has all committed writes. A merge may move it beyond `lastWrite`.
     private(set) var committedEnd = Version.zero
+    private var expectedStart: Version = .zero
     private(set) var lastWrite = Version.zero
     /// What each key held after each committed write of it; nil: nothing.
     private(set) var states: [[UInt8]: [(version: Version, entry: Entry?)]] = [:]
@@ -59,7 +60,10 @@ struct SlotModel {
     }
 
     /// The first write of the slot follows `position`.
-    mutating func start(at position: Version) { (committedEnd, lastWrite) = (position, position) }
+    mutating func start(at position: Version) { (committedEnd, lastWrite) = (max(committedEnd, position), position) }
+
+    /// The nodes have leapt to `position`. A merge may rest on that before `start` is called.
+    mutating func expectStart(at position: Version) { expectedStart = position }
 
     func shard(in epoch: Epoch) -> ShardID? { configurations[epoch].map { $0.shard ?? ShardID(startingAt: slot) } }
 
@@ -97,7 +101,8 @@ struct SlotModel {
             return (.base, "slot \(slot) had \(earlier) committed when \(configuration.words) was decided")
         }
         guard !configuration.parts.isEmpty, configuration == latest else { return nil }
-        guard configuration.parts.contains(where: { $0.end == committedEnd && shard(in: $0.epoch) == $0.shard })
+        guard
+            configuration.parts.contains(where: { $0.end == max(committedEnd, expectedStart) && shard(in: $0.epoch) == $0.shard })
         else {
             return (.base, "slot \(slot) was at \(committedEnd) when \(configuration.words) united it with others")
         }

@@ -13,6 +13,7 @@ extension World {
             guard let model = checks.model(of: slot), model.issued.isEmpty, let epoch = model.latest?.epoch else { continue }
             let position: Version = Version(epoch: epoch, sequence: settings.firstSequence)
             for replicator in replicators { CounterLeap.advance(slot, to: position, in: replicator) }
+            checks.expectStart(of: slot, at: position)
             schedule(after: .milliseconds(900)) { [unowned self] in checks.start(slot, at: position) }
         }
         // The model follows once the disks have the new positions.

@@ -10,10 +10,11 @@ extension World {
         // Who could tell a node that its disk is old must live to say so.
         case .crash, .power, .powerAll, .wipe: if !isOldDiskOnTrial { performOnProcess(fault) }
         case .stop: if !isOldDiskOnTrial { performOnRing(fault) }
+        case .failDisk: if !isOldDiskOnTrial { performOnMachine(fault) }
         case .restart, .restartAll, .renew, .move, .pause: performOnProcess(fault)
         case .backUp, .putBack, .clone: performOnFolder(fault)
         case .clog, .unclog, .isolate, .split, .healAll, .breakConnection, .slowWay: performOnNetwork(fault)
-        case .jumpClock, .missetClock, .drift, .stallDisk, .failDisk, .fillDisk, .rot: performOnMachine(fault)
+        case .jumpClock, .missetClock, .drift, .stallDisk, .fillDisk, .rot: performOnMachine(fault)
         case .join, .leave, .forget, .replicas, .pin, .convert: performOnRing(fault)
         case .maim(let slot, let first, let by): maim(slot, from: first, by: by)
         }
@@ -125,6 +126,8 @@ extension World {
         case .breakConnection(let one, let other): network.breakConnections(between: one, and: other)
         case .slowWay(let from, let to, let factor):
             if known(from) != nil, known(to) != nil { network.slow(from: from, to: to, factor: factor) }
+            // It may be healed before the next sample.
+            noteDelays()
         default: break
         }
     }

@@ -15,12 +15,17 @@ extension World {
         }
     }
 
-    /// Twenty times a second, between events.
-    func sample() {
+    /// Records how long what is sent now may be under way.
+    func noteDelays() {
         let slowness = network.slownessMax
         if slowness > 1 || !network.cloggedWays.isEmpty || nodes.contains(where: \.isPaused) {
             promptSince = max(promptSince, now + settings.latency.upperBound * slowness)
         }
+    }
+
+    /// Twenty times a second, between events.
+    func sample() {
+        noteDelays()
         for (number, slot) in checks.rot.affectedCopies {
             if let replica = nodes[number].process?.replicator.replica(slot) {
                 checks.checkTable(of: slot, replica, nodes[number])
