@@ -5,6 +5,7 @@ import TorcReplication
 extension Checks {
     func noteEqual(_ replica: Replica, _ node: SimulatedNode) {
         guard replica.holding == .whole, replica.heldEpoch == replica.epoch,
+            !equal.hadRightCopy(of: replica.firstSlot, in: replica.epoch, at: node.member),
             replica.slots.allSatisfy({ replica.tally(of: $0) == model(of: $0)?.tally(at: replica.log.commit) })
         else { return }
         equal.sawRightCopy(of: replica.firstSlot, in: replica.epoch, at: node.member)

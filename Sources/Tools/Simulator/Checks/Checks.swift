@@ -41,6 +41,7 @@ final class Checks {
     var users = UsersWatch()
     var room = RoomWatch()
     private var ages: AgeWatch
+    private var tables: TableComparer = TableComparer()
 
     init(_ world: World) {
         self.world = world
@@ -380,13 +381,9 @@ final class Checks {
     /// Whoever has a whole table has exactly what the committed writes up to its place made.
     func checkTable(of slot: Slot, _ replica: Replica, _ node: SimulatedNode) {
         guard replica.holding == .whole, let index = index(of: slot) else { return }
-        let table = node.disk.live.tables[slot] ?? [:]
         let model = models[index]
-        if table.count == model.summary(at: replica.log.commit).count,
-            table.allSatisfy({ $0.value == model.entry(of: $0.key, at: replica.log.commit) })
-        {
-            return checkTally(of: replica, model, node)
-        }
+        if tables.matches(model, at: replica.log.commit, on: node) { return checkTally(of: replica, model, node) }
+        let table = node.disk.live.tables[slot] ?? [:]
         for key in model.states.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             let wanted = model.entry(of: key, at: replica.log.commit)
             guard table[key] != wanted else { continue }
@@ -446,13 +443,11 @@ final class Checks {
         }
         let forgotten = replica.requestsForgotten
         let versions = Set(known.map(\.version))
-        let missing = committed.values.first { item in
-            let (version, request) = (item.entry.version, item.entry.request)
-            return version > forgotten && version <= replica.log.commit && !request.isOwn && !request.isOfPrimary
-                && !versions.contains(version)
+        let missing = models[index].committedEntries(after: forgotten).first {
+            $0.version <= replica.log.commit && !$0.request.isOwn && !$0.request.isOfPrimary && !versions.contains($0.version)
         }
         if let missing {
-            world.fail(.requests, "\(node) does not remember \(missing.entry.words) of slot \(slot)")
+            world.fail(.requests, "\(node) does not remember \(missing.words) of slot \(slot)")
         }
     }
 

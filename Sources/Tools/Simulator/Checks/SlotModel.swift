@@ -17,6 +17,8 @@ struct SlotModel {
     struct Summary {
         var tally: Tally
         var count = 0
+        /// The last write that changed the table; nil if unknown.
+        var changedAt: Version?
 
         mutating func replace(_ old: Entry?, by new: Entry?, key: [UInt8]) {
             if let old { tally.remove(old, key: key) }
@@ -34,6 +36,7 @@ struct SlotModel {
     private(set) var committed: [Version: Committed] = [:]
     /// The position of a copy that has all committed writes. A merge may move it beyond `lastWrite`.
     private(set) var committedEnd = Version.zero
+    private var summariesAtMerges: [Version: Summary] = [:]
     private var expectedStart: Version = .zero
     private(set) var lastWrite = Version.zero
     /// What each key held after each committed write of it; nil: nothing.
@@ -106,6 +109,7 @@ struct SlotModel {
         else {
             return (.base, "slot \(slot) was at \(committedEnd) when \(configuration.words) united it with others")
         }
+        summariesAtMerges[configuration.base] = summary(at: committedEnd)
         committedEnd = configuration.base
         return nil
     }
@@ -165,6 +169,11 @@ struct SlotModel {
         return later.filter { $0 <= through && !isCutOff($0) }.compactMap { issued[$0] }
     }
 
+    /// The committed writes after `version`, the latest first.
+    func committedEntries(after version: Version) -> [LogEntry] {
+        committed.keys.filter { $0 > version }.sorted(by: >).compactMap { committed[$0]?.entry }
+    }
+
     private func isCutOff(_ version: Version) -> Bool {
         let next = configurations.keys.filter { $0 > version.epoch }.min()
         return next.flatMap { configurations[$0] }.map { $0.base < version } ?? false
@@ -202,6 +211,7 @@ struct SlotModel {
         entry.forEachChange(in: slot) { key, new in
             owners.change(key, in: slot, from: states[key]?.last?.entry, to: new)
             summary.replace(states[key]?.last?.entry, by: new, key: key)
+            summary.changedAt = version
             states[key, default: []].append((version, new))
             if subject.isEmpty, Database(of: key, in: slot) != nil { subject = key }
             if key == subject { changesSubject = true }
@@ -260,6 +270,7 @@ struct SlotModel {
     func summary(at version: Version) -> Summary {
         // Beginning anew rewrites the states at a version that was committed before.
         if begunAnew.isEmpty, let known = committed[version] { return known.summary }
+        if !hasLost, let known = summariesAtMerges[version] { return known }
         var summary = Summary(tally: Tally(of: slot))
         // The sum does not depend on the order.
         for key in states.keys { summary.replace(nil, by: entry(of: key, at: version), key: key) }

@@ -13,6 +13,8 @@ struct DiskState {
     }
 
     private(set) var tables: [Slot: [[UInt8]: Entry]] = [:]
+    /// Counts the changes to each table.
+    private(set) var revisions: [Slot: Int] = [:]
     private(set) var logs: [Slot: [Version: LogEntry]] = [:]
     private(set) var meta: [MetaKey: [UInt8]] = [:]
     /// Keys whose entries no longer match their checksums.
@@ -25,10 +27,12 @@ struct DiskState {
         switch change {
         case .put(let slot, let key, let entry):
             tables[slot, default: [:]][key] = entry
+            revisions[slot, default: 0] += 1
             corrupt[slot]?.remove(key)
             touched.insert(slot)
         case .remove(let slot, let key):
             tables[slot]?[key] = nil
+            revisions[slot, default: 0] += 1
             corrupt[slot]?.remove(key)
             touched.insert(slot)
         case .append(let slot, let entry):
@@ -41,6 +45,7 @@ struct DiskState {
             touched.insert(slot)
         case .removeAll(let slot):
             tables[slot] = nil
+            revisions[slot, default: 0] += 1
             corrupt[slot] = nil
             logs[slot] = nil
             logEnds[slot] = nil
