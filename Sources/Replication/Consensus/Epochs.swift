@@ -134,9 +134,7 @@ package final class Epochs: ReplicationPart {
     private func alignLog(_ replica: Replica) {
         guard replica.holding == .whole else { return }
         while replica.heldEpoch < replica.epoch, let (next, base) = replica.bases.next(after: replica.heldEpoch) {
-            guard base >= replica.log.commit else {
-                return discardCopy(replica, "has committed writes beyond the base of epoch \(next)")
-            }
+            guard base >= replica.log.commit else { return discardCopy(replica, aheadOf: next) }
             if !has(.keepBeyondTheBase) { replicator.truncate(replica, after: base) }
             replicator.advanceCommit(of: replica, to: replica.log.position)
             if has(.completeWithoutTheBase), replica.log.position < base { replica.log = ShardLog(at: base) }
@@ -145,9 +143,15 @@ package final class Epochs: ReplicationPart {
         }
     }
 
-    /// Stops using a copy that contradicts a decision, which should never happen.
-    private func discardCopy(_ replica: Replica, _ what: String) {
-        notice(.contradiction("slot \(replica.shard) \(what); its copy here is replaced"))
+    /// Stops using a copy that has committed writes beyond the base of `epoch`. Only REPAIR can rightly cause that: its base comes from
+    /// the remaining members, and a read replica or learner may be ahead of them.
+    private func discardCopy(_ replica: Replica, aheadOf epoch: Epoch) {
+        if epoch == replica.epoch, replica.configuration?.repair != nil, !replica.isMember(me) {
+            notice(.warning("REPAIR has given up the latest writes of slot \(replica.shard); its copy here is replaced"))
+        } else {
+            let what: String = "has committed writes beyond the base of epoch \(epoch)"
+            notice(.contradiction("slot \(replica.shard) \(what); its copy here is replaced"))
+        }
         replica.holding = .partial
         replica.heldEpoch = 0
     }

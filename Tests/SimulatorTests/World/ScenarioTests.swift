@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcModel
 import XCTest
 
 @testable import TorcSimulator
@@ -207,11 +208,37 @@ final class ScenarioTests: XCTestCase {
         }
     }
 
+    func test_readerAheadOfTheLastMember_replacesItsCopyAfterARepair() throws {
+        let ring = SettledRing(
+            .small(nodes: 4, members: 3, clients: ClientOperation.load(clients: 3)) { ($0.slots, $0.reader) = (1, 3) })
+        let (world, slot) = (try XCTUnwrap(ring.world), ring.world.slots[0])
+        func commit(at node: Int) -> Version { ring[node].process?.replicator.replica(slot).log.commit ?? .zero }
+        ring[3].start()
+        XCTAssertTrue(world.run(upTo: .seconds(20)) { world.checks.unsettled(in: world) == nil })
+        let last = try XCTUnwrap((0..<3).first { ring[$0].process?.replicator.replica(slot).leadership == nil })
+        world.perform(.crash(last, afterEffects: nil))
+        world.workload.start()
+        world.run(for: .seconds(2))
+        world.workload.stop()
+        world.run(for: .seconds(3))
+        let victims = (0..<3).filter { $0 != last }.map { ring[$0] }
+        for victim in victims {
+            victim.end(isMachine: true, isSilent: true)
+            victim.retire()
+        }
+        world.checks.maim(victims)
+        ring[last].start()
+        XCTAssertGreaterThan(commit(at: 3), commit(at: last))
+        XCTAssertTrue(operate("REPAIR -accept-loss", for: .seconds(60), at: last, ring))
+        XCTAssertTrue(world.run(upTo: .seconds(20)) { world.checks.unsettled(in: world) == nil })
+        XCTAssertNil(world.failure)
+    }
+
     /// - Returns: whether every slot has a majority again.
-    private func operate(_ word: String, for span: Duration, _ ring: SettledRing) -> Bool {
+    private func operate(_ word: String, for span: Duration, at last: Int = 2, _ ring: SettledRing) -> Bool {
         for _ in 0..<Int(span.wholeMilliseconds / 1_000) where ring.world.checks.isMaimed {
-            ring[2].receive { process in
-                for node in ["n0", "n1"] { process.administer("FORGET \(node)", token: 0) }
+            ring[last].receive { process in
+                for node in 0..<3 where node != last { process.administer("FORGET n\(node)", token: 0) }
                 process.administer(word, token: 0)
             }
             ring.world.run(for: .seconds(1))

@@ -119,6 +119,8 @@ final class Checks {
         // A copy begins with what others had committed.
         let isSame = last.life == node.life && last.holding == .whole && replica.holding == .whole
         for entry in newlyCommitted(replica, index, after: isSame ? last.commit : nil) {
+            // A read replica or learner keeps what REPAIR has cut off until it has replaced its copy.
+            if replica.heldEpoch < replica.epoch, models[index].givenUp.contains(entry.version) { continue }
             commit(entry, of: node, index)
         }
         checkTable(of: models[index].slot, replica, node)

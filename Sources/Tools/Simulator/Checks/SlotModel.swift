@@ -52,6 +52,8 @@ struct SlotModel {
     var isMaimed = false
     /// Whether committed writes went with them: what clients saw has no one order any more.
     private(set) var hasLost = false
+    /// The committed writes that REPAIR has cut off.
+    private(set) var givenUp: Set<Version> = []
     /// The epochs in which a copy that was not complete was taken for all.
     private var begunAnew: Set<Epoch> = []
 
@@ -119,6 +121,7 @@ struct SlotModel {
         isMaimed = false
         for (version, item) in committed where version > base {
             hasLost = true
+            givenUp.insert(version)
             committed[version] = nil
             requests[item.entry.request.general] = nil
         }
