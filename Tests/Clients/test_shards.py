@@ -175,7 +175,8 @@ class Growing(Base):
         self.assertEqual([self.client.move("list", 1), other.llen("list")], [True, 3_000])
         backup = os.path.join(self.ring.folder, "backup")
         self.ring.order("backup", backup)
-        self.client.swapdb(0, 1)
+        # Not by redis-py, which would swap a second time if a busy machine took more than 5 s.
+        self.assertEqual(self.ring.nodes[0].ask("SWAPDB", "0", "1"), ("+", b"OK"))
         self.assertEqual([self.client.keys(), other.dbsize()], [["list"], KEY_COUNT])
         self.client.flushall()
         self.assertEqual([self.client.dbsize(), other.dbsize()], [0, 0])
