@@ -2,11 +2,12 @@ import TorcBase
 
 /// Drives replication's turn (`Replicator+Turn`), with serving's own work between its steps.
 extension ShardService {
-    /// To be called about every 50 ms.
-    package func onTick() {
-        replicator.beginTick()
+    /// To be called about every 50 ms, or less often while `isIdle`.
+    /// - Parameter intervals: how many times 50 ms this tick stands for.
+    package func onTick(intervals: Int = 1) {
+        replicator.beginTick(intervals: intervals)
         keyspace.watchFlushes()
-        expirer.onTick()
+        expirer.onTick(intervals: intervals)
         accesses.onTick()
         if memory.hasMemoryLimits { evictor.onTick() }
         replicator.integrity.stopCorruptCopies()
@@ -23,6 +24,12 @@ extension ShardService {
         readPath.onTick()
         earlyAnswers.renewContacts()
         replicator.endTick()
+    }
+
+    /// True if nothing needs a tick within `span`.
+    package func isIdle(for span: Duration) -> Bool {
+        replicator.isIdle && nextTurnAt == nil && !memory.hasMemoryLimits && keyspace.flushing.isEmpty && !slotLocks.hasLocks
+            && admission.blockedShards.isEmpty && longCommands.commands.isEmpty && expirer.isIdle(for: span)
     }
 
     /// When a turn is needed even if nothing happens.

@@ -74,6 +74,8 @@ package final class MemoryStore: Store {
     package func putAll(_ run: EntryRun, in slot: Slot) { table.putAll(run, in: slot) }
     package func onTick() { table.tidy() }
 
+    package var hasDeferredWork: Bool { !table.isTidy }
+
     package func removeAll(in slot: Slot) { table.removeAll(in: slot) }
 
     package func append(_ entry: LogEntry, to shard: ShardID) {}

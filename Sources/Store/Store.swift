@@ -149,6 +149,9 @@ package protocol Store: AnyObject {
     /// Does deferred work: frees some memory of removed entries, and syncs unawaited batches.
     func onTick()
 
+    /// Whether `onTick` has memory to free.
+    var hasDeferredWork: Bool { get }
+
     /// Sets the value under `key`, or removes it when nil.
     func setMeta(_ key: MetaKey, to value: [UInt8]?)
 
@@ -184,6 +187,8 @@ extension Store {
     ) -> Bool { false }
 
     package func onTick() {}
+
+    package var hasDeferredWork: Bool { false }
 
     package func commitUnawaited() -> Ticket { commit(mustSync: false) }
 

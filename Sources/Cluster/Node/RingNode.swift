@@ -78,6 +78,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     package var onAdministered: (UInt64, AdministrationAnswer) -> Void = { _, _ in }
     /// The time of the present turn.
     package private(set) var now: Instant
+    package private(set) var ticks: TickSchedule
     let membershipSeed: UInt64
     /// Copied from the ring's settings, since every turn reads them.
     private(set) var placementRules: PlacementRules
@@ -146,6 +147,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         self.host = host
         ringID = ring
         self.now = now
+        ticks = TickSchedule(now: now)
         placementRules = PlacementRules(replicas: settings.replicas)
         addressProblems = AddressProblems(of: settings.address)
         ownDisk = OwnDisk(settings.member, life: origin, incarnation: incarnation)
@@ -215,16 +217,21 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     /// What timestamps and expiries go by.
     package var ringTime: Timestamp { replicator.has(.goByTheOwnClock) ? ownClock.wall : ownClock.ringTime(now: now) }
 
-    /// About every 50 ms.
+    /// Call this when `ticks` says so.
     package func onTick() {
+        let wasIdle: Bool = ticks.isIdle
+        ticks.onTick(now: now, ringTime: ringTime, mayIdle: hasNoWork && connectivity.longestSilence < TickSchedule.silenceMax)
+        if wasIdle, !ticks.isIdle {
+            for node in connectivity.peers(silentFor: TickSchedule.silenceMax) { membership?.onDisconnect(node, now: now) }
+        }
         replicator.capacity.onShortage(store.shortage)
-        service.onTick()
+        service.onTick(intervals: ticks.intervals)
         watchClocks()
         if settings.watchesReach, isInRing { connectivity.onTick(hasLeft: phase == .left) }
         if let gateway { tend(gateway) }
         coordinator.onTick()
         channels.onTick()
-        membership?.onTick(now: now)
+        membership?.onTick(now: now, isIdle: ticks.isIdle)
         if membership != nil, store.isPersistent, let progress = ownDisk.testimony(of: store) { diskGuard.report(progress) }
         evictTheLongDead()
         history.onTick(isServing: phase.isActive || phase == .leaving, isReady: phase == .ready)
@@ -234,6 +241,16 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         repair.completeFinished()
         surveys.onTick()
         advanceLifecycle()
+    }
+
+    /// A client or a peer has done something, so the node is not idle.
+    package func noteActivity() { ticks.noteActivity() }
+
+    /// True if nothing but periodic checks waits for a tick. A short `-failover-after` needs frequent ticks at all times.
+    private var hasNoWork: Bool {
+        phase == .ready && membership?.isIdle == true && !wantsEndOfTurn && !router.hasDetours && coordinator.isIdle
+            && service.isIdle(for: TickSchedule.silenceMax) && !store.hasDeferredWork
+            && settings.replication.failoverAfter >= TickSchedule.idleInterval * 4
     }
 
     /// A datagram came.
@@ -295,7 +312,13 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         service.keyEvents.changes?.send()
         keepRing()
         if router.isAnyDue { router.flush(at: self) }
+        if ticks.isIdle { endIdleTurn() }
         if let failure = replicator.failure ?? store.failure { end(failing: failure.message) }
+    }
+
+    private func endIdleTurn() {
+        ticks.endIdleTurn(now: now, mayIdle: hasNoWork, silence: connectivity.longestSilence)
+        reach.expectTick(at: ticks.dueAt)
     }
 
     private func endTurnOfParts() {

@@ -58,6 +58,13 @@ final class Connectivity {
         }
     }
 
+    /// That of the peer that was heard longest ago.
+    var longestSilence: Duration { peersToReach.reduce(.zero) { max($0, linkSilence(of: $1)) } }
+
+    func peers(silentFor span: Duration) -> [NodeID] { peersToReach.filter { linkSilence(of: $0) >= span } }
+
+    private func linkSilence(of node: NodeID) -> Duration { replicator.silence(of: node) ?? Self.brokenLinkSilenceMin }
+
     func onTick(hasLeft: Bool) {
         relays.onTick()
         let quiet = peersToReach.filter(relays.isQuiet)

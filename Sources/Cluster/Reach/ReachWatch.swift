@@ -13,6 +13,7 @@ final class ReachWatch {
 
     private var heardAt: NodeTable<Instant> = NodeTable()
     private var lastTick: Instant = .zero
+    private var nextTickAt: Instant = .zero
     private var resumedAt: Instant = .zero
     private var timeWithoutMajority: Duration = .zero
     private var verdict: (isolation: Isolation, isCutOff: Bool, at: Instant)?
@@ -40,13 +41,18 @@ final class ReachWatch {
     }
 
     /// True during the first moments after a pause of this node, while it reads what waited for it.
-    func hasJustResumed(now: Instant) -> Bool { now.since(lastTick) > Self.tickMax || now.since(resumedAt) < Self.tickMax }
+    func hasJustResumed(now: Instant) -> Bool { isTickLate(now: now) || now.since(resumedAt) < Self.tickMax }
+
+    /// An idle node leaves longer gaps between its ticks, which are no pauses.
+    func expectTick(at time: Instant) { nextTickAt = time }
+
+    private func isTickLate(now: Instant) -> Bool { now.since(nextTickAt) > Self.tickMax - TickSchedule.interval }
 
     /// - Returns: for how long this node has been running without a majority.
     func onTick(hasMajority: Bool, now: Instant) -> Duration {
         timeWithoutMajority = hasMajority ? .zero : timeWithoutMajority + min(now.since(lastTick), Self.tickMax)
-        if now.since(lastTick) > Self.tickMax { resumedAt = now }
-        lastTick = now
+        if isTickLate(now: now) { resumedAt = now }
+        (lastTick, nextTickAt) = (now, now + TickSchedule.interval)
         return timeWithoutMajority
     }
 }

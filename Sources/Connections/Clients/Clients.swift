@@ -120,6 +120,9 @@ package final class Clients {
         if arrivals.isEmpty { swap(&arrived, &arrivals) }
     }
 
+    /// Whether any connection has been served in this turn.
+    package var areAnyTouched: Bool { !touched.isEmpty }
+
     /// Writes the answers of this turn: one write for each connection.
     package func flush() {
         if hasRedisWork { redisServer.willWriteReplies() }

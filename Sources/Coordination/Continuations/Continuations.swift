@@ -29,6 +29,7 @@ final class Continuations: CoordinatorPart {
     private var nextBucket: UInt64 = 0
 
     private var replies: any Replies { coordinator.replies }
+    var hasDeadlines: Bool { !buckets.isEmpty }
     var isAnyDue: Bool { !woken.isEmpty || !unfinished.isEmpty }
 
     /// A leader or a link has changed.

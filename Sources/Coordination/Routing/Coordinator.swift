@@ -71,6 +71,8 @@ package final class Coordinator: LocalCoordinator {
     }
 
     package var requestsInFlight: Int { inFlight.count + reserved }
+    /// True if no request has a deadline to watch.
+    package var isIdle: Bool { requestsInFlight == 0 && !continuations.hasDeadlines && crossSlot.isIdle }
     var hasRoom: Bool { requestsInFlight < Limits.requestsInFlightMax }
     /// True if just enough room is left for one request from every connection.
     package var isNearlyFull: Bool { requestsInFlight >= Limits.requestsInFlightMax / 4 * 3 }

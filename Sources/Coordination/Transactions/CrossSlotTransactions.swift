@@ -33,6 +33,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private var queues: [Slot: CrossSlotDriver] = [:]
     private var number: UInt64 = 0
 
+    var isIdle: Bool { drivers.isEmpty && relocations.isEmpty }
     var isAnyComputing: Bool { pollAt != nil }
     var hasFreeThread: Bool { drivers.count { $0.thread != nil } < Self.threadsMax }
 

@@ -17,6 +17,16 @@ extension Membership {
                 pingAgain(probe)
             }
         }
+    }
+
+    /// Leaves the schedule overdue, so that regular probes resume at once.
+    func startIdleProbe() {
+        guard clock >= schedule.probe + settings.idleProbeInterval else { return }
+        schedule.probe = clock
+        probeNext()
+    }
+
+    func startProbes() {
         let step = health.stretched(settings.probeInterval) / (settings.neighbours + 1)
         for _ in 0...settings.neighbours where clock >= schedule.probe {
             schedule.probe = schedule.probe + step

@@ -80,10 +80,18 @@ package final class Membership {
 
     // MARK: Inputs
 
-    /// Runs the timers. Call it at least every 100 ms.
-    package func onTick(now: Instant) {
+    /// True if no rumor has to be spread, and no node is in doubt.
+    package var isIdle: Bool {
+        (rumors.isEmpty || peers.inRingCount == 1) && peers.suspects.isEmpty && indirectPings.isEmpty
+            && probes.allSatisfy { $0.stage == .pinged }
+    }
+
+    /// Runs the timers. Call it at least every 100 ms, unless `isIdle`.
+    /// - Parameter isIdle: the driver hears every peer on its link, and will report one that falls silent. So few probes are needed.
+    package func onTick(now: Instant, isIdle: Bool = false) {
         advance(to: now)
         continueProbes()
+        if isIdle { startIdleProbe() } else { startProbes() }
         expireIndirectPings()
         expireSuspicions()
         gossipIfDue()
@@ -98,7 +106,7 @@ package final class Membership {
         noteAnswer(of: number)
     }
 
-    /// The stream connection to `node` broke: it is probed before all others.
+    /// The stream connection to `node` broke or fell silent: it is probed before all others.
     package func onDisconnect(_ node: NodeID, now: Instant) {
         advance(to: now)
         guard let number = peers.number(of: node), number != PeerTable.ownNumber else { return }

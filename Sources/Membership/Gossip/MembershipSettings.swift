@@ -6,6 +6,8 @@ package struct MembershipSettings: Sendable {
     /// Each neighbour, and one other peer in turn, is probed once in each interval; stretched by the local
     /// health (`LocalHealth`).
     package var probeInterval: Duration = .milliseconds(500)
+    /// An idle node sends one probe in this time, which measures round trips and shows whether UDP gets through.
+    package var idleProbeInterval: Duration = .seconds(1)
     /// How many successors on the circle are probed in every interval. So silence is noticed within one interval in a ring of
     /// any size.
     package var neighbours = 2

@@ -51,6 +51,8 @@ package final class SurplusCopies: ReplicationPart {
         }
     }
 
+    var isIdle: Bool { surplus.first == nil }
+
     /// All surplus copies on this node. Their shards are never at rest.
     package var surplusReplicas: [Replica] { replicator.census.unsettled.map(replica).filter(isSurplus) }
 

@@ -22,6 +22,9 @@ final class Scrubber: ReplicationPart {
 
     init(_ settings: ReplicatorSettings, now: Instant) { nextRoundAt = now + settings.scrubInterval }
 
+    /// True between two rounds.
+    var isIdle: Bool { urgent.isEmpty && cursor == ShardID.count || settings.scrubBytesPerSecond == 0 }
+
     /// Reads as much as the rate allows for the time since the last tick.
     func scrubSome(after elapsed: Duration) {
         guard replicator.failure == nil, settings.scrubBytesPerSecond > 0, !has(.skipTheScrub) else { return }

@@ -39,9 +39,9 @@ package final class Reconfigurer: ReplicationPart {
 
     /// Checks a few shards in each tick, and all within `sweepInterval`. Whether a member is alive and ready can change without
     /// an event.
-    func sweep() {
+    func sweep(intervals: Int) {
         let ticks = max(1, Int(settings.sweepInterval.wholeMicroseconds / 50_000))
-        for shard in sweepRound.next(ShardID.count / ticks + 1, of: replicator.configurations.shards) {
+        for shard in sweepRound.next((ShardID.count / ticks + 1) * intervals, of: replicator.configurations.shards) {
             let replica = replica(shard)
             if let leadership = replica.leadership, !isUneventful(replica, leadership) { attend(replica) }
             supplier.expirePins(of: replica)
@@ -235,10 +235,11 @@ package final class Reconfigurer: ReplicationPart {
     /// After this long without a read or write, the node counts as unused.
     private static let quiet = Duration.seconds(1)
 
+    var isUnused: Bool { use.isQuiet(for: Self.quiet, now: now) }
+
     package func onStopping() {
         replicator.beginStopping()
-        let isQuiet = use.isQuiet(for: Self.quiet, now: now)
-        closingMax = isQuiet ? max(settings.closingMax, settings.closingMaxAtQuietStop) : settings.closingMax
+        closingMax = isUnused ? max(settings.closingMax, settings.closingMaxAtQuietStop) : settings.closingMax
         batches = Batches(size: closingMax, rate: 0)
         for node in replicator.connectedPeers { send(.stopping, to: node) }
         transferLeaderships()

@@ -2,7 +2,13 @@ import TorcBase
 
 /// What depends on time alone. The driver calls `beginTick` and `endTick` about every 50 ms, with its own timers between them.
 extension Replicator {
-    package func beginTick() {
+    /// True if nothing has been written or read for a moment, and no shard waits for a timer. Ticks may then be less frequent.
+    package var isIdle: Bool {
+        isQuiet && !isAwaitingStore && agenda.watched.isEmpty && scrubber.isIdle && surplusCopies.isIdle && reconfigurer.isUnused
+    }
+
+    /// - Parameter intervals: how many times 50 ms this tick stands for.
+    package func beginTick(intervals: Int = 1) {
         noticeOwnPause()
         noticeOwnStall()
         reconfigurer.noteUse()
@@ -15,7 +21,7 @@ extension Replicator {
         store.onTick()
         isBeyondMemory = coldStore?.isBeyondMemory ?? false
         surplusCopies.askForDrops()
-        reconfigurer.sweep()
+        reconfigurer.sweep(intervals: intervals)
         merger.onTick()
         reshaper.onTick()
     }

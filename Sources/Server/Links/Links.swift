@@ -14,7 +14,7 @@ import TorcWire
 final class Links {
     static let connectTimeout = Duration.seconds(1)
     private static let handshakeTimeout = Duration.seconds(1)
-    private static let keepAliveInterval = Duration.milliseconds(200)
+    private static let redialPatience: Duration = .milliseconds(200)
     /// Well below the time for which slots remember requests (10 s): what was on its way for longer, since packets
     /// were lost, must not arrive any more.
     private static let silenceMax = Duration.seconds(6)
@@ -76,7 +76,7 @@ final class Links {
     /// An attempt that has been under way for a while may be waiting for a machine that is gone, and is given up.
     func redial(_ node: NodeID) {
         guard open[node] == nil, let dialer = dialers[node] else { return }
-        if let link = dialer.link, now.since(link.begunAt) > Links.keepAliveInterval { dialer.link.take()?.abandon() }
+        if let link = dialer.link, now.since(link.begunAt) > Links.redialPatience { dialer.link.take()?.abandon() }
         book.forget(dialer.address)
         dialer.hurry()
     }
@@ -110,8 +110,7 @@ final class Links {
         link.abandon()
     }
 
-    /// Every 50 ms.
-    func onTick() {
+    func onTick(_ ticks: TickSchedule) {
         let now = owner.now
         dialAll()
         for record in checks.due(now) { check(record) }
@@ -130,7 +129,7 @@ final class Links {
                 link.stream.close()
             } else if now.since(link.lastHeard) > Links.silenceMax {
                 link.close(fault: "silent for too long")
-            } else if now.since(link.lastSent) >= Links.keepAliveInterval {
+            } else if ticks.isKeepAliveDue(after: now.since(link.lastSent)) {
                 send(.keepAlive, to: node)
             }
         }

@@ -44,8 +44,9 @@ extension TorcNode: LinksOwner {
 
     func received(_ message: PeerMessage, from node: NodeID) {
         _ = now
-        if case .secret(let body) = message { return secretDesk.receive(body, from: node) }
-        ringNode.onMessage(message, from: node)
+        guard case .secret(let body) = message else { return ringNode.onMessage(message, from: node) }
+        ringNode.noteActivity()
+        secretDesk.receive(body, from: node)
     }
 
     func receivedPart(ofFrame bytes: Int, from node: NodeID) {

@@ -17,7 +17,6 @@ import TorcUV
 /// One turn: what the last wait brought is given to the node, with the time first; then `endTurn` gives it what came in
 /// small pieces, and has the turn closed and everything that was said in it written, one write for each connection.
 final class TorcNode {
-    static let tickInterval = Duration.milliseconds(50)
     /// Longer turns are logged.
     private static let turnTimeMax = Duration.milliseconds(200)
 
@@ -48,6 +47,8 @@ final class TorcNode {
     /// Not made without a secret, so that OpenSSL is not set up.
     lazy var seal = PacketSeal(ownAddress: address.description)
     private lazy var ticker = Timer(loop) { [unowned self] in onTick() }
+    /// Nil once the ticker has fired.
+    private var tickerDueAt: Instant?
     /// Goes off where the node wants a turn and nothing else brings one.
     private let turner: Timer
     private var turnerDueAt: Instant = .zero
@@ -157,7 +158,7 @@ final class TorcNode {
         }
         loop.onTurnEnd = { [unowned self] in endTurn() }
         _ = acceptor
-        ticker.start(after: .zero, every: TorcNode.tickInterval)
+        ticker.start(after: .zero)
     }
 
     private func take(_ stream: Stream, _ firstBytes: [UInt8], _ kind: ProtocolKind) {
@@ -190,12 +191,13 @@ final class TorcNode {
     }
 
     private func onTick() {
+        tickerDueAt = nil
         clock.end()
         _ = now
         ringNode.onTick()
         guard ringNode.phase != .over else { return }
         if ringNode.mayFound { foundRing() }
-        links.onTick()
+        links.onTick(ringNode.ticks)
         followIsolation()
         secretDesk.onTick()
         activity.onTick(now: now) { activityCounters }
@@ -207,7 +209,7 @@ final class TorcNode {
         clients.clientsMax = descriptors.clientsMax(nodes: linkCount)
         topology.onTick()
         sentinel?.port.onTick()
-        clients.load.onTick()
+        for _ in 0..<ringNode.ticks.intervals { clients.load.onTick() }
         clients.access.keeper?.onTick()
     }
 
@@ -229,6 +231,7 @@ final class TorcNode {
         guard node.phase != .over else { return }
         _ = now
         clients.serveArrivals()
+        if clients.areAnyTouched { node.noteActivity() }
         node.endTurn()
         guard node.phase != .over else { return }
         links.flush()
@@ -236,6 +239,10 @@ final class TorcNode {
         if let next = node.nextTurnAt, next != turnerDueAt || !turner.isStarted {
             turnerDueAt = next
             turner.start(after: next.since(clock.time))
+        }
+        if node.ticks.dueAt != tickerDueAt {
+            tickerDueAt = node.ticks.dueAt
+            ticker.start(after: node.ticks.dueAt.since(TurnClock.read(loop)))
         }
         noteSlowTurn()
         clock.end()

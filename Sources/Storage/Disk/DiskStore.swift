@@ -210,6 +210,8 @@ package final class DiskStore: Store {
         thread.awaitAll()
     }
 
+    package var hasDeferredWork: Bool { !table.isTidy || table.bytes > tableBytesMax - (cacheBytes ?? 0) }
+
     package func commit(mustSync: Bool) -> Ticket { commit(mustSync: mustSync, isAwaited: true) }
 
     package func commitUnawaited() -> Ticket { commit(mustSync: false, isAwaited: false) }

@@ -111,6 +111,8 @@ struct Heap: ~Copyable {
     /// For every tick.
     mutating func compact(onMove: (Move) -> Void) { closeHoles(downTo: slackBytes, onMove) }
 
+    var isCompact: Bool { holeBytes <= slackBytes }
+
     private mutating func closeHoles(downTo bytes: Int, _ onMove: (Move) -> Void) {
         var effort = 0
         while holeBytes > bytes, effort < Self.effortMax {

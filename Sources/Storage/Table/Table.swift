@@ -237,6 +237,7 @@ final class Table {
 
     /// Whether memory of dropped slots is still to come back.
     var hasDropped: Bool { !dropped.isEmpty }
+    var isTidy: Bool { !hasDropped && heap.isCompact }
 
     /// For every tick: a node that has given its one large slot away may see no change any more.
     func tidy() {

@@ -142,10 +142,10 @@ final class LinksTests: XCTestCase {
     func test_silentPeer_isCutOffAfterTheSilence() throws {
         links.send(try Self.append(bytes: 1 << 20), to: Self.peerID)
         owner.now = .zero + .milliseconds(6_000)
-        links.onTick()
+        links.onTick(TickSchedule(now: owner.now))
         XCTAssertEqual(owner.closed, [])
         owner.now = .zero + .milliseconds(6_001)
-        links.onTick()
+        links.onTick(TickSchedule(now: owner.now))
         run { [unowned self] in !owner.closed.isEmpty }
         XCTAssertEqual(owner.closed, [Self.peerID])
         XCTAssertNil(links.unsentBytes(to: Self.peerID))

@@ -8,6 +8,7 @@ extension RingNode {
     /// A handshake succeeded: the link to the node of `record` carries messages from now on.
     /// - Parameter features: what it says that it understands.
     package func onLinkOpened(with record: RingRecord, features: PeerFeatures) {
+        noteActivity()
         relays.onDirectLinkOpened(with: record, features)
     }
 

@@ -5,6 +5,7 @@ import TorcWire
 extension RingNode {
     /// A message on the direct link to `node`.
     package func onMessage(_ message: PeerMessage, from node: NodeID) {
+        if !message.isPeriodic { noteActivity() }
         if router.hasDetours { relays.onDirectMessage(from: node) }
         guard case .relay(let relayed) = message else { return receive(message, from: node) }
         // A link that is busy with relayed traffic carries no keep-alives.
@@ -77,6 +78,14 @@ extension RingNode {
 }
 
 extension PeerMessage {
+    /// Whether idle nodes exchange it too.
+    fileprivate var isPeriodic: Bool {
+        switch self {
+        case .keepAlive, .configurationDigests, .clockQuestion, .clock, .records: true
+        default: false
+        }
+    }
+
     /// Questions for clocks and for how a node is are answered, and users are heard of, whatever its disk is.
     fileprivate var isAboutSlotsOrRing: Bool {
         switch self {

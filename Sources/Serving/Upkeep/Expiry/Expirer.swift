@@ -48,14 +48,20 @@ package final class Expirer: ServingPart {
         if isNeeded { needingUpkeep.insert(slot) } else { needingUpkeep.remove(slot) }
     }
 
+    /// True if no expired entry waits, and none expires in an urgent slot within `span`.
+    func isIdle(for span: Duration) -> Bool {
+        let end: Timestamp = Timestamp(milliseconds: wallTime.milliseconds &+ span.wholeMilliseconds)
+        return expiring.isEmpty && !urgent.contains { census.expiries.mayHaveExpired($0, at: end) }
+    }
+
     /// The round over the slots also finds the garbage and the locks that an earlier leader has left.
-    func onTick() {
+    func onTick(intervals: Int) {
         fieldsLeft = Self.fieldsMax
         var slots: SlotSet = replicator.ledSlots
         slots.formUnion(urgent)
         let time: Timestamp = wallTime
         // Most slots need nothing, which is seen without fetching their replicas from memory.
-        for slot in round.next(Self.slotsPerTick, of: slots)
+        for slot in round.next(Self.slotsPerTick * intervals, of: slots)
         where census.expiries.mayHaveExpired(slot, at: time) || needingUpkeep.contains(slot) || urgent.contains(slot) {
             noteUrgency(in: slot)
             collector.notice(slot)

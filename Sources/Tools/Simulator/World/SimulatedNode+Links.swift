@@ -9,14 +9,13 @@ import TorcWire
 /// The node's ends of its connections: one for each other node, as `torc-node` keeps them.
 extension SimulatedNode {
     private static let connectTimeout = Duration.seconds(1)
-    private static let keepAliveInterval = Duration.milliseconds(200)
+    private static let redialPatience: Duration = .milliseconds(200)
     private static let silenceMax = Duration.seconds(6)
     private static let silenceReplaceable = Duration.milliseconds(500)
 
     // MARK: Dialling
 
-    /// Every 50 ms.
-    func tickLinks() {
+    func tickLinks(_ ticks: TickSchedule) {
         for node in dialers.keys.sorted() where links[node] == nil {
             if let dialer = dialers[node] { dialIfDue(dialer) }
         }
@@ -26,7 +25,7 @@ extension SimulatedNode {
             let end = connection.ends[connection.end(of: number)]
             if world.now.since(end.lastHeard) > SimulatedNode.silenceMax {
                 giveUp(connection, to: node)
-            } else if world.now.since(end.lastSent) >= SimulatedNode.keepAliveInterval {
+            } else if ticks.isKeepAliveDue(after: world.now.since(end.lastSent)) {
                 send(.keepAlive, to: node)
             }
         }
@@ -205,7 +204,7 @@ extension SimulatedNode: NodeHost {
 
     package func redial(_ node: NodeID) {
         guard links[node] == nil, let dialer = dialers[node] else { return }
-        if let attempt = dialer.attempt, world.now.since(attempt.since) > Self.keepAliveInterval {
+        if let attempt = dialer.attempt, world.now.since(attempt.since) > Self.redialPatience {
             world.network.close(attempt.connection, by: 0)
             dialer.attempt = nil
         }

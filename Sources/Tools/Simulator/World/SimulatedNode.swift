@@ -259,14 +259,15 @@ package final class SimulatedNode {
     }
 
     private func tick(_ life: Int) {
-        world.schedule(after: .milliseconds(50)) { [unowned self] in
-            guard self.life == life, isUp else { return }
+        world.schedule(after: TickSchedule.interval) { [unowned self] in
+            guard self.life == life, let ticks = process?.ticks else { return }
+            let isDue: Bool = !ticks.isIdle || ticks.dueAt < clock.monotonic(world.now) + TickSchedule.interval / 2
             // A timer that went off several times while nobody looked has gone off once.
-            if !isPaused {
+            if isDue, !isPaused {
                 receive { [unowned self] in
                     $0.onTick()
                     foundIfAgreed($0)
-                    tickLinks()
+                    tickLinks($0.ticks)
                 }
             }
             tick(life)
