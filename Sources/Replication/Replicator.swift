@@ -222,6 +222,10 @@ package final class Replicator {
         }
     }
 
+    /// Cheaper than reading `targets` from another module, which copies them.
+    @inline(never)
+    package func hasTargets(of ring: Ring, _ rules: PlacementRules) -> Bool { targets.areOf(ring, rules) }
+
     // MARK: Time
 
     /// To be called before other inputs of a turn.
@@ -324,7 +328,7 @@ package final class Replicator {
 
     package var isReader: Bool { settings.readerLagMax != nil }
 
-    package var ledSlots: SlotSet { configurations.slots(of: configurations.led.shards(of: me)) }
+    package var ledSlots: SlotSet { configurations.slots(ledBy: me) }
 
     /// Traps if an invariant is broken. Only builds with mutants check, and only while no mutant is switched on.
     @inline(__always)

@@ -330,7 +330,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
 
     /// Has the table of targets follow the ring.
     private func updateTargets() {
-        guard isInRing, !isComputingTargets, !replicator.targets.areOf(ring, placementRules) else { return }
+        guard isInRing, !isComputingTargets, !replicator.hasTargets(of: ring, placementRules) else { return }
         isComputingTargets = true
         host.computeTargets(of: ring, placementRules)
     }

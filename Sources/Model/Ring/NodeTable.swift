@@ -2,7 +2,7 @@
 /// quick as hashing one: every message of a peer is looked up here.
 package struct NodeTable<Value> {
     /// Beyond so many nodes they are found by their hashes.
-    private static var scanMax: Int { 8 }
+    private static var scanMax: Int { 32 }
 
     private var nodes: [NodeID] = []
     private var places: [NodeID: Int] = [:]

@@ -22,6 +22,8 @@ package struct ConfigurationIndex {
     package private(set) var highestEpoch: Epoch = 0
     /// Nil if an epoch has changed since they were computed.
     private var knownDigests: [UInt64]?
+    /// The last result of `slots(ledBy:)`, until a configuration changes. Every tick needs it.
+    private var knownLedSlots: (leader: Member, slots: SlotSet)?
     /// The number of slots that have each list of members.
     package private(set) var slotCounts: [[Member]: Int] = [:]
     /// The shards that were reconfigured in this turn, for the coordinator.
@@ -38,7 +40,7 @@ package struct ConfigurationIndex {
         shards.insert(replica.shard)
         epochs[replica.shard.index] = configuration.epoch
         highestEpoch = max(highestEpoch, configuration.epoch)
-        knownDigests = nil
+        (knownDigests, knownLedSlots) = (nil, nil)
         replica.configuration = lists.shared(configuration)
     }
 
@@ -64,7 +66,7 @@ package struct ConfigurationIndex {
         }
         wideShards.removeAll { gone.contains($0.shard.firstSlot) }
         slots = slots.intersection(gone.complement)
-        knownDigests = nil
+        (knownDigests, knownLedSlots) = (nil, nil)
     }
 
     @inline(__always)
@@ -72,6 +74,13 @@ package struct ConfigurationIndex {
 
     package func slots(of shards: ShardSet) -> SlotSet {
         wideShards.reduce(into: shards.firstSlots) { if shards.contains($1.shard) { $0.formUnion($1.slots) } }
+    }
+
+    mutating func slots(ledBy leader: Member) -> SlotSet {
+        if let knownLedSlots, knownLedSlots.leader == leader { return knownLedSlots.slots }
+        let found: SlotSet = slots(of: led.shards(of: leader))
+        knownLedSlots = (leader, found)
+        return found
     }
 
     /// A digest of the epochs of each group of `groupSize` shards. It is on the wire: do not change it.

@@ -167,7 +167,8 @@ extension Replicator {
 
     /// An entry changes only slots of its own shard, whatever a peer has sent.
     private func isInShard(_ slot: Slot, _ replica: Replica) -> Bool {
-        if replica.holds(slot) { return true }
+        // The index is more likely to be in the processor's cache, but has only the configured shards.
+        if shard(of: slot) == replica.shard || replica.holds(slot) { return true }
         notice(.contradiction("an entry of shard \(replica.shard) changes slot \(slot), which is not in that shard"))
         return false
     }

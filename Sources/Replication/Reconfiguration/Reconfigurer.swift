@@ -35,7 +35,7 @@ package final class Reconfigurer: ReplicationPart {
 
     func endClosing() { closingCount -= 1 }
     func endTurn() { batches.endTurn() }
-    func onConfirmation() { for shard in unconfirmed.take() { attend(replica(shard)) } }
+    func onConfirmation() { if !unconfirmed.isEmpty { for shard in unconfirmed.take() { attend(replica(shard)) } } }
 
     /// Checks a few shards in each tick, and all within `sweepInterval`. Whether a member is alive and ready can change without
     /// an event.

@@ -119,6 +119,7 @@ extension Replicator {
             for replica in replicas {
                 replica._withUnsafeGuaranteedRef { replica in
                     guard let change = replica.log.nextCommit else { return }
+                    if replica.isPartial, let slot = change.slot { replica.wide?.prefetch(slot) }
                     names.initializeElement(at: count, to: (change.slot ?? replica.firstSlot, change.key))
                     count += 1
                 }

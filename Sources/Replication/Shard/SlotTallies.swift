@@ -1,3 +1,4 @@
+import CTorcProcessor
 import TorcBase
 import TorcModel
 import TorcStore
@@ -26,6 +27,13 @@ package final class SlotTallies {
 
     @inline(__always)
     subscript(slot: Slot) -> Tally { slot.index < table.tallies.count ? table.tallies[slot.index] : Tally(of: slot) }
+
+    @inline(__always)
+    func prefetch(_ slot: Slot) {
+        table.tallies.withUnsafeBufferPointer {
+            if slot.index < $0.count { torc_prefetch($0.baseAddress?.advanced(by: slot.index)) }
+        }
+    }
 
     /// Sets a slot's tally, and returns the previous one.
     @inline(__always)
