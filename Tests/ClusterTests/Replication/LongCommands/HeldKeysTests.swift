@@ -87,6 +87,12 @@ final class HeldKeysTests: XCTestCase {
         XCTAssertEqual(reply(both), "+OK :1")
     }
 
+    func test_commandThatReadsOver256Keys_holdsItsDatabase() {
+        zero("rpush {db1}ids " + (0..<300).map(String.init).joined(separator: " "))
+        _ = begin("rename {db1}list {db2}list; sort {db1}ids by {db1}weight* store {db1}sorted") { $0.heldKeys != nil }
+        XCTAssertTrue(ring.nodes.run(until: { command != nil && command?.heldKeys == nil }))
+    }
+
     func test_keyThatIsWrittenLongAfterTheStart_isReadWithANewClock() {
         let both = begin("rename {db1}list {db2}list; pttl {db1}late") { $0.heldKeys?.containAny(in: target) == true }
         ring.nodes.run(for: .milliseconds(200))
