@@ -25,11 +25,11 @@ final class IdleTests: XCTestCase {
         return ring.world.now.since(start)
     }
 
-    private func timeOfAnswer(to command: [String], in ring: SettledRing) -> Duration {
-        let (clients, database) = (SideClients(ring.world, number: 1), Database(number: 1))
+    private func timeOfAnswer(to command: [String], in ring: SettledRing, database: Database = Database(number: 1)) -> Duration {
+        let (clients, slot) = (SideClients(ring.world, number: 1), database.slot(of: Array(command[1].utf8)))
         ring.world.measuringClients = clients
         var isAnswered = false
-        clients.ask([command], in: database, database.slot(of: []), isWrite: true, pause: .zero) { _ in isAnswered = true }
+        clients.ask([command], in: database, slot, isWrite: true, pause: .zero) { _ in isAnswered = true }
         return time(in: ring) { isAnswered }
     }
 
@@ -82,12 +82,13 @@ final class IdleTests: XCTestCase {
         }
     }
 
-    func test_keyOfADatabase_isRemovedOnTime() {
-        for seed in UInt64(1)...8 {
+    func test_expiredKey_isRemovedOnTime() {
+        for seed in UInt64(1)...16 {
+            let (database, delayMax) = seed <= 8 ? (Database(number: 1), 70) : (.zero, 1_300)
             let ring = idleRing(seed: seed)
-            _ = timeOfAnswer(to: ["set", "key", "value", "ex", "4"], in: ring)
+            _ = timeOfAnswer(to: ["set", "{1}key", "value", "ex", "\(4 + seed % 4)"], in: ring, database: database)
             let span = time(in: ring) { ring.world.nodes.contains { $0.process?.service.expirer.expiredKeys == 1 } }
-            XCTAssertLessThan(span, .milliseconds(4_070))
+            XCTAssertLessThan(span, .seconds(4 + seed % 4) + .milliseconds(delayMax))
         }
     }
 }
