@@ -30,7 +30,8 @@ final class Stretches {
         let known = bySlot[slot] ?? []
         let isReading = known.last?.end == .unknown
         guard let present = known.last(where: { $0.covers(key) }) else { return !isReading && !begin(slot, after: key) }
-        if !isReading, case .key(let end) = present.end, !known.contains(where: { $0.covers(end) }) {
+        // The thread may have finished `present` since `isReading` was read.
+        if known.last?.end != .unknown, case .key(let end) = present.end, !known.contains(where: { $0.covers(end) }) {
             _ = begin(slot, after: end)
         }
         return true
