@@ -213,11 +213,11 @@ class Waiters(unittest.TestCase):
     @unittest.skipUnless(targets.is_torc(), 'about a ring')
     def test_thousands_take_no_processor_time_and_each_gets_its_own(self):
         def busy():
-            """The share of a processor that the nodes take in the quietest of some half seconds."""
+            """The share of a processor that the nodes take in the quietest of some half seconds. Nodes become idle after two seconds."""
             def taken():
                 time.sleep(0.5)
                 return sum(node.processor_seconds() for node in targets.ring().nodes)
-            return min(after - before for before, after in itertools.pairwise([taken() for _ in range(4)])) / 0.5
+            return min(after - before for before, after in itertools.pairwise([taken() for _ in range(10)])) / 0.5
         count = settings.amount(2_000, 10_000)
         with Scene(targets.addresses()) as scene:
             clients = [scene.client() for _ in range(count)]

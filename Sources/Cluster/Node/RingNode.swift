@@ -248,8 +248,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
 
     /// True if nothing but periodic checks waits for a tick. A short `-failover-after` needs frequent ticks at all times.
     private var hasNoWork: Bool {
-        phase == .ready && membership?.isIdle == true && !wantsEndOfTurn && !router.hasDetours && coordinator.isIdle
-            && service.isIdle(for: TickSchedule.silenceMax) && !store.hasDeferredWork
+        phase == .ready && membership?.isIdle == true && !wantsEndOfTurn && !router.hasDetours && !store.hasDeferredWork
+            && coordinator.isIdle(for: TickSchedule.silenceMax) && service.isIdle(for: TickSchedule.silenceMax)
             && settings.replication.failoverAfter >= TickSchedule.idleInterval * 4
     }
 

@@ -29,8 +29,13 @@ final class Continuations: CoordinatorPart {
     private var nextBucket: UInt64 = 0
 
     private var replies: any Replies { coordinator.replies }
-    var hasDeadlines: Bool { !buckets.isEmpty }
     var isAnyDue: Bool { !woken.isEmpty || !unfinished.isEmpty }
+
+    /// Whether a blocked command times out within `span`.
+    func hasDeadline(within span: Duration) -> Bool {
+        let last: UInt64 = (replicator.now + span).microseconds / Self.bucketMicroseconds
+        return !buckets.isEmpty && stride(from: nextBucket, through: last, by: 1).contains { buckets[$0] != nil }
+    }
 
     /// A leader or a link has changed.
     func onRoutesChanged() { mayBeMisplaced = true }

@@ -71,11 +71,14 @@ package final class Coordinator: LocalCoordinator {
     }
 
     package var requestsInFlight: Int { inFlight.count + reserved }
-    /// True if no request has a deadline to watch.
-    package var isIdle: Bool { requestsInFlight == 0 && !continuations.hasDeadlines && crossSlot.isIdle }
     var hasRoom: Bool { requestsInFlight < Limits.requestsInFlightMax }
     /// True if just enough room is left for one request from every connection.
     package var isNearlyFull: Bool { requestsInFlight >= Limits.requestsInFlightMax / 4 * 3 }
+
+    /// True if no request needs a tick within `span`.
+    package func isIdle(for span: Duration) -> Bool {
+        requestsInFlight == 0 && crossSlot.isIdle && !continuations.hasDeadline(within: span)
+    }
 
     /// The deadline of a request that starts now.
     var nextDeadline: Instant { Instant(microseconds: replicator.now.microseconds &+ patience) }
