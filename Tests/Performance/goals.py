@@ -10,7 +10,7 @@ REFERENCE_EVERYSEC = 0.7   # the same ÷ appendfsync everysec
 REFERENCE_LEASED = 0.9     # GETs a second on one connection to the leader, with read leases
 REFERENCE_ASYNC = 0.9      # requests a second at the leader of a database with durability=async
 REFERENCE_LATENCY = 1.3    # of a write on one connection ÷ floor.c
-IDLE_PERCENT = 2.0         # of a core, for three idle nodes
+IDLE_PERCENT = 1.0         # of a core, for three idle nodes
 RESTART_S = 4.0            # from kill -9 of all nodes until they serve 2 million keys again
 ALONE = 1.2                # one node in memory at a pipeline of 16 ÷ the faster of Valkey and Redis 8
 # Requests a second, Torc ÷ Redis, by commands in a pipeline.

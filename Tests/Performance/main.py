@@ -27,7 +27,7 @@ from stores import Redis8, Valkey  # noqa: E402
 
 # What docs/performance.md shows.
 PAGE = {'reference': reference.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
-SCENES = PAGE | scenes.ALL | shards.SCENES | {'async': asynchronous.scene, 'security': security.scene}
+SCENES = PAGE | scenes.ALL | shards.SCENES | {'idle': upkeep.idle, 'async': asynchronous.scene, 'security': security.scene}
 
 
 def output(*command):

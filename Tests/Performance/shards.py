@@ -28,6 +28,8 @@ LOADS = [
     Load("GET and SET", lines("GET key:0000????????", "SET key:0000???????? VALUE"), writes=True),
 ]
 SHAPES = {"50 connections": (50, 1, 1_000), "pipeline 16": (50, 16, 1_000)}
+# A shard starts to delete request ids once it has 64. A ring with a shard for each slot is spared that work for its first million writes.
+WARM_UP_WRITES = 1_500_000
 # A write counts for a change of shape if it was open this close to the line in the log.
 MARGIN_SECONDS = 0.25
 
@@ -41,17 +43,49 @@ def rate(generator: loads.Generator, load: Load, shape: str, store: Torc) -> flo
     return result
 
 
+def with_last_release(count: int) -> list[Torc]:
+    released = subprocess.check_output([pathlib.Path(__file__).parents[2] / "scripts" / "build-release"], text=True).strip()
+    return [Torc(count, "-fsync", "always", binaries=binaries, storage="rocksdb") for binaries in (None, released)]
+
+
+def databases() -> list[Row]:
+    """Database 0 beside database 1 of the same ring, and that beside database 1 of the last release."""
+    generator = loads.Generator()
+    today, released = with_last_release(3)
+    sides = [(today, 0), (today, 1), (released, 1)]
+    for store, database in sides:
+        reference_loads.prepare(store, database, reference.shape(1, 1, 0).keys)
+    followers = {store: [node for node in store.nodes if node is not store.ring.leader("db1")] for store in (today, released)}
+
+    def run(load: Load, shape: str, store: Torc, database: int) -> float:
+        result = generator.run(load, reference.shape(*SHAPES[shape][:2], 300), followers[store], database)[0]
+        reference_loads.clear(store, database)
+        usage.await_background(today.pids + released.pids, lambda: True)
+        return result
+
+    rows = []
+    for load in reference_loads.ALL:
+        for shape in SHAPES:
+            zero, one, old = interleaved(*(functools.partial(run, load, shape, *side) for side in sides), times=settings.runs or 9)
+            rows.append(Row("Database 0 ÷ database 1", load.name, "requests/s", AT_LEAST, None, zero, one, column=shape))
+            rows.append(Row("Database 1 ÷ the last release", load.name, "requests/s", AT_LEAST, None, one, old, column=shape))
+    today.end()
+    released.end()
+    return sorted(rows, key=lambda row: row.table)
+
+
 def speed(count: int) -> list[Row]:
     generator = loads.Generator()
-    released = subprocess.check_output([pathlib.Path(__file__).parents[2] / "scripts" / "build-release"], text=True).strip()
-    stores = [Torc(count, "-fsync", "always", binaries=binaries, storage="rocksdb") for binaries in (None, released)]
+    stores = with_last_release(count)
     for store in stores:
         loads.prepare(store, database=0)
         store.load(settings.amount(1_000, reference_loads.KEYS))
+        warm_up = loads.Shape(50, 256, count=settings.amount(1_000, WARM_UP_WRITES), keys=reference_loads.KEYS)
+        generator.run(reference_loads.WRITES[0], warm_up, store.nodes[:1], 0)
     rows = []
     for load in LOADS:
         for shape in list(SHAPES)[: 1 if load.name == "MSET of 10" else 2]:
-            sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=settings.runs or 5)
+            sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=settings.runs or 9)
             rows.append(Row(f"{count} nodes ÷ the last release", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
     for store in stores:
         store.end()
@@ -106,4 +140,4 @@ def holds() -> list[Row]:
     return [Row(f"The longest wait of a write, with {keys:,} keys", name, "ms", AT_MOST, None, [wait]) for name, wait in waits.items()]
 
 
-SCENES = {"five": functools.partial(speed, 5), "twelve": functools.partial(speed, 12), "reshape": holds}
+SCENES = {"databases": databases, "five": functools.partial(speed, 5), "twelve": functools.partial(speed, 12), "reshape": holds}
