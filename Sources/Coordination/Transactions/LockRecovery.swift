@@ -15,9 +15,6 @@ import TorcServing
 /// Invariant: only a home aborts on a timeout.
 final class LockRecovery: CoordinatorPart {
     private static let interval = Duration.milliseconds(100)
-    /// A check reads every lock, and a SWAPDB of database 0 has thousands. Longer pauses leave the processor to its steps.
-    private static let intervalPerSlot: Duration = .microseconds(100)
-    private static let intervalMax: Duration = .milliseconds(500)
 
     private var nextCheckAt = Instant.zero
     /// Homes that are being asked, and those whose decisions are being announced.
@@ -38,8 +35,7 @@ final class LockRecovery: CoordinatorPart {
     func onTick() {
         forgetFinished()
         guard service.slotLocks.hasLocks, replicator.now >= nextCheckAt else { return }
-        let pause: Duration = Self.intervalPerSlot * service.slotLocks.slotCount
-        nextCheckAt = replicator.now + min(max(pause, Self.interval), Self.intervalMax)
+        nextCheckAt = replicator.now + Self.interval
         var inDoubt: [SlotLock.ID: [SlotLock.ID]] = [:]
         service.slotLocks.findAbandoned(decision: { announce($0, to: $1) }) { lock in
             if lock.home == lock.id || replicator.has(.unlockUnasked) {

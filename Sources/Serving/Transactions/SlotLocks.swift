@@ -106,8 +106,6 @@ package final class SlotLocks: ServingPart {
     }
 
     package var hasLocks: Bool { !slots.isEmpty }
-    /// How many slots `findAbandoned` would read.
-    package var slotCount: Int { slots.count }
 
     /// Reports the decisions and open locks in the slots led here whose coordinator has been silent for `failoverAfter`.
     package func findAbandoned(decision: (_ home: SlotLock.ID, _ others: [SlotLock.ID]) -> Void, lock onLock: (SlotLock) -> Void)
