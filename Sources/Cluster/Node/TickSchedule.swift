@@ -49,7 +49,7 @@ package struct TickSchedule {
     }
 
     /// Ends a turn of an idle node.
-    /// - Parameter silence: that of the peer that was heard longest ago.
+    /// - Parameter silence: the longest time for which any peer has been silent.
     mutating func endIdleTurn(now: Instant, mayIdle: Bool, silence: Duration) {
         isIdle = mayIdle && !hasActivity
         guard isIdle else { return (busyAt, dueAt) = (now, min(dueAt, max(now, lastAt + Self.interval))) }

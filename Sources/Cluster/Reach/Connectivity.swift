@@ -58,7 +58,7 @@ final class Connectivity {
         }
     }
 
-    /// That of the peer that was heard longest ago.
+    /// The longest time for which any peer has been silent. A peer without a link counts as silent.
     var longestSilence: Duration { peersToReach.reduce(.zero) { max($0, linkSilence(of: $1)) } }
 
     func peers(silentFor span: Duration) -> [NodeID] { peersToReach.filter { linkSilence(of: $0) >= span } }

@@ -43,7 +43,7 @@ final class ReachWatch {
     /// True during the first moments after a pause of this node, while it reads what waited for it.
     func hasJustResumed(now: Instant) -> Bool { isTickLate(now: now) || now.since(resumedAt) < Self.tickMax }
 
-    /// An idle node leaves longer gaps between its ticks, which are no pauses.
+    /// Keeps the longer gap between an idle node's ticks from being mistaken for a pause.
     func expectTick(at time: Instant) { nextTickAt = time }
 
     private func isTickLate(now: Instant) -> Bool { now.since(nextTickAt) > Self.tickMax - TickSchedule.interval }
