@@ -86,6 +86,17 @@ extension FileSystem {
         guard code == 0 else { throw Failure(code: code) }
     }
 
+    /// Asks the system to bring the file into its cache.
+    static func readAhead(_ path: String) {
+        guard let file = try? open(path, flags: O_RDONLY) else { return }
+        defer { close(file) }
+        // One call reads no more than the device's read-ahead window, which may be as small as 128 KiB.
+        let step: Int = 128 << 10
+        for offset in stride(from: 0, to: size(of: path) ?? 0, by: step) {
+            posix_fadvise(file, offset, step, POSIX_FADV_WILLNEED)
+        }
+    }
+
     /// Cuts the file off at `size`; on the disk when this returns.
     static func truncate(_ path: String, to size: Int) throws(Failure) {
         let file: Int32 = try open(path, flags: O_WRONLY)

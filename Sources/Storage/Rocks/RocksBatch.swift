@@ -65,5 +65,5 @@ final class RocksBatch {
 }
 
 extension UnsafeRawBufferPointer {
-    fileprivate var chars: UnsafePointer<CChar>? { baseAddress?.assumingMemoryBound(to: CChar.self) }
+    var chars: UnsafePointer<CChar>? { baseAddress?.assumingMemoryBound(to: CChar.self) }
 }

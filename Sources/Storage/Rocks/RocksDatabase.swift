@@ -13,7 +13,7 @@ final class RocksDatabase: @unchecked Sendable {
     private let unloggedOptions: OpaquePointer?
     private let readOptions: OpaquePointer?
     private let batch: RocksBatch
-    private let cache: OpaquePointer?
+    let cache: OpaquePointer?
     let tuning: RocksTuning
     /// Records of the family `data` that were deleted since it was tidied.
     let dataRemovals = Atomic(0)
@@ -66,6 +66,7 @@ final class RocksDatabase: @unchecked Sendable {
         self.tuning = tuning
         isOpen = true
         rocksdb_writeoptions_disable_WAL(unloggedOptions, 1)
+        FileSystem.remove(ingestedPath)
     }
 
     /// The database must not be used any more by any thread.

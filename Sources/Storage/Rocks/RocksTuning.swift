@@ -21,6 +21,9 @@ struct RocksTuning: Sendable {
     /// Whether flushes, merges and the write-back yield the processor to all other threads.
     var isPatient: Bool = true
 
+    /// A checkpoint with this much data becomes a table file at once. Smaller ones would make too many files.
+    var ingestedBytesMin: Int { writeBufferBytes / 4 }
+
     /// For the `ExpiryDatabase`, whose records are short, unordered, and read only by scans.
     var forExpiries: RocksTuning {
         var tuning: RocksTuning = self

@@ -120,9 +120,15 @@ struct DatabaseWriter {
     mutating func write() throws(StorageFailure) {
         guard checkpoint.bytes > 0 || taken > last else { return }
         var removals: Int = 0
+        var rest: [(family: RocksFamily, records: RecordChanges)] = Array(
+            zip(Self.families, [checkpoint.data, checkpoint.log, checkpoint.meta]))
         do throws(RocksError) {
+            if checkpoint.data.bytes >= database.tuning.ingestedBytesMin {
+                removals = try ingestData()
+                rest.removeAll { $0.family == .data }
+            }
             try database.write(logged: false) { batch throws(RocksError) in
-                for (family, records) in zip(Self.families, [checkpoint.data, checkpoint.log, checkpoint.meta]) {
+                for (family, records) in rest {
                     try records.forEach { key, value throws(RocksError) in
                         if value == nil { removals += 1 }
                         batch.add(family, key, value)
@@ -130,7 +136,7 @@ struct DatabaseWriter {
                     }
                 }
                 try addRequests(to: batch)
-                addPosition(to: batch)
+                for (family, _) in rest { batch.add(.put(family, key: StorageKey.position, value: position)) }
             }
         } catch {
             throw .rocks(error)
@@ -154,10 +160,22 @@ struct DatabaseWriter {
         if batch.bytes >= Self.batchBytes { try database.writeBatch(logged: false) }
     }
 
-    private func addPosition(to records: RocksBatch) {
-        var writer = ByteWriter()
-        writer.write(taken)
-        for family in Self.families { records.add(.put(family, key: StorageKey.position, value: writer.bytes)) }
+    private var position: [UInt8] { withUnsafeBytes(of: taken.littleEndian, Array.init) }
+
+    /// - Returns: how many records it deletes.
+    private func ingestData() throws(RocksError) -> Int {
+        var removals: Int = 0
+        try database.ingest(into: .data) { add throws(RocksError) in
+            try checkpoint.data.forEach { key, value throws(RocksError) in
+                if value == nil { removals += 1 }
+                try add(key, value)
+            }
+            try (StorageKey.position + position).withUnsafeBufferPointer { buffer throws(RocksError) in
+                let (bytes, count): (UnsafeRawBufferPointer, Int) = (UnsafeRawBufferPointer(buffer), StorageKey.position.count)
+                try add(UnsafeRawBufferPointer(rebasing: bytes[..<count]), UnsafeRawBufferPointer(rebasing: bytes[count...]))
+            }
+        }
+        return removals
     }
 
     /// What is written is on the disk when this returns.
