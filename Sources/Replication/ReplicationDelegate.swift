@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcStore
 import TorcWire
@@ -26,6 +27,9 @@ package protocol ReplicationDelegate: AnyObject {
     func willReshape(_ replicas: [Replica], into firstSlots: [Slot])
     /// False if anything waits for the shard or holds it, so that it must be stepped now and then.
     func isIdle(_ replica: Replica) -> Bool
+    /// Whether every write is committed that a client may have had its reply to at `time`.
+    /// - Parameter replica: nil for all shards that this node leads.
+    func hasCommittedReplies(asOf time: Instant, in replica: Replica?) -> Bool
     /// How many versions this node has issued outside its logs (`EpochBudget`).
     var ticketCount: UInt64 { get }
 

@@ -57,6 +57,7 @@ package final class Replicator {
     let scrubber: Scrubber
     let antiEntropy: AntiEntropy = AntiEntropy()
     let repairer: CopyRepairer = CopyRepairer()
+    let patcher: PatchApplier = PatchApplier()
     package let readReplicas: ReadReplicas
     package let bootstrap: Bootstrap = Bootstrap()
     package let reporter: StatusReporter = StatusReporter()
@@ -133,7 +134,7 @@ package final class Replicator {
         readReplicas = ReadReplicas(settings)
         let parts: [ReplicationPart] = [
             paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
-            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger,
+            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger, patcher,
         ]
         census.ringSlotCount = settings.slotCount
         for part in parts { part.attach(to: self) }
@@ -302,7 +303,7 @@ package final class Replicator {
     package func unsentBytes(to node: NodeID) -> Int { outbox.unsentBytes(to: node) }
     var hasLeftRing: Bool { isLost(me) }
     func isConfigured(_ shard: ShardID) -> Bool { configurations.shards.contains(shard) }
-    func hurryStream(of replica: Replica) { streamAgenda.insert(replica.shard) }
+    package func hurryStream(of replica: Replica) { streamAgenda.insert(replica.shard) }
 
     func review(_ shards: ShardSet) { agenda.review(shards) }
     func whenDurable(_ effect: Deferred) { batch.wait(effect) }

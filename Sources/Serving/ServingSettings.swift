@@ -6,6 +6,10 @@ import TorcModel
 package struct ServingSettings: Sendable {
     /// For simulated rings: the one async database.
     package var alwaysAsync: Database?
+    /// For simulated rings, most of which have no settings and so no feature level.
+    package var alwaysUsesLevelSix: Bool = false
+    /// A shorter value is logged whole.
+    package var patchBytesMin: Int = 256
     /// What the snapshots for running backups may take of memory.
     package var snapshotBytesMax: Int = 256 * 1024 * 1024
     /// Pages of one collection that one write removes.

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -6,6 +7,7 @@ import TorcWire
 extension ShardService: ReplicationDelegate {
     package func onCommit(in replica: Replica, _ leadership: Leadership, everywhere: Version) {
         readPath.onCommit()
+        leadership.waiting.provisionalSince = nil
         writePath.answer(replica, leadership, everywhere: everywhere)
     }
 
@@ -28,6 +30,7 @@ extension ShardService: ReplicationDelegate {
     /// Hands the admitted requests back to their coordinators. `onNewEpoch` redirects those that still wait at the gate.
     package func onStepDown(from leadership: Leadership) {
         let replica: Replica = leadership.replica
+        provisional.onStepDown(from: leadership)
         leadership.waiting.removeAll { responder.respond(.again, to: $0.number, at: $0.origin) }
         for command in longCommands.commands(in: replica) { longCommands.requeue(command, replica) }
         readPath.handBackReads(of: replica)
@@ -65,6 +68,10 @@ extension ShardService: ReplicationDelegate {
     }
 
     package func isIdle(_ replica: Replica) -> Bool { admission.isIdle(replica) }
+    package func hasCommittedReplies(asOf time: Instant, in replica: Replica?) -> Bool {
+        provisional.areCommitted(asOf: time, in: replica)
+    }
+
     package var ticketCount: UInt64 { reservations.ticketCount }
     package func onLeaderChange() { keyEvents.noteChangeOfLeader() }
     package func onNewEpoch(of replica: Replica) { admission.resume(replica) }
@@ -103,6 +110,7 @@ extension ShardService: ReplicationDelegate {
     }
 
     package func onMessage(_ message: PeerMessage, from node: NodeID) {
+        provisional.commitAcknowledged()
         switch message {
         case .requests(let run): requestRuns.onRequests(run, from: node)
         case .request(let request):

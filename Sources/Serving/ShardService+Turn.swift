@@ -16,6 +16,7 @@ extension ShardService {
         lockTable.onTick(replica: replicator.replica)
         backupCuts.onTick()
         busyNotices.onTick()
+        provisional.onTick()
         admission.onTick()
         parking.onTick()
         blockedClients.onTick()
@@ -37,6 +38,7 @@ extension ShardService {
         if keyEvents.hasUnpublishedEvents { return replicator.now }
         return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(memory.hasMemoryLimits ? evictor.nextStepAt : nil)
             .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommands.nextStepAt)
+            .orEarlier(provisional.nextReminderAt)
     }
 
     /// Does the upkeep that is due, and sends and stores all that the turn has produced.
@@ -48,6 +50,7 @@ extension ShardService {
         if isDue(slotLocks.nextStepAt) { slotLocks.resolveLocks() }
         if isDue(longCommands.nextStepAt) { longCommands.step() }
         if keyEvents.hasUnpublishedEvents { keyEvents.publish() }
+        if isDue(provisional.nextReminderAt) { provisional.remindSlowMembers() }
         replicator.runTimers()
         guard hasWork || !replicator.isQuiet || replicator.isAwaitingStore else { return }
         replicator.beginFlush()
@@ -67,6 +70,7 @@ extension ShardService {
         // Before the responses, so that a writer's own cache hears of its write no later than the writer.
         keyEvents.changes?.send()
         replicator.sendAcknowledgements()
+        provisional.sendResponses()
         responder.sendResponses()
     }
 

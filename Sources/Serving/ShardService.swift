@@ -13,6 +13,8 @@ package final class ShardService {
         didSet { if parameters != oldValue { memory.onParametersChanged() } }
     }
     package var layout: DatabaseLayout = .sharded
+    /// True once the ring's settings record that level: no node without patches and provisional responses can join any more.
+    package var usesLevelSix: Bool
     /// Why the ring cannot yet do what needs that level; nil if it can.
     package var obstacle: (FeatureLevel) -> String? = { _ in nil }
 
@@ -25,6 +27,7 @@ package final class ShardService {
     let busyNotices: BusyNotices
     let requestRuns: RequestRuns
     package let responder: Responder
+    package let provisional: ProvisionalResponder
     package let readPath: ReadPath
     package let inPlaceReads: InPlaceReads
     package let writePath: WritePath
@@ -52,6 +55,7 @@ package final class ShardService {
     package init(_ replicator: Replicator, settings: ServingSettings) {
         self.settings = settings
         self.replicator = replicator
+        usesLevelSix = settings.alwaysUsesLevelSix
         let queue: WaitQueue = WaitQueue()
         admission = Admission(replicator, queue, lockTable)
         keyLocks = KeyLocks(replicator)
@@ -60,6 +64,7 @@ package final class ShardService {
         parking = Parking(replicator, queue)
         busyNotices = BusyNotices(replicator)
         responder = Responder(replicator)
+        provisional = ProvisionalResponder(replicator)
         writeSets = WriteSets(replicator)
         earlyAnswers = EarlyAnswers(replicator)
         longCommands = LongCommands(replicator)
@@ -82,14 +87,11 @@ package final class ShardService {
         executor = Executor(replicator, writeSets)
         inPlaceReads = InPlaceReads(replicator, admission, keyspace, memory)
         readPath = ReadPath(replicator, inPlaceReads)
-        writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, earlyAnswers)
+        writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, provisional, earlyAnswers)
         requestRuns = RequestRuns(replicator, inPlaceReads, writePath, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
             admission, keyLocks, heldKeyRules, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads,
-            writePath,
-            writeSets,
-            earlyAnswers,
-            executor,
+            provisional, writePath, writeSets, earlyAnswers, executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
             participant, backupCuts, expirer, collector, flushCollector, memory, evictor, accesses,
         ]

@@ -3,19 +3,20 @@ import TorcModel
 
 /// The file `torc` of a data folder: lines of a name and a value, the first of them the format.
 ///
-///     format 11
+///     format 13
 ///     node server1
 ///     disk 9f86d081884c7d65
 ///     ring 60303ae22b998861        (once known)
 ///     db0 single                   (in such a ring only)
-///     sharding auto                (or never; only such a ring has format 12)
+///     sharding auto                (or never; in a ring with wide shards only)
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
-    static let format = 11
+    static let format = 13
     /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
     static let singleFormat: Int = 10
-    /// Format 11 in a ring with wide shards, whose configurations and log entries name slots. No earlier program may open that.
+    /// Format 11 in a ring with wide shards, whose configurations and log entries name slots: the first that has the line
+    /// `sharding`, and the only one that must.
     static let oneShardFormat: Int = 12
     /// Those from here on are read too (`DiskStore.format`).
     static let oldestFormat = 3
@@ -35,10 +36,7 @@ struct DataFolderRecord: Equatable, Sendable {
     }
 
     var bytes: [UInt8] {
-        var lines = [
-            "format \(layout.hasWideShards ? Self.oneShardFormat : Self.format)", "node \(node)",
-            "disk \(Hex.padded(disk.rawValue))",
-        ]
+        var lines = ["format \(Self.format)", "node \(node)", "disk \(Hex.padded(disk.rawValue))"]
         if let ring { lines.append("ring \(Hex.padded(ring.rawValue))") }
         if layout == .single { lines.append("db0 single") }
         if let sharding = layout.sharding { lines.append("sharding \(sharding)") }
@@ -66,7 +64,7 @@ struct DataFolderRecord: Equatable, Sendable {
             guard try take("db0") == DatabaseLayout.single.rawValue else { throw .damaged("bad db0") }
             layout = .single
         }
-        if format == Self.oneShardFormat {
+        if format == Self.oneShardFormat || format > Self.oneShardFormat && values["sharding"] != nil {
             let sharding: String = try take("sharding")
             guard let wide = DatabaseLayout.allCases.first(where: { $0.sharding == sharding }), layout == .sharded else {
                 throw .damaged("bad sharding")
@@ -106,7 +104,7 @@ struct DataFolderRecord: Equatable, Sendable {
 
     private static func check(format text: String?) throws(Problem) {
         guard let text, let number = Int(text), number >= 1 else { throw .damaged("no format") }
-        guard number <= oneShardFormat else { throw .newerFormat(number) }
+        guard number <= format else { throw .newerFormat(number) }
         guard number >= oldestFormat else { throw .olderFormat(number) }
     }
 }

@@ -33,6 +33,17 @@ enum StorageKey {
         return bytes
     }
 
+    /// As `data`, without an allocation.
+    static func withData<Result>(_ slot: Slot, _ name: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Result)
+        -> Result
+    {
+        withUnsafeTemporaryAllocation(byteCount: dataPrefixBytes + name.count, alignment: 1) { key in
+            if let start = key.baseAddress { writeDataPrefix(of: slot, to: start) }
+            UnsafeMutableRawBufferPointer(rebasing: key[dataPrefixBytes...]).copyMemory(from: name)
+            return body(UnsafeRawBufferPointer(key))
+        }
+    }
+
     /// How many bytes stand before the user's key in a data key.
     static let dataPrefixBytes = 3
 

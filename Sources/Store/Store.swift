@@ -140,6 +140,10 @@ package protocol Store: AnyObject {
 
     /// - Parameter entry: its version must not be in the log yet.
     func append(_ entry: LogEntry, to shard: ShardID)
+    /// Runs `changes`, which must make exactly the changes of `entry`, or leave out a patch that does not fit. The store may then log a
+    /// reference to the entry instead of the records.
+    /// - Precondition: the entry is in the shard's log.
+    func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void)
     /// Removes the log entry of that version, if there is one.
     func removeLogEntry(_ version: Version, of shard: ShardID)
 
@@ -185,6 +189,8 @@ extension Store {
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
         before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool { false }
+
+    package func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void) { changes() }
 
     package func onTick() {}
 

@@ -82,6 +82,7 @@ package enum PeerMessage: Equatable, Sendable {
     /// Some of them together.
     case requests(RequestRun)
     case responses(ResponseRun)
+    indirect case provisional(ProvisionalResponses)
 
     /// A link through a third node.
     indirect case relay(RelayMessage)
@@ -142,7 +143,7 @@ extension PeerMessage: WireFormat {
         case awaited = 27
         case learn = 30, fetch = 31, supply = 32, dropQuery = 33, dropGranted = 34
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
-        case request = 40, response = 41, requests = 42, responses = 43
+        case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
         case relay = 110
         case cache = 160, cuts = 161
         case farewell = 45, farewellHeard = 46, disk = 47
@@ -207,6 +208,7 @@ extension PeerMessage: WireFormat {
         case .response(let body): Self.write(.response, body, to: &writer)
         case .requests(let run): Self.write(.requests, run, to: &writer)
         case .responses(let run): Self.write(.responses, run, to: &writer)
+        case .provisional(let body): Self.write(.provisional, body, to: &writer)
         case .relay(let body): Self.write(.relay, body, to: &writer)
         case .farewell: writer.write(Kind.farewell.rawValue)
         case .farewellHeard: writer.write(Kind.farewellHeard.rawValue)
@@ -297,6 +299,7 @@ extension PeerMessage: WireFormat {
         case .response: self = .response(try reader.read())
         case .requests: self = .requests(try reader.read())
         case .responses: self = .responses(try reader.read())
+        case .provisional: self = .provisional(try reader.read())
         case .relay: self = .relay(try reader.read())
         case .farewell: self = .farewell
         case .farewellHeard: self = .farewellHeard

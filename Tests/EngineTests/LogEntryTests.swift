@@ -64,6 +64,36 @@ final class LogEntryTests: XCTestCase {
         }
     }
 
+    func test_encodedEntry_showsTheSameChanges_andThrowsIfCutOff() throws {
+        let large = LogEntry.Change.set(Content(digesting: value(Limits.largeValueBytes)), expiry: time)
+        let placed = [large, .set(.collection([1, 2]), expiry: nil)].map { $0.placed(under: [9], in: Slot(key: [9])) }
+        let shard = ShardID(startingAt: Slot(key: []))
+        func read(_ bytes: some Collection<UInt8>) throws -> [String] {
+            try Array(bytes).withUnsafeBytes { bytes in
+                var (encoded, found) = (try EncodedLogEntry(bytes), [String]())
+                while let (change, digest) = try encoded.next() {
+                    let new = change.value.map {
+                        Entry(
+                            change.isCollection ? .collection(Array($0)) : Content(Array($0), digest: digest),
+                            version: encoded.version, timestamp: encoded.timestamp, expiry: change.expiry)
+                    }
+                    found.append(describe(Array(change.key), change.slot ?? shard.firstSlot, new))
+                }
+                return found
+            }
+        }
+        func describe(_ key: [UInt8], _ slot: Slot, _ new: Entry?) -> String {
+            "\(key) \(slot) \(new.map { XXH3.hash(bytes($0)) } ?? 0)"
+        }
+        for change in changes + placed + [large] {
+            var wanted: [String] = []
+            entry(change).forEachChange(of: shard) { wanted.append(describe($0, $1, $2)) }
+            let whole = bytes(entry(change))
+            XCTAssertEqual(try read(whole), wanted)
+            XCTAssertThrowsError(try read(whole.dropLast(3)))
+        }
+    }
+
     func test_entry_givesBackWhatItWasMadeOf_andEqualsNoOther() {
         for (index, change) in changes.enumerated() {
             for answer in Self.answers {

@@ -16,10 +16,10 @@ final class CrashingWriter: XCTestCase {
     /// At the how manieth of which step it kills itself: "synced 3".
     static let stepVariable = "TORC_CRASHING_WRITER_STEP"
     static let onlySyncedVariable = "TORC_CRASHING_WRITER_ONLY_SYNCED"
-    static let slots = (0..<7).map { slot($0 * 2_000) }
+    static let slots = (0..<7).map { slot($0 * 2_000) } + [PatchedLog.home]
 
     static func batch(_ number: Int) -> [StoreModel.Step] {
-        let slot = slots[number % slots.count]
+        let slot = slots[number % 7]
         let version = UInt64(number)
         var steps: [StoreModel.Step] = [
             .put(entry(version, bytes: number * 37 % 2_000), key: Array("key\(number % 50)".utf8), slot),
@@ -31,7 +31,7 @@ final class CrashingWriter: XCTestCase {
         if number % 5 == 0 { steps.append(.remove(key: Array("key\(number % 11)".utf8), slot)) }
         var writer = ByteWriter()
         writer.write(UInt32(number))
-        return steps + [.setMeta(.ring, writer.bytes)]
+        return steps + PatchedLog.steps(number) + [.setMeta(.ring, writer.bytes)]
     }
 
     /// 0: there is none.

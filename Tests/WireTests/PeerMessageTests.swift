@@ -163,6 +163,10 @@ final class PeerMessageTests: XCTestCase {
         responses.append(.written(version, Timestamp(milliseconds: 8)), to: 8)
         responses.append(version, Timestamp(milliseconds: 8), sum: -9, to: 9)
         messages += [.requests(requests), .requests(RequestRun(origin: 1)), .responses(responses), .responses(ResponseRun())]
+        var provisional = ProvisionalResponses(
+            through: ShardPosition(shard: ShardID(startingAt: slot), epoch: 3, position: version))
+        (provisional.run, provisional.others) = (responses, [ForwardedResponse(number: 10, result: .outcome(.notFound))])
+        messages.append(.provisional(provisional))
         return messages
     }
 

@@ -48,6 +48,8 @@ extension RingNode {
         case .stay: completion(leaveConsent.cancel())
         case .mayLeave(let node): completion(leaveConsent.mayLeave(node))
         case .departed(let proof): completion(departure.onProof(proof))
+        case .command(let question) where question.command[0].elementsEqual("info".utf8):
+            service.provisional.afterCommits { [unowned self] in completion(.rows(answerCommand(question))) }
         case .command(let question): completion(.rows(answerCommand(question)))
         }
     }

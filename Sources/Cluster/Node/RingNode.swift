@@ -276,6 +276,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         replicator.confirmations.usesLeases =
             sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
         service.layout = layout
+        service.usesLevelSix = sharedSettings?.level ?? .one >= .six || settings.serving.alwaysUsesLevelSix
         service.parameters = sharedSettings?.parameters ?? Parameters()
         if settings.serving.alwaysAsync == nil {
             service.earlyAnswers.asyncDatabases = AsyncDatabases(service.parameters, in: layout)

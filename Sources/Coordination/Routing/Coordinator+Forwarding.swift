@@ -66,6 +66,13 @@ extension Coordinator {
         outbox.send(.requests(sent.run), to: sent.node)
     }
 
+    func deliverProvisional() {
+        for (responses, leader, _) in provisional.release() {
+            onResponses(responses.run, from: leader)
+            for response in responses.others { onResponse(response, from: leader) }
+        }
+    }
+
     /// Delivers a batch of answers, from a peer or from this node.
     package func onResponses(_ run: ResponseRun, from node: NodeID) {
         run.forEach { number, answer in

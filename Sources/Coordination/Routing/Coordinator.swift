@@ -36,6 +36,7 @@ package final class Coordinator: LocalCoordinator {
     /// Nil unless the node is cut off.
     package var isolation: Isolation?
     var fetched = FetchedReplies()
+    package let provisional: HeldResponses
     let continuations: Continuations
     package let crossSlot: CrossSlotTransactions
     let lockRecovery: LockRecovery
@@ -63,6 +64,7 @@ package final class Coordinator: LocalCoordinator {
         self.origin = RequestID.originOfNode(origin)
         inFlight = RequestsInFlight(of: replicator.me.node)
         patience = replicator.settings.requestTimeout.wholeMicroseconds
+        provisional = HeldResponses(replicator)
         continuations = Continuations(service)
         crossSlot = CrossSlotTransactions(service)
         lockRecovery = LockRecovery(service)
@@ -342,6 +344,7 @@ package final class Coordinator: LocalCoordinator {
 
     /// To be called at the end of each turn: configurations may have changed in it.
     package func onTurn() {
+        if !provisional.isEmpty { deliverProvisional() }
         if !outcomes.isEmpty { tellOutcomes() }
         if continuations.isAnyDue { continuations.sendDue() }
         if crossSlot.isAnyComputing { crossSlot.pollThreads() }

@@ -15,6 +15,8 @@ extension Draft {
             (cell.pointee.state.start, cell.pointee.state.capacity, cell.pointee.state.shared) = (
                 larger.baseAddress, larger.count, -1
             )
+        } else if hasBases, UnsafeRawPointer(cell.pointee.state.start) == cell.pointee.base.baseAddress {
+            keepBase(of: entry)
         }
         (cell.pointee.state.count, cell.pointee.state.kind) = (count, kind)
         return UnsafeMutableRawBufferPointer(start: cell.pointee.state.start, count: count)

@@ -56,6 +56,10 @@ package final class Draft {
     var flushes: [Flush] = []
     /// Whether commands report the keys that they use (`SlotView.noteAccess`).
     package var notesAccesses: Bool = false
+    /// The entry that it makes has patches for values of this length or more. Set it right after `begin`.
+    package var patchBytesMin: Int = .max
+    /// True once it has read such a value.
+    var hasBases: Bool = false
     package var scope: Scope = .slot
     /// True once an entry has read as missing only because it has not been fetched (`CrossSlotView`).
     package var isGuess: Bool = false
@@ -69,6 +73,7 @@ package final class Draft {
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
         (idVersion, isWide, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, false, .slot, false, false)
+        (patchBytesMin, hasBases) = (.max, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }
@@ -219,6 +224,7 @@ package final class Draft {
     private func didFill(_ entry: DraftEntry, _ version: Version, _ timestamp: Timestamp) {
         entry.cell.pointee.version = version
         entry.cell.pointee.timestamp = timestamp
+        if entry.bytes.count >= patchBytesMin { (entry.cell.pointee.base, hasBases) = (entry.bytes, true) }
         entry.cell.pointee.pagesBefore = entry.head?.id
         if let time = entry.fieldExpiry { entry.cell.pointee.timerBefore = time.milliseconds }
         if let expiry = entry.expiry, expiry <= now {

@@ -39,6 +39,8 @@ package struct DraftEntry: Equatable {
         // Of what the slot has.
         var version = Version.zero
         var timestamp = Timestamp(milliseconds: 0)
+        /// The stored value, if it is long enough to be patched. Also of what has expired.
+        var base: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)
         /// Also of what has expired.
         var pagesBefore: CollectionID?
         var wasRead = false

@@ -12,16 +12,24 @@ extension LogEntry {
             ?? LogEntry(
                 version: draft.version, request: request, timestamp: draft.now, key: key, change: draft.change,
                 answer: answer.answer)
+        guard draft.hasBases, let patches = DraftPatches(draft, whole: self),
+            let patched = LogEntry(
+                packing: patches, version: draft.version, request: request, timestamp: draft.now, key: key, answer: answer)
+        else { return }
+        log(as: patched)
     }
 }
 
 extension Draft: ChangeViews {
     package func forEachView(_ body: (ChangeView) -> Void) {
-        forEachChanged { entry in
-            var view: ChangeView = entry.view
-            if isWide { view.slot = entry.slot }
-            body(view)
-        }
+        forEachChanged { body(view(of: $0)) }
+    }
+
+    @inline(__always)
+    func view(of entry: DraftEntry) -> ChangeView {
+        var view: ChangeView = entry.view
+        if isWide { view.slot = entry.slot }
+        return view
     }
 
     /// Makes `entry` what a pending write has left under its name.

@@ -22,6 +22,18 @@ package enum Defect: String, CaseIterable, Sendable {
 
     case fillShortMembers = "fill-short-members"
 
+    // Patches
+    case patchWithoutChecksum = "patch-without-checksum"
+    case ignoreFailedPatches = "ignore-failed-patches"
+    case copyWithoutPatches = "copy-without-patches"
+    case repairWithoutPatches = "repair-without-patches"
+
+    // Provisional responses
+    case respondBeforeLeaderSync = "respond-before-leader-sync"
+    case releaseBeforeMemberSync = "release-before-member-sync"
+    case releaseInLargeGroups = "release-in-large-groups"
+    case releaseInLaterEpochs = "release-in-later-epochs"
+
     // Procedures
     case runOnTheTable = "run-on-the-table"
     case keepHalfAScript = "keep-half-a-script"

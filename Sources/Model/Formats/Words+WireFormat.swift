@@ -144,6 +144,7 @@ extension LogEntry: WireFormat {
     package static let wireBytesMin = 39
 
     package func write(to writer: inout ByteWriter) {
+        let storage: LogEntryStorage = storage.header.patched ?? storage
         // The key and the packed changes lie one behind the other, as on the wire.
         storage.withUnsafeMutablePointers { head, bytes in
             let count: Int = Int(head.pointee.keyCount) + Int(head.pointee.packedCount)
@@ -166,10 +167,10 @@ extension LogEntry: WireFormat {
         let request = RequestID(origin: words.1, number: words.2)
         let timestamp = Timestamp(milliseconds: words.3)
         let key = try reader.readRange(max: Limits.nameBytesMax)
-        if let (length, size) = reader.withRest(PackedChanges.measure) {
+        if let (length, size, hasPatches) = reader.withRest(PackedChanges.measure) {
             let packed: Range<Int> = reader.skip(length)
             let head: LogEntryStorage.Head = .init(
-                version: version, request: request, timestamp: timestamp, answer: try reader.read())
+                version: version, request: request, timestamp: timestamp, answer: try reader.read(), hasPatches: hasPatches)
             let storage: LogEntryStorage = reader.withBytes { bytes in
                 .make(head, key: UnsafeRawBufferPointer(rebasing: bytes[key]), packedCount: length, changeSize: size) {
                     UnsafeMutableRawBufferPointer(start: $0, count: length).copyMemory(from: .init(rebasing: bytes[packed]))

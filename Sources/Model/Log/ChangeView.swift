@@ -5,6 +5,8 @@ package struct ChangeView {
     package var value: UnsafeRawBufferPointer?
     package var expiry: Timestamp?
     package var isCollection: Bool = false
+    /// True if `value` is a `Patch`.
+    package var isPatch: Bool = false
     /// Nil in a shard of one slot.
     package var slot: Slot?
     /// False if the key stays as it is.
@@ -23,8 +25,9 @@ package struct ChangeView {
     @inline(__always)
     package func isOf(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool { key.isSame(as: name) && self.slot ?? slot == slot }
 
-    /// A copy.
+    /// A copy. A patch has none, since it lacks the value.
     var change: LogEntry.Change {
+        guard !isPatch else { return .nothing }
         guard let value else { return isChange ? .delete : .nothing }
         return .set(isCollection ? .collection(Array(value)) : .plain(Array(value)), expiry: expiry)
     }
@@ -41,7 +44,8 @@ package struct ChangeView {
             target.pack(slot.rawValue)
         }
         guard let value else { return target.pack((isChange ? PackedChanges.Kind.delete : .nothing).rawValue) }
-        target.pack((isCollection ? PackedChanges.Kind.setCollection : .set).rawValue)
+        let kind: PackedChanges.Kind = isPatch ? (isCollection ? .patchCollection : .patch) : isCollection ? .setCollection : .set
+        target.pack(kind.rawValue)
         target.pack(UInt8(expiry == nil ? 0 : 1))
         if let expiry { target.pack(expiry.milliseconds) }
         target.pack(field: value)

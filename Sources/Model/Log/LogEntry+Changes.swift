@@ -23,7 +23,7 @@ extension LogEntry {
             guard packed.count == 1 else { return }
             packed.forEach {
                 guard !packed.isSeveral || $0.slot != nil else { return false }
-                if let value = $0.value, $0.expiry == nil, !$0.isCollection { result = body($0.key, value) }
+                if let value = $0.value, $0.expiry == nil, !$0.isCollection, !$0.isPatch { result = body($0.key, value) }
                 return false
             }
         }

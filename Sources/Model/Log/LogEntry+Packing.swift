@@ -13,7 +13,9 @@ extension LogEntry {
         answer: BriefAnswer
     ) {
         var (count, packedCount, size, isSmall): (Int, Int, Int, Bool) = (0, 5, 0, true)
+        var head: LogEntryStorage.Head = .init(version: version, request: request, timestamp: timestamp, answer: answer)
         changes.forEachView { view in
+            if view.isPatch { head.hasPatches = true }
             let valueBytes: Int = view.value?.count ?? 0
             count += 1
             packedCount += 4 + view.key.count + view.packedBytes
@@ -21,7 +23,6 @@ extension LogEntry {
             isSmall = isSmall && valueBytes <= PackedChanges.valueBytesMax
         }
         guard isSmall, (1...PackedChanges.countMax).contains(count) else { return nil }
-        let head: LogEntryStorage.Head = .init(version: version, request: request, timestamp: timestamp, answer: answer)
         let storage: LogEntryStorage = key.withUnsafeBytes { key in
             .make(head, key: key, packedCount: packedCount, changeSize: size) { start in
                 var target: UnsafeMutableRawPointer = start

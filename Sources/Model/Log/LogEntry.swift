@@ -93,7 +93,12 @@ extension LogEntry: Equatable {
     package static func == (left: LogEntry, right: LogEntry) -> Bool {
         left.storage === right.storage
             || left.version == right.version && left.request == right.request && left.timestamp == right.timestamp
-                && left.key == right.key && left.change == right.change && left.answer == right.answer
+                && left.key == right.key && left.logged.hasSameChanges(as: right.logged) && left.answer == right.answer
+    }
+
+    private func hasSameChanges(as other: LogEntry) -> Bool {
+        guard hasPatches || other.hasPatches else { return change == other.change }
+        return storage.withPacked { Array($0.bytes) } == other.storage.withPacked { Array($0.bytes) }
     }
 }
 

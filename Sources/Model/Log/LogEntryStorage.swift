@@ -7,10 +7,13 @@ final class LogEntryStorage: ManagedBuffer<LogEntryStorage.Head, UInt8> {
         let answer: BriefAnswer
         /// Nil if the changes are packed.
         var shared: SharedChange?
+        /// `LogEntry.logged`, if that differs.
+        var patched: LogEntryStorage?
         var keyCount: Int32 = 0
         var packedCount: Int32 = 0
         /// `LogEntry.Change.size`.
         var changeSize: Int = 0
+        var hasPatches: Bool = false
     }
 
     /// A change with large values, which the writer, the log and the table share.

@@ -17,6 +17,12 @@ struct PackedChanges {
         case setCollection = 6
         /// Among several changes: a slot (2 bytes) follows, and then the change in that slot.
         case inSlot = 7
+        /// As `set` and `setCollection`, with a `Patch` in the place of the value. Only packed changes have them.
+        case patch = 8
+        case patchCollection = 9
+
+        var isPatch: Bool { self == .patch || self == .patchCollection }
+        var isOfCollection: Bool { self == .setCollection || self == .patchCollection }
     }
 
     /// The key of the entry, which a single change applies to.
@@ -54,7 +60,7 @@ struct PackedChanges {
     private func unplacedChange(of key: Bytes, at offset: inout Int) -> ChangeView {
         let kind: UInt8 = bytes[offset]
         offset += 1
-        guard kind == Kind.set.rawValue || kind == Kind.setCollection.rawValue else {
+        guard kind != Kind.delete.rawValue, kind != Kind.nothing.rawValue else {
             return kind == Kind.delete.rawValue ? ChangeView(key: key) : ChangeView(unchanged: key)
         }
         var expiry: Timestamp?
@@ -63,7 +69,10 @@ struct PackedChanges {
             offset += 8
         }
         offset += 1
-        return ChangeView(key: key, value: field(at: &offset), expiry: expiry, isCollection: kind == Kind.setCollection.rawValue)
+        var view: ChangeView = ChangeView(key: key, value: field(at: &offset), expiry: expiry)
+        view.isCollection = kind == Kind.setCollection.rawValue || kind == Kind.patchCollection.rawValue
+        view.isPatch = kind >= Kind.patch.rawValue
+        return view
     }
 
     @inline(__always)
@@ -86,22 +95,23 @@ struct PackedChanges {
     static let countMax: Int = Limits.batchWritesMax
 
     /// Checks the change at the start of untrusted bytes.
-    /// - Returns: its length, and its `LogEntry.Change.size`; nil if it is damaged or cannot be packed.
-    static func measure(_ bytes: Bytes) -> (length: Int, size: Int)? {
-        var offset: Int = 0
+    /// - Returns: its length, its `LogEntry.Change.size` and whether it has patches; nil if it is damaged or cannot be packed.
+    static func measure(_ bytes: Bytes) -> (length: Int, size: Int, hasPatches: Bool)? {
+        var (offset, hasPatches): (Int, Bool) = (0, false)
         guard bytes.first == Kind.several.rawValue else {
-            return skipChange(in: bytes, at: &offset, valueMax: LogEntry.smallValueBytesMax).map { (offset, $0) }
+            let size: Int? = skipChange(in: bytes, at: &offset, valueMax: LogEntry.smallValueBytesMax, &hasPatches)
+            return size.map { (offset, $0, hasPatches) }
         }
         guard bytes.count >= 5, case let count = length(in: bytes, at: 1), count <= countMax else { return nil }
         var size: Int = 0
         offset = 5
         for _ in 0..<count {
             guard let key = skipField(in: bytes, at: &offset, max: Limits.nameBytesMax), skipSlot(in: bytes, at: &offset),
-                let value = skipChange(in: bytes, at: &offset, valueMax: valueBytesMax)
+                let value = skipChange(in: bytes, at: &offset, valueMax: valueBytesMax, &hasPatches)
             else { return nil }
             size += key + value + LogEntry.Change.bytesPerKey
         }
-        return (offset, size)
+        return (offset, size, hasPatches)
     }
 
     private static func skipSlot(in bytes: Bytes, at offset: inout Int) -> Bool {
@@ -110,13 +120,14 @@ struct PackedChanges {
     }
 
     /// - Returns: the length of its value.
-    private static func skipChange(in bytes: Bytes, at offset: inout Int, valueMax: Int) -> Int? {
+    private static func skipChange(in bytes: Bytes, at offset: inout Int, valueMax: Int, _ hasPatches: inout Bool) -> Int? {
         guard offset < bytes.count, let kind = Kind(rawValue: bytes[offset]) else { return nil }
         offset += 1
         switch kind {
         case .delete, .nothing: return 0
         case .several, .setDigested, .inSlot: return nil
-        case .set, .setCollection:
+        case .set, .setCollection, .patch, .patchCollection:
+            hasPatches = hasPatches || kind.isPatch
             guard offset < bytes.count, bytes[offset] <= 1 else { return nil }
             offset += bytes[offset] == 0 ? 1 : 9
             return skipField(in: bytes, at: &offset, max: valueMax)

@@ -99,12 +99,18 @@ extension Copier {
         guard case .copying(let after?, let start?) = pull.phase, previous == start, !replica.isHeld else {
             return failPull(of: replica)
         }
+        func isCopied(_ key: [UInt8], in slot: Slot) -> Bool {
+            replica.holds(slot) && !after.lexicographicallyPrecedes(replica.path(of: key, in: slot)) && !has(.copyPastTheLog)
+        }
         var reached = start
         for entry in entries where entry.version <= commit {
+            entry.forEachPatch { change in
+                let slot: Slot = change.slot ?? replica.firstSlot
+                guard isCopied(Array(change.key), in: slot), !has(.copyWithoutPatches) else { return }
+                replicator.patcher.apply(change, of: entry, in: slot, replica)
+            }
             entry.forEachChange(of: replica.shard) { key, slot, new in
-                guard replica.holds(slot), !after.lexicographicallyPrecedes(replica.path(of: key, in: slot)),
-                    !has(.copyPastTheLog)
-                else { return }
+                guard isCopied(key, in: slot) else { return }
                 if let new {
                     replicator.put(new, key: key, in: slot, of: replica)
                 } else {

@@ -281,7 +281,8 @@ extension Copier {
         if case .log(_, let entries, let commit, _) = supply.content {
             var keys: [Slot: [[UInt8]]] = [:]
             for entry in entries where entry.version <= commit {
-                entry.forEachChange(of: replica.shard) { key, slot, _ in
+                entry.forEachKey(of: replica.shard) { name, slot in
+                    let key: [UInt8] = Array(name)
                     if !cursor.lexicographicallyPrecedes(replica.path(of: key, in: slot)) { keys[slot, default: []].append(key) }
                 }
             }

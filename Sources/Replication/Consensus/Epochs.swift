@@ -167,6 +167,8 @@ package final class Epochs: ReplicationPart {
         }
         guard complete.count + 1 >= configuration.majority else { return }
         replicator.check(replica.log.position == configuration.base, "a leader opens at the base of its epoch")
+        // Requests read pending entries, and one that this node has received may lack its values (`LogEntry.logged`).
+        replicator.advanceCommit(of: replica, to: configuration.base)
         leadership.phase = .open
         if let (kind, since) = leadership.reconfiguration {
             reconfigurationTimes.add(kind, slots: replica.slotCount, since: since, now: now)

@@ -9,10 +9,10 @@ import TorcWire
 ///
 /// Invariant: an entry is replaced or removed only if *a* ≤ *c* and no write in (*a*, *c*] touches its key. The source's entry at
 /// *a* is then correct at *c*, so nothing newer is overwritten and nothing deleted returns. If a write does touch the key, the
-/// entry comes from the log, which is intact.
+/// entry comes from the log, which is intact (`RecentWrites`).
 ///
-/// A slot's tally describes the correct table, so repairs do not update it. At the slot's end it is replaced by the recount, which
-/// differs if a corrupt entry had been overwritten.
+/// A slot's tally describes the correct table, so repairs update it only for missed patches. At the slot's end it is replaced by the
+/// recount, which differs if a corrupt entry had been overwritten.
 final class CopyRepairer: ReplicationPart {
     func step(_ replica: Replica) {
         guard replica.isCorrupt else { return }
@@ -83,12 +83,11 @@ final class CopyRepairer: ReplicationPart {
     }
 
     private func onDifference(_ piece: Difference, for replica: Replica) {
-        guard piece.applied <= replica.log.commit, piece.applied >= replica.log.start else {
-            // The two logs will overlap soon; ask again then.
+        guard piece.applied <= replica.log.commit, piece.applied >= replica.log.start, repair(replica, by: piece) else {
+            // The two logs will overlap soon, or the source will send the record that a patch needs; ask again then.
             replica.scrub?.number = 0
             return
         }
-        repair(replica, by: piece)
         guard let tally = replica.scrub?.tally else { return }
         if let (slot, name) = piece.through.flatMap(replica.record(at:)), slot == tally.slot {
             replica.scrub?.cursor = name
@@ -102,20 +101,17 @@ final class CopyRepairer: ReplicationPart {
         compareNextChunk(of: replica)
     }
 
-    private func repair(_ replica: Replica, by piece: Difference) {
-        guard var scrub = replica.scrub else { return }
+    /// - Returns: false, having done nothing, if the result of a recent patch is unknown.
+    private func repair(_ replica: Replica, by piece: Difference) -> Bool {
+        guard var scrub = replica.scrub else { return false }
         let (slot, range): (Slot, KeyRange) = (
             scrub.tally.slot, KeyRange(after: scrub.rest(in: replica).after, through: piece.through)
         )
         func name(at path: [UInt8]) -> [UInt8]? { replica.record(at: path).flatMap { $0.slot == slot ? $0.name : nil } }
-        let since = replica.log.entries(after: piece.applied).prefix { $0.version <= replica.log.commit }
-        var written: [[UInt8]: Entry?] = [:]
-        if !has(.mendOverNewer) {
-            for entry in since { entry.forEachChange(in: slot) { key, new in written.updateValue(new, forKey: key) } }
-        }
         let sent: [KeyedEntry] = piece.entries.compactMap { item in
             name(at: item.key).map { KeyedEntry(key: $0, entry: item.entry) }
         }
+        guard let written = recentWrites(of: replica, after: piece.applied, in: slot, range, over: sent) else { return false }
         let sentNames: Set<[UInt8]> = Set(sent.map(\.key))
         let indices = (piece.lacking ?? []).map(Int.init).filter(scrub.asked.indices.contains)
         let lacking = Set(indices.map { scrub.asked[$0] })
@@ -138,15 +134,14 @@ final class CopyRepairer: ReplicationPart {
             }
         }
         for item in sent where written[item.key] == nil {
-            replicator.change(item.key, from: replaced[item.key], to: item.entry, in: slot)
+            replace(item.key, replaced[item.key], by: item.entry, in: slot, replica)
             scrub.tally.add(item.entry, key: item.key)
             scrub.repairedCount += 1
         }
-        for (key, new) in written.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) })
-        where range.contains(replica.path(of: key, in: slot)) {
+        for (key, new) in written.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             let new: Entry? = has(.keepCorruptRecentWrites) ? there[key] : new
             if there[key] != new {
-                replicator.change(key, from: there[key], to: new, in: slot)
+                replace(key, there[key], by: new, in: slot, replica)
                 scrub.repairedCount += 1
             } else {
                 store.renewChecksum(of: key, in: slot)
@@ -154,6 +149,32 @@ final class CopyRepairer: ReplicationPart {
             if let new { scrub.tally.add(new, key: key) }
         }
         replica.scrub = scrub
+        return true
+    }
+
+    /// A record of an older version has missed patches, and so has the tally.
+    private func replace(_ name: [UInt8], _ old: Entry?, by new: Entry?, in slot: Slot, _ replica: Replica) {
+        if let old, let new, old.version < new.version {
+            replica.changeTally(of: slot) { tally in
+                tally.remove(old, key: name)
+                tally.add(new, key: name)
+            }
+            replicator.markProgress(of: replica)
+        }
+        replicator.change(name, from: old, to: new, in: slot)
+    }
+
+    /// The records of `range` that were written after `version`.
+    /// - Parameter sent: records as the source had them at that version.
+    private func recentWrites(
+        of replica: Replica, after version: Version, in slot: Slot, _ range: KeyRange, over sent: [KeyedEntry]
+    ) -> [[UInt8]: Entry?]? {
+        let entries: [LogEntry] = replica.log.entries(after: version).filter {
+            $0.version <= replica.log.commit && !has(.mendOverNewer) && !($0.hasPatches && has(.repairWithoutPatches))
+        }
+        let writes: RecentWrites = RecentWrites(entries, in: slot) { name in sent.first { $0.key == name }?.entry }
+        return writes.records(
+            where: { range.contains(replica.path(of: $0, in: slot)) }, stored: { replicator.tableEntry($0, in: slot) })
     }
 
     private func finishRepair(of replica: Replica) {

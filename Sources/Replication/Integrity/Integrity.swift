@@ -134,6 +134,17 @@ package final class Integrity: ReplicationPart {
         return tally
     }
 
+    /// A patch does not fit the record of a whole copy, which therefore misses that write.
+    func onFailedPatch(of name: [UInt8], in slot: Slot, _ replica: Replica) {
+        let what: String = "has an entry that fails the checksum of a patch"
+        guard replica.configuration?.members != [me] else {
+            return notice(.contradiction("slot \(replica.shard) \(what); there is no other copy to repair it from"))
+        }
+        // A repair that has passed the record must start again.
+        if replica.isCorrupt, replica.scrub?.hasPassed(name, in: slot) == true { replica.scrub = nil }
+        markCorrupt(replica, what)
+    }
+
     /// The table has changed without a write.
     func onMiscount(of replica: Replica, found: UInt64, expected: UInt64) {
         let what: String = "holds what was not written so: its digest is \(found), it should be \(expected)"

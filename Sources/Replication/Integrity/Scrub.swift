@@ -53,6 +53,10 @@ struct Scrub {
         slot == tally.slot && cursor?.lexicographicallyPrecedes(key) == false ? tally : nil
     }
 
+    func hasPassed(_ key: [UInt8], in slot: Slot) -> Bool {
+        slot < tally.slot || key.withUnsafeBytes { tally(ifCounted: $0, in: slot) } != nil
+    }
+
     mutating func begin(_ slot: Slot) { (tally, cursor) = (Tally(of: slot), nil) }
 
     /// The paths of the slot's records that are not counted yet.

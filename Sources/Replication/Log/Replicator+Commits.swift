@@ -116,6 +116,7 @@ extension Replicator {
         let isFar: Bool =
             state.position < replica.log.commit && replica.log.exceeds(settings.catchUpBytesMax, after: state.position)
         flow.sent = replica.log.reaches(state.position) && !isFar ? state.position : replica.log.position
+        flow.start = flow.sent ?? .zero
         flow.knows(base: base, isAllForgotten: replica.log.isEmpty)
         streamAgenda.insert(replica.shard)
         epochs.openIfPossible(replica)

@@ -104,7 +104,7 @@ extension Replicator {
     /// Puts entries into the table that may never commit, for a copy that is no longer whole.
     func applyPending(of replica: Replica) {
         check(replica.holding == .partial, "a whole copy has only committed writes")
-        for entry in replica.log.entries(after: replica.log.commit) { applyChanges(of: entry, to: replica) }
+        for entry in replica.log.entries(after: replica.log.commit) { makeChanges(of: entry, to: replica) }
     }
 
     /// Whether this node leads the shard without other members or learners.
@@ -113,13 +113,31 @@ extension Replicator {
     }
 
     private func apply(_ entry: LogEntry, to replica: Replica) {
-        if !applyInPlace(entry, to: replica) { applyChanges(of: entry, to: replica) }
+        if replica.spansRing || staysInShard(entry, replica) {
+            store.apply(entry, of: replica.shard) { makeChanges(of: entry, to: replica) }
+        } else {
+            makeChanges(of: entry, to: replica)
+        }
         // In a long catch-up it may have been forgotten before it is applied.
         guard isPersistent, replica.mustRemember(entry),
             replica.requests?.keeps(entry.request.general, of: entry.version) == true
         else { return }
         setMeta(.request(replica.shard, entry.version)) { $0.write(entry.remembered) }
     }
+
+    private func makeChanges(of entry: LogEntry, to replica: Replica) {
+        if !applyInPlace(entry, to: replica) { applyChanges(of: entry, to: replica) }
+    }
+
+    private func staysInShard(_ entry: LogEntry, _ replica: Replica) -> Bool {
+        var isInside: Bool = true
+        entry.forEachKey(of: replica.shard) { _, slot in isInside = isInside && holds(slot, replica) }
+        return isInside
+    }
+
+    /// The index is more likely to be in the processor's cache, but has only the configured shards.
+    @inline(__always)
+    private func holds(_ slot: Slot, _ replica: Replica) -> Bool { shard(of: slot) == replica.shard || replica.holds(slot) }
 
     /// Encodes the value in a buffer that is used again and again.
     @inline(__always)
@@ -137,7 +155,9 @@ extension Replicator {
         return entry.forEachView { change in
             let slot: Slot = change.slot ?? replica.firstSlot
             guard change.slot == nil || isInShard(slot, replica) else { return true }
-            if let value = change.value {
+            if change.isPatch {
+                patcher.apply(change, of: entry, in: slot, replica)
+            } else if let value = change.value {
                 var plain: PlainEntry = PlainEntry(value: value, version: version, timestamp: timestamp)
                 (plain.expiry, plain.isCollection) = (change.expiry, change.isCollection)
                 if !putInPlace(plain, key: change.key, in: slot, of: replica) {
@@ -167,8 +187,7 @@ extension Replicator {
 
     /// An entry changes only slots of its own shard, whatever a peer has sent.
     private func isInShard(_ slot: Slot, _ replica: Replica) -> Bool {
-        // The index is more likely to be in the processor's cache, but has only the configured shards.
-        if shard(of: slot) == replica.shard || replica.holds(slot) { return true }
+        if holds(slot, replica) { return true }
         notice(.contradiction("an entry of shard \(replica.shard) changes slot \(slot), which is not in that shard"))
         return false
     }
@@ -195,7 +214,7 @@ extension Replicator {
 
     /// Stores a record and updates the tally.
     /// - Returns: false, having done nothing, if the old record must be read first.
-    private func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica) -> Bool {
+    func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica) -> Bool {
         var expiry: Timestamp?
         guard replica.integrityWork?.scrub?.followsWritesInPlace != false else { return false }
         // A scrub takes minutes in a large shard: what it has counted already must follow the write.

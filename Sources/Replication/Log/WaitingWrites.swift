@@ -10,8 +10,11 @@ package struct WaitingWrites: ~Copyable {
     /// The writes at `one` and `all`.
     private var others: [WaitingWrite] = []
 
+    /// When some write with a provisional response began to wait. It is set at each tick and cleared at each commit.
+    package var provisionalSince: Instant?
+
     /// When the oldest write at `quorum` began to wait.
-    package var oldestSince: Instant? { quorum.isEmpty ? nil : quorum[0].since }
+    package var oldestSince: Instant? { provisionalSince ?? (quorum.isEmpty ? nil : quorum[0].since) }
     package var hasOthers: Bool { !others.isEmpty }
 
     package var isEmpty: Bool { quorum.isEmpty && others.isEmpty }

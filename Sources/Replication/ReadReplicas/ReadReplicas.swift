@@ -52,15 +52,22 @@ package final class ReadReplicas: ReplicationPart {
         let confirmed = replicator.peers.all.reduce(confirmations.askedRound) { least, peer in
             peer.isConnected && !peer.isReader ? min(least, peer.confirmedRound) : least
         }
-        for question in questions.filter({ $0.round <= confirmed || isOverdue($0) }) {
+        for question in questions.filter({ $0.round <= confirmed && hasCommittedReplies(before: $0) || isOverdue($0) }) {
             questions.removeAll { $0.node == question.node }
             guard let reader = replicator.peers[question.node], reader.isConnected, let member = reader.member else { continue }
             var followed = ShardSet()
             replicator.forEachPrefetched(Array(replicator.configurations.led.shards(of: me)), isBrief: true) { shard in
-                if follows(member, replica(shard), question.round) { followed.insert(shard) }
+                let replica: Replica = replica(shard)
+                if follows(member, replica, question.round), hasCommittedReplies(before: question, in: replica) {
+                    followed.insert(shard)
+                }
             }
             answers.append((question.node, Freshness(askedAt: question.askedAt, shards: followed.words)))
         }
+    }
+
+    private func hasCommittedReplies(before question: Question, in replica: Replica? = nil) -> Bool {
+        delegate?.hasCommittedReplies(asOf: question.since, in: replica) ?? true
     }
 
     /// Whether the read replica will have all commits after this turn's streams. Schedules any commit notice that it lacks.

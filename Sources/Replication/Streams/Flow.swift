@@ -11,6 +11,8 @@ package final class Flow {
     package internal(set) var sent: Version?
     /// The durable position that it has acknowledged on this connection.
     package internal(set) var acknowledged = Version.zero
+    /// Where the stream began on this connection. A member that has acknowledged less is still fetching the log.
+    var start: Version = .zero
     /// The last commit position sent.
     var commitSent = Version.zero
     /// The last stable position sent: every member has the log up to there.
@@ -38,6 +40,9 @@ package final class Flow {
         self.isMember = isMember
         self.isReader = isReader
     }
+
+    /// Whether it is a member that gets each new entry at once.
+    package var isInStep: Bool { isMember && isDeclared && acknowledged >= start }
 
     /// Forgets everything that was exchanged on a broken connection.
     func reset() {

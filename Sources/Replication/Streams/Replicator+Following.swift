@@ -111,7 +111,7 @@ extension Replicator {
     /// Sends the buffered acknowledgements and commit notices now, because `message` may carry newer state of the same shard.
     func flushNotices(to peer: PeerConnection, before message: PeerMessage) {
         switch message {
-        case .append, .settled, .request, .response, .requests, .responses: break
+        case .append, .settled, .request, .response, .requests, .responses, .provisional: break
         default:
             sendAcknowledgements(to: peer)
             sendSettled(to: peer)

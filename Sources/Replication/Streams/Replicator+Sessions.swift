@@ -168,7 +168,7 @@ extension Replicator {
         case .repair(let orders): forced.onRepair(orders)
         case .keepAlive, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question, .answer,
             .repairQuery, .repairReport, .foundingPlan, .relay, .gateway,
-            .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .channels, .users:
+            .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .provisional, .channels, .users:
             break
         }
     }

@@ -135,8 +135,10 @@ final class BackupReader: ServingPart {
             guard bytes < settings.chunkBytesMax else { break }
             let version = replica.log[index].version
             bytes += Self.stepBytes
-            replica.log[index].forEachChange(in: slot) { key, _ in
-                guard key.withUnsafeBytes({ SlotPiece.carries($0, in: slot) }), !keys.contains(key) else { return }
+            replica.log[index].forEachKey(of: replica.shard) { name, changed in
+                guard changed == slot, SlotPiece.carries(name, in: slot), case let key = Array(name), !keys.contains(key) else {
+                    return
+                }
                 let current: () -> Entry? = { self.keyspace.tableEntry(key, in: slot) }
                 let entry: Entry? = if let snapshot = state.snapshot { snapshot.entry(key, orElse: current) } else { current() }
                 // A key that was overwritten is sent with the later write, so a piece exceeds its limit by about one write at

@@ -36,11 +36,12 @@ struct DiskOpening {
             let format = try database.checkFormat()
             let (least, greatest) = try DatabaseWriter.positions(of: database)
             let folder = "\(path)/log"
-            let recovery = LogRecovery(
+            var recovery = LogRecovery(
                 folder: folder, mustExist: mustExist && format >= DiskStore.formatOfFirstLog, stored: least, storedMax: greatest)
             var redo: LogRedo?
             if Self.surelyFits(database, logIn: folder, into: Self.roomBytes(tuning) - table.bytes) {
                 redo = try Self.fill(table, expiries, from: database, batch: least, tuning)
+                recovery.replay = redo?.replay
             }
             do throws(StorageFailure) {
                 (log, last) = try Self.recover(recovery, &redo, policy, tuning)
@@ -87,7 +88,7 @@ struct DiskOpening {
         var writer: DatabaseWriter = DatabaseWriter(database, behind: stored, replayTo: last, tuning: tuning)
         do throws(StorageFailure) {
             while tail.last < last {
-                try tail.read(upTo: last) { sequence, bytes, range throws(StorageFailure) in
+                try tail.read(upTo: last, for: writer.replay) { sequence, bytes, range throws(StorageFailure) in
                     _ = try writer.take(sequence, bytes, range)
                     guard writer.isFull else { return true }
                     try writer.write()

@@ -1,12 +1,38 @@
 import TorcModel
 import TorcStore
 
-/// Each change goes into the table, and into the batch in the terms of the database.
+/// Each change goes into the table, and into the batch in the terms of the database. For the changes of a log entry, the batch gets only a
+/// reference to that entry.
 extension DiskStore {
+    /// What kind of log entry the current changes belong to.
+    enum Applying {
+        case nothing, wholeValues, patches
+    }
+
+    /// To look up a patch's base in RocksDB costs about as much as to log a longer record.
+    private static var loggedBaseBytesMax: Int { 2_048 }
+
+    package func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void) {
+        let patched: Int = entry.patchedBytes
+        applying = patched > 0 ? .patches : .wholeValues
+        changes()
+        applying = .nothing
+        patchedBytes += patched
+        batch.apply(entry, of: shard, isInSegment: segmentEntries.contains(entry.version, of: shard))
+    }
+
+    /// Whether the batch gets the record that is about to be put. A short record's first patch after a checkpoint is logged with its result,
+    /// so that the write-back need not read the base.
+    @inline(__always)
+    private func logsRecord(_ key: UnsafeRawBufferPointer, in slot: Slot, bytes: Int) -> Bool {
+        applying == .nothing
+            || applying == .patches && bytes < Self.loggedBaseBytesMax && table.isStored(key, in: slot, through: stored)
+    }
+
     package func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
         unindex(key, in: slot)
+        if key.withUnsafeBytes({ logsRecord($0, in: slot, bytes: entry.value.count) }) { batch.put(entry, key: key, in: slot) }
         table.put(entry, key: key, in: slot, batch: sequence)
-        batch.put(entry, key: key, in: slot)
     }
 
     package func exchange(
@@ -14,9 +40,10 @@ extension DiskStore {
         before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool {
         if !table.isWhole(slot), case .absent = table.find(key, in: slot) { return false }
+        let isLogged: Bool = logsRecord(key, in: slot, bytes: entry.value.count)
         table.exchange(entry, key: key, in: slot, batch: sequence, before: before) { view, hash in
             after(view, hash)
-            batch.put(view, in: slot)
+            if isLogged { batch.put(view, in: slot) }
         }
         return true
     }
@@ -24,7 +51,7 @@ extension DiskStore {
     package func remove(key: [UInt8], in slot: Slot) {
         unindex(key, in: slot)
         table.remove(key: key, in: slot, batch: sequence)
-        batch.delete(.data, key: StorageKey.data(slot, key))
+        if applying == .nothing { key.withUnsafeBytes { batch.deleteRecord(under: $0, in: slot) } }
     }
 
     /// Reads a cold entry that is about to be replaced, which removes its record from the expiry index. Only a repair has not
@@ -44,6 +71,7 @@ extension DiskStore {
     package func append(_ entry: LogEntry, to shard: ShardID) {
         if table.hasOverflowed { prepare(for: entry, of: shard) }
         batch.put(entry, in: shard.firstSlot)
+        segmentEntries.add(entry.version, of: shard)
     }
 
     package func removeLogEntry(_ version: Version, of shard: ShardID) {
@@ -60,6 +88,7 @@ extension DiskStore {
     package func removeAll(in slot: Slot) {
         table.removeAll(in: slot, batch: sequence)
         expiries.removeAll(in: slot)
+        segmentEntries.removeAll(of: ShardID(startingAt: slot))
         batch.clear(slot)
     }
 }

@@ -18,8 +18,9 @@ import TorcStore
 package final class DiskStore: Store {
     /// Of the database: what this version writes. Format 3 had no log beside it, format 4 no digests of large values, format 5 no names
     /// longer than keys, format 6 no spaces and no replies of procedures, format 7 no locks and no users,
-    /// format 8 a record for each remembered request (`FormatUpgrade`), format 9 no keys above 4 KiB or values above 16 MiB.
-    static let format: UInt32 = 11
+    /// format 8 a record for each remembered request (`FormatUpgrade`), format 9 no keys above 4 KiB or values above 16 MiB,
+    /// format 11 no patches and no references to log entries.
+    static let format: UInt32 = 13
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 
@@ -37,6 +38,10 @@ package final class DiskStore: Store {
     let database: RocksDatabase
     let table: Table
     var batch = LogBatch()
+    var segmentEntries: SegmentEntries = SegmentEntries()
+    var applying: Applying = .nothing
+    /// `LogEntry.patchedBytes` of the entries that the open batch applies.
+    var patchedBytes: Int = 0
     /// The number of the open batch.
     private(set) var sequence: UInt64
     package let memoryBytesMax: Int
@@ -69,6 +74,8 @@ package final class DiskStore: Store {
     private let policy: SyncPolicy
     /// Bytes that have come to the log.
     private(set) var logBytes = 0
+    /// The same as `WriteBack` counts them.
+    private var notedBytes: Int = 0
     /// Keys that were asked of the database on the loop thread.
     var loopLookUps: UInt64 = 0
 
@@ -223,12 +230,14 @@ package final class DiskStore: Store {
             return thread.close(hasChanges: true, mustSync: true)
         }
         let hasChanges = !batch.isEmpty
-        let bytes: Int = batch.count
+        let bytes: Int = batch.count + Swift.exchange(&patchedBytes, with: 0)
         if hasChanges {
             do throws(StorageFailure) {
+                logBytes += batch.count
                 try log.append(&batch)
                 sequence += 1
-                logBytes = writeBack.note(bytes: bytes)
+                if log.isSegmentFull { segmentEntries = SegmentEntries() }
+                notedBytes = writeBack.note(bytes: bytes)
             } catch {
                 batch.removeAll()
                 if thread.fail(error.error(log: log.folder, database: database.path)) { wake() }
@@ -240,7 +249,7 @@ package final class DiskStore: Store {
             takeFindings()
         }
         makeRoom(bucketsMax: min(Self.bucketsPerBatch + bytes / Self.batchBytesPerBucket, Self.bucketsMax))
-        lastTicket = thread.close(hasChanges: hasChanges, mustSync: mustSync, isAwaited: isAwaited, end: logBytes)
+        lastTicket = thread.close(hasChanges: hasChanges, mustSync: mustSync, isAwaited: isAwaited, end: notedBytes)
         return lastTicket
     }
 

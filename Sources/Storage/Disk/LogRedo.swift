@@ -7,18 +7,23 @@ import TorcStore
 /// What is no entry, log and meta records, is kept here until the node has taken it up.
 struct LogRedo {
     private let table: Table
+    private let database: RocksDatabase
+    let replay: LogReplay = LogReplay()
+    /// The batch that is being replayed.
+    private var sequence: UInt64 = 0
     /// The highest version of an entry by slot, as far as it is not told by a later record of the slot.
     private(set) var latestVersions: [Version]
     /// All log entries, those of the database included, and the changes of meta records.
     private var rest: Checkpoint = Checkpoint()
-    /// What was done again, in bytes of the log.
-    private(set) var bytes = 0
+    private var frameBytes: Int = 0
+    /// What was done again, in bytes of the log as `WriteBack` counts them.
+    var bytes: Int { frameBytes + replay.patchedBytes }
 
     /// - Parameters:
     ///   - table: with what the database has.
     ///   - latestVersions: of that.
     init(_ table: Table, latestVersions: [Version], over database: RocksDatabase) throws(StoreError) {
-        self.table = table
+        (self.table, self.database) = (table, database)
         self.latestVersions = latestVersions
         try database.forEach(.log, to: StorageKey.position) { record in
             rest.add(.put(.log, key: record.rawKey, value: record.rawValue), isReplay: false)
@@ -26,11 +31,10 @@ struct LogRedo {
     }
 
     mutating func redo(_ sequence: UInt64, _ frame: [UInt8], _ range: Range<Int>) throws(StorageFailure) {
-        bytes += LogFrame.headBytes + range.count
-        try LogChange.forEachGroup(in: frame, range) { changes throws(StorageFailure) in
-            prefetch(changes)
-            for change in changes { try redo(change, sequence) }
-        }
+        frameBytes += LogFrame.headBytes + range.count
+        self.sequence = sequence
+        let replay: LogReplay = replay
+        try replay.replay(frame, range, into: &self)
     }
 
     private mutating func redo(_ change: LogChange, _ sequence: UInt64) throws(StorageFailure) {
@@ -42,12 +46,12 @@ struct LogRedo {
             run.forEach { note($0.version, slot) }
             table.putAll(run, in: slot, batch: sequence)
         case .clear(let slot): clear(slot, sequence)
+        case .apply, .applyEntry: break
         }
     }
 
-    private func prefetch(_ changes: [LogChange]) {
+    private func prefetch(_ changes: ArraySlice<LogChange>) {
         rest.prefetch(changes, of: .meta)
-        rest.prefetch(changes, of: .log)
         withUnsafeTemporaryAllocation(of: RecordName.self, capacity: changes.count) { records in
             var count: Int = 0
             for case .put(.data, let key, _) in changes {
@@ -127,4 +131,23 @@ struct LogRedo {
         }
         try rest.meta.forEach { key, value throws(StoreError) in if let value { try visit(Array(key), Array(value)) } }
     }
+}
+
+extension LogRedo: ReplayTarget {
+    var entries: RecordChanges { rest.log }
+
+    func showRecord(_ name: UnsafeRawBufferPointer, in slot: Slot, _ body: (EntryView) -> Void) throws(StorageFailure) {
+        switch table.find(name, in: slot) {
+        case .entry(let view): body(view)
+        case .absent where !table.isWhole(slot): try database.showRecord(name, in: slot, body)
+        case .absent, .removed: break
+        }
+    }
+
+    mutating func make(_ changes: ArraySlice<LogChange>) throws(StorageFailure) {
+        prefetch(changes)
+        for change in changes { try redo(change, sequence) }
+    }
+
+    func pause() {}
 }

@@ -19,6 +19,8 @@ final class Log: Sendable {
         var full: [Int32] = []
         var isFolderDirty = false
         var appended: UInt64
+        /// What `bytes` will be when that batch is written.
+        var appendedBytes: Int = LogSegment.headBytes
         var written: UInt64
         var synced: UInt64
         /// Appended, and left to the next sync to be written; and their bytes.
@@ -100,9 +102,18 @@ final class Log: Sendable {
     /// The sequence of the last batch that was appended, and of the last that is synced.
     var ends: (appended: UInt64, synced: UInt64) { state.withLock { ($0.appended, $0.synced) } }
 
+    /// Whether the next batch will begin a new segment.
+    var isSegmentFull: Bool { state.withLock { $0.appendedBytes >= segmentBytes } }
+
     /// Puts the batch, which is empty afterwards, behind all others; syncs nothing.
     func append(_ batch: inout LogBatch) throws(StorageFailure) {
         guard batch.isFrame else { throw .tooLarge }
+        let bytes: Int = batch.count
+        batch.beginsSegment = state.withLock { state in
+            let isFull: Bool = state.appendedBytes >= segmentBytes
+            state.appendedBytes = (isFull ? LogSegment.headBytes : state.appendedBytes) + bytes
+            return isFull
+        }
         do throws(FileSystem.Failure) {
             if isWrittenBySync {
                 try trying { () throws(FileSystem.Failure) in enqueue(&batch) }
@@ -140,7 +151,7 @@ final class Log: Sendable {
     }
 
     private func write(_ batch: inout LogBatch) throws(FileSystem.Failure) {
-        if isFull { try beginSegment() }
+        if batch.beginsSegment { try beginSegment() }
         let (file, sequence, synced, salt) = state.withLock { ($0.file, $0.written + 1, $0.synced, $0.segment.salt) }
         batch.seal(sequence: sequence, synced: synced, salt: salt)
         try FileSystem.writeAll(batch.output, to: file)
@@ -162,8 +173,6 @@ final class Log: Sendable {
             throw error
         }
     }
-
-    private var isFull: Bool { state.withLock { $0.bytes >= segmentBytes } }
 
     private func beginSegment() throws(FileSystem.Failure) {
         let (last, spare) = state.withLock { ($0.written, $0.spares.take()) }

@@ -5,6 +5,8 @@ import TorcModel
 /// Large values are shared with the table, so only the thread that writes the batch touches their bytes.
 struct LogBatch {
     private(set) var output: Output = Output([UInt8](repeating: 0, count: LogFrame.headBytes))
+    /// True if it is to be the first of a new segment.
+    var beginsSegment: Bool = false
     /// A buffer that has grown beyond this is given back.
     private static let bytesKept = 4 << 20
     private static let largeBytes: Int = 16 << 20
@@ -38,29 +40,47 @@ struct LogBatch {
 
     /// - Parameter record: goes into the buffer without a value of its own.
     mutating func put(_ record: EntryView, in slot: Slot) {
-        let key = record.key
-        let keyBytes = StorageKey.dataPrefixBytes + key.count
-        let recordBytes = record.recordBytes
         let shared: [UInt8]? = record.value.count >= Limits.largeValueBytes ? record.shared : nil
-        let count = 2 + 4 + keyBytes + 4 + (shared == nil ? recordBytes : record.headBytes)
-        output.bytes.append(upTo: count) { start in
-            let start = UnsafeMutableRawPointer(start)
-            start.storeBytes(of: LogChange.Tag.put.rawValue, as: UInt8.self)
-            start.storeBytes(of: UInt8(RocksFamily.data.rawValue), toByteOffset: 1, as: UInt8.self)
-            start.storeBytes(of: UInt32(keyBytes).littleEndian, toByteOffset: 2, as: UInt32.self)
-            StorageKey.writeDataPrefix(of: slot, to: start + 6)
-            if let base = key.baseAddress {
-                (start + 6 + StorageKey.dataPrefixBytes).copyMemory(from: base, byteCount: key.count)
-            }
-            start.storeBytes(of: UInt32(recordBytes).littleEndian, toByteOffset: 6 + keyBytes, as: UInt32.self)
-            if shared == nil {
-                record.writeRecord(to: start + 10 + keyBytes)
-            } else {
-                record.writeHead(to: start + 10 + keyBytes)
-            }
-            return count
+        let recordBytes: Int = record.recordBytes
+        putRecord(under: record.key, in: slot, bytes: recordBytes, copied: shared == nil ? recordBytes : record.headBytes) {
+            if shared == nil { record.writeRecord(to: $0) } else { record.writeHead(to: $0) }
         }
         if let shared { output.append(shared: shared) }
+    }
+
+    /// - Parameter write: writes the first `copied` of the record's `bytes`.
+    @inline(__always)
+    mutating func putRecord(
+        under name: UnsafeRawBufferPointer, in slot: Slot, bytes: Int, copied: Int, _ write: (UnsafeMutableRawPointer) -> Void
+    ) {
+        let count: Int = 10 + StorageKey.dataPrefixBytes + name.count + copied
+        output.bytes.append(upTo: count) { start in
+            var target: UnsafeMutableRawPointer = Self.begin(.put, of: name, in: slot, at: start)
+            target.pack(UInt32(bytes))
+            write(target)
+            return count
+        }
+    }
+
+    mutating func deleteRecord(under name: UnsafeRawBufferPointer, in slot: Slot) {
+        output.bytes.append(upTo: 6 + StorageKey.dataPrefixBytes + name.count) { start in
+            Self.begin(.delete, of: name, in: slot, at: start) - UnsafeMutableRawPointer(start)
+        }
+    }
+
+    /// Writes a change of the data up to the end of its key, and returns where that is.
+    @inline(__always)
+    private static func begin(
+        _ tag: LogChange.Tag, of name: UnsafeRawBufferPointer, in slot: Slot, at start: UnsafeMutablePointer<UInt8>
+    ) -> UnsafeMutableRawPointer {
+        var target: UnsafeMutableRawPointer = UnsafeMutableRawPointer(start)
+        target.pack(tag.rawValue)
+        target.pack(UInt8(RocksFamily.data.rawValue))
+        target.pack(UInt32(StorageKey.dataPrefixBytes + name.count))
+        StorageKey.writeDataPrefix(of: slot, to: target)
+        target += StorageKey.dataPrefixBytes
+        if let base = name.baseAddress { target.copyMemory(from: base, byteCount: name.count) }
+        return target + name.count
     }
 
     mutating func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
@@ -93,6 +113,18 @@ struct LogBatch {
                 }
             }
             writer.writeFramed(entry)
+        }
+    }
+
+    /// - Parameter isInSegment: whether the entry was put in the segment that this batch goes to.
+    mutating func apply(_ entry: LogEntry, of shard: ShardID, isInSegment: Bool) {
+        ByteWriter.append(to: &output) { writer in
+            writer.pack(count: isInSegment ? 11 : 3) {
+                $0.pack((isInSegment ? LogChange.Tag.apply : .applyEntry).rawValue)
+                $0.pack(shard.rawValue)
+                if isInSegment { $0.pack(entry.version.rawValue) }
+            }
+            if !isInSegment { writer.writeFramed(entry) }
         }
     }
 

@@ -10,6 +10,10 @@ enum LogChange {
     case putAll(Slot, EntryRun)
     /// Takes away all data and log entries of the slot.
     case clear(Slot)
+    /// Makes the changes of the shard's log entry of that version, which an earlier change of the same segment has put.
+    case apply(ShardID, Version)
+    /// The same for an entry that was put in an earlier segment, and so comes again.
+    case applyEntry(ShardID, UnsafeRawBufferPointer)
 
     /// On disk: do not change.
     enum Tag: UInt8 {
@@ -17,6 +21,8 @@ enum LogChange {
         case delete = 2
         case putAll = 3
         case clear = 4
+        case apply = 5
+        case applyEntry = 6
     }
 
     /// The changes in `bytes`, one after another.
@@ -75,6 +81,8 @@ enum LogChange {
             case .putAll:
                 return try read { reader throws(DecodeError) in .putAll(try reader.read(), try reader.read()) }
             case .clear: return try read { reader throws(DecodeError) in .clear(try reader.read()) }
+            case .apply: return .apply(try readShard(), Version(rawValue: try readNumber()))
+            case .applyEntry: return .applyEntry(try readShard(), try readBytes())
             case nil: throw .invalid("change \(byte)")
             }
         }
@@ -83,6 +91,17 @@ enum LogChange {
             guard offset < end else { throw .truncated }
             defer { offset += 1 }
             return buffer[offset]
+        }
+
+        private mutating func readNumber<Number: FixedWidthInteger>() throws(DecodeError) -> Number {
+            guard end - offset >= MemoryLayout<Number>.size else { throw .truncated }
+            defer { offset += MemoryLayout<Number>.size }
+            return buffer.littleEndian(at: offset)
+        }
+
+        private mutating func readShard() throws(DecodeError) -> ShardID {
+            guard let slot = Slot(Int(try readNumber() as UInt16)) else { throw .invalid("shard") }
+            return ShardID(startingAt: slot)
         }
 
         private mutating func readFamily() throws(DecodeError) -> RocksFamily {

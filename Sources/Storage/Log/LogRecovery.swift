@@ -13,6 +13,9 @@ struct LogRecovery {
     /// The database has parts of batches up to here, all of them synced before.
     let storedMax: UInt64
 
+    /// Gets the batches up to `stored` of the first segment, to which later ones may refer.
+    var replay: LogReplay?
+
     struct Found {
         var last: UInt64
         /// Of the segments that have batches. One that has none may follow: the log begins anew in its place.
@@ -28,7 +31,7 @@ struct LogRecovery {
         var bytes: [UInt8] = []
         for (index, first) in firsts.enumerated() {
             do throws(FileSystem.Failure) { try FileSystem.read(path(first), into: &bytes) } catch { throw .system(error) }
-            let end = try replay(bytes, first, &found, each)
+            let end = try read(bytes, first, &found, each)
             if end > LogSegment.headBytes { found.firsts.append(first) }
             let isNext = firsts.indices.contains(index + 1) && firsts[index + 1] == found.last + 1
             // Behind its end a segment may have what its file had before.
@@ -61,14 +64,18 @@ struct LogRecovery {
     }
 
     /// Returns where the whole frames end.
-    private func replay(
+    private func read(
         _ bytes: [UInt8], _ first: UInt64, _ found: inout Found,
         _ each: (UInt64, [UInt8], Range<Int>) throws(StorageFailure) -> Void
     ) throws(StorageFailure) -> Int {
         guard let segment = try head(bytes, first) else { return 0 }
         var offset = LogSegment.headBytes
         while let frame = LogFrame(in: bytes, at: offset, salt: segment.salt), frame.sequence == found.last + 1 {
-            if frame.sequence > stored { try each(frame.sequence, bytes, frame.changes) }
+            if frame.sequence > stored {
+                try each(frame.sequence, bytes, frame.changes)
+            } else {
+                try replay?.skim(bytes, frame.changes)
+            }
             found.last = frame.sequence
             found.synced = max(found.synced, frame.synced)
             offset = frame.changes.upperBound

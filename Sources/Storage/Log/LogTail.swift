@@ -18,25 +18,27 @@ struct LogTail {
 
     /// Calls `each` with the next batches, not beyond `sequence`, which must be written whole, nor beyond a segment, until it
     /// says that it wants no more now.
+    /// - Parameter replay: hears where segments begin, and gets the earlier batches of the first one.
     mutating func read(
-        upTo sequence: UInt64, _ each: (UInt64, [UInt8], Range<Int>) throws(StorageFailure) -> Bool
+        upTo sequence: UInt64, for replay: LogReplay, _ each: (UInt64, [UInt8], Range<Int>) throws(StorageFailure) -> Bool
     ) throws(StorageFailure) {
         guard last < sequence else { return }
         let before = last
-        guard try readSegment(upTo: sequence, each), last < sequence else { return }
+        guard try readSegment(upTo: sequence, for: replay, each), last < sequence else { return }
         // The rest is in the next one, which bears the name of the next batch.
         guard last > before || segment != last + 1 else {
             throw .damaged(file: log.path(first: segment), offset: offset, "batch \(last + 1) of the log")
         }
         segment = last + 1
         offset = LogSegment.headBytes
+        replay.beginSegment()
     }
 
     mutating func releaseMemory() { bytes = [] }
 
     /// - Returns: false: there may be more, which was not wanted.
     private mutating func readSegment(
-        upTo sequence: UInt64, _ each: (UInt64, [UInt8], Range<Int>) throws(StorageFailure) -> Bool
+        upTo sequence: UInt64, for replay: LogReplay, _ each: (UInt64, [UInt8], Range<Int>) throws(StorageFailure) -> Bool
     ) throws(StorageFailure) -> Bool {
         let path = log.path(first: segment)
         let head: LogSegment?
@@ -51,6 +53,7 @@ struct LogTail {
         var start = 0
         // At a start the database may have the first of them.
         while let frame = LogFrame(in: bytes, at: start, salt: head.salt), frame.sequence <= last {
+            try replay.skim(bytes, frame.changes)
             start = frame.changes.upperBound
         }
         while last < sequence, let frame = LogFrame(in: bytes, at: start, salt: head.salt), frame.sequence == last + 1 {

@@ -1,3 +1,4 @@
+import TorcModel
 import TorcStore
 
 extension RocksDatabase {
@@ -32,5 +33,12 @@ extension RocksDatabase {
             return keys.count < countMax
         }
         return keys
+    }
+
+    /// Does nothing if there is no such record.
+    func showRecord(_ name: UnsafeRawBufferPointer, in slot: Slot, _ body: (EntryView) -> Void) throws(StorageFailure) {
+        let record: [UInt8]?
+        do { record = try get(.data, key: StorageKey.data(slot, Array(name))) } catch { throw .rocks(error) }
+        record?.withUnsafeBytes { if let view = EntryView(key: name, record: $0) { body(view) } }
     }
 }

@@ -86,6 +86,11 @@ final class Table {
         return .entry(entry.view)
     }
 
+    /// Whether the key has an entry here that has not changed after that batch.
+    func isStored(_ key: UnsafeRawBufferPointer, in slot: Slot, through batch: UInt64) -> Bool {
+        place(slot.index).pointee.find(key)?.isStored(batch) ?? false
+    }
+
     /// What is under the key, a removal too, stays when the search for what may leave comes by next.
     func noteUse(of key: UnsafeRawBufferPointer, in slot: Slot) { place(slot.index).pointee.find(key)?.isRecent = true }
 

@@ -16,7 +16,7 @@ struct Checkpoint {
     func touches(_ slot: Slot) -> Bool { slots.contains(slot) }
 
     /// - Parameters:
-    ///   - change: anything but `clear`.
+    ///   - change: a put or a delete.
     ///   - isReplay: true if RocksDB may already have the log entry that it puts.
     mutating func add(_ change: LogChange, isReplay: Bool) {
         switch change {
@@ -27,7 +27,7 @@ struct Checkpoint {
             run.forEach { [data] entry in
                 StorageKey.data(slot, Array(entry.key)).withUnsafeBytes { key in entry.withRecord { data.put(key, $0) } }
             }
-        case .clear: break
+        case .clear, .apply, .applyEntry: break
         }
     }
 
@@ -47,7 +47,7 @@ struct Checkpoint {
     private func records(of family: RocksFamily) -> RecordChanges { family == .data ? data : family == .log ? log : meta }
 
     /// Each change looks at a bucket and a record that are seldom in the processor's cache.
-    func prefetch(_ changes: [LogChange], of family: RocksFamily) {
+    func prefetch(_ changes: ArraySlice<LogChange>, of family: RocksFamily) {
         let records: RecordChanges = records(of: family)
         withUnsafeTemporaryAllocation(of: UInt64.self, capacity: changes.count) { hashes in
             var count: Int = 0

@@ -6,8 +6,7 @@ import TorcStore
 ///
 /// RocksDB's own log is off. Each family has a record of the last batch that it has whole, written together with that
 /// batch: after a crash each is at some batch, perhaps another one than its neighbour, and may have parts of later ones.
-/// Every change says what is there afterwards, whatever was before: so replaying from the earliest of these batches on
-/// makes all of it right.
+/// Replaying from the earliest of these batches on makes all of it right (`LogReplay`).
 ///
 /// Invariant: what is written here is synced in the log before.
 struct DatabaseWriter {
@@ -23,6 +22,9 @@ struct DatabaseWriter {
     private let replayTo: UInt64
     private let noteRemovals: (Int) -> Void
     private var checkpoint: Checkpoint = Checkpoint()
+    let replay: LogReplay = LogReplay()
+    /// Whether the batch that is being taken has made it write.
+    private var hasWritten: Bool = false
     /// The last batch of the log that is put together or written.
     private var taken: UInt64
     /// The last one that is written.
@@ -68,26 +70,16 @@ struct DatabaseWriter {
 
     /// Adds the next batch of the log to the checkpoint. Returns whether something had to be written for that.
     mutating func take(_ sequence: UInt64, _ bytes: [UInt8], _ range: Range<Int>) throws(StorageFailure) -> Bool {
-        var isWritten = false
-        try LogChange.forEachGroup(in: bytes, range) { changes throws(StorageFailure) in
-            for family in Self.families { checkpoint.prefetch(changes, of: family) }
-            for change in changes {
-                if case .clear(let slot) = change {
-                    if try clear(slot) { isWritten = true }
-                } else {
-                    checkpoint.add(change, isReplay: sequence <= replayTo)
-                }
-            }
-        }
+        hasWritten = false
+        let replay: LogReplay = replay
+        try replay.replay(bytes, range, into: &self)
         taken = sequence
-        return isWritten
+        return hasWritten
     }
 
-    /// Deletes what RocksDB has of the slot: whole files of a large one, the rest record by record. Returns whether something was
-    /// written: in part, for which the position does not count.
-    private mutating func clear(_ slot: Slot) throws(StorageFailure) -> Bool {
-        var isWritten = checkpoint.touches(slot)
-        if isWritten { try write() }
+    /// Deletes what RocksDB has of the slot: whole files of a large one, the rest record by record.
+    private mutating func clear(_ slot: Slot) throws(StorageFailure) {
+        if checkpoint.touches(slot) { try write() }
         let (start, end) = StorageKey.range(of: slot)
         for family in [RocksFamily.data, .log] {
             var from = start
@@ -102,10 +94,7 @@ struct DatabaseWriter {
                     throw .rocks(error)
                 }
                 for key in keys { key.withUnsafeBytes { checkpoint.add(.delete(family, key: $0), isReplay: false) } }
-                if isFull {
-                    try write()
-                    isWritten = true
-                }
+                if isFull { try write() }
                 guard keys.count == Self.keysReadMax, let last = keys.last else { break }
                 from = last + [0]
                 guard mayRemoveFiles else { continue }
@@ -113,10 +102,9 @@ struct DatabaseWriter {
                 do throws(RocksError) { try database.removeFiles(family, from: from, through: end) } catch { throw .rocks(error) }
             }
         }
-        return isWritten
     }
 
-    /// Writes the checkpoint, and last of all its position.
+    /// Writes the checkpoint, and last of all its position. That does not count a batch of which it has only a part.
     mutating func write() throws(StorageFailure) {
         guard checkpoint.bytes > 0 || taken > last else { return }
         var removals: Int = 0
@@ -141,7 +129,8 @@ struct DatabaseWriter {
         } catch {
             throw .rocks(error)
         }
-        last = taken
+        (last, hasWritten) = (taken, true)
+        replay.keepEntries(checkpoint.log)
         checkpoint = Checkpoint()
         noteRemovals(removals)
     }
@@ -182,4 +171,28 @@ struct DatabaseWriter {
     func flush() throws(StorageFailure) {
         do throws(RocksError) { try database.flush() } catch { throw .rocks(error) }
     }
+}
+
+extension DatabaseWriter: ReplayTarget {
+    var entries: RecordChanges { checkpoint.log }
+
+    func showRecord(_ name: UnsafeRawBufferPointer, in slot: Slot, _ body: (EntryView) -> Void) throws(StorageFailure) {
+        let isChanged: Bool = StorageKey.withData(slot, name) { key in
+            guard let record = checkpoint.data[key] else { return checkpoint.data.contains(key) }
+            if let view = EntryView(key: name, record: record) { body(view) }
+            return true
+        }
+        if !isChanged { try database.showRecord(name, in: slot, body) }
+    }
+
+    mutating func make(_ changes: ArraySlice<LogChange>) throws(StorageFailure) {
+        checkpoint.prefetch(changes, of: .data)
+        checkpoint.prefetch(changes, of: .meta)
+        for change in changes {
+            if case .clear(let slot) = change { try clear(slot) } else { checkpoint.add(change, isReplay: taken < replayTo) }
+        }
+    }
+
+    /// A few bytes of patches may change many large records.
+    mutating func pause() throws(StorageFailure) { if checkpoint.bytes >= 2 * checkpointBytes { try write() } }
 }

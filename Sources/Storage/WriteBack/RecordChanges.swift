@@ -82,6 +82,9 @@ final class RecordChanges {
     /// Whether a put or a delete of `key` is waiting.
     func contains(_ key: Bytes) -> Bool { find(key).offset.map { header($0).pointee.state != .garbage } ?? false }
 
+    /// The value that was put last, unless the key was deleted since. It is valid until the next change.
+    subscript(key: Bytes) -> Bytes? { find(key).offset.flatMap(value(at:)) }
+
     /// Forgets the changes of some keys.
     func removeAll(where isRemoved: (Bytes) -> Bool) {
         forEachOffset { if isRemoved(key(at: $0)) { discard(header($0)) } }
@@ -94,12 +97,7 @@ final class RecordChanges {
         order.reserveCapacity(usedBuckets)
         forEachOffset { order.append((0, $0)) }
         order.withUnsafeMutableBufferPointer { sort($0, fromByte: 0) }
-        for (_, offset) in order {
-            let header: Header = header(offset).pointee
-            let value: Bytes = Bytes(
-                start: address(offset) + Self.headerBytes + Int(header.keyBytes), count: Int(header.valueBytes))
-            try body(key(at: offset), header.state == .deleted ? nil : value)
-        }
+        for (_, offset) in order { try body(key(at: offset), value(at: offset)) }
     }
 
     /// Sorts records whose keys are equal before byte `start`, eight bytes at a time. Keys of one database begin alike, and to compare
@@ -217,6 +215,12 @@ final class RecordChanges {
 
     private func key(at offset: Int) -> Bytes {
         Bytes(start: address(offset) + Self.headerBytes, count: Int(header(offset).pointee.keyBytes))
+    }
+
+    private func value(at offset: Int) -> Bytes? {
+        let header: Header = header(offset).pointee
+        guard header.state == .put || header.state == .added else { return nil }
+        return Bytes(start: address(offset) + Self.headerBytes + Int(header.keyBytes), count: Int(header.valueBytes))
     }
 
     private func copy(_ bytes: Bytes, to target: UnsafeMutableRawPointer) {

@@ -10,6 +10,8 @@ import TorcStore
 /// changes, of which only the last one of each record is written. It writes sooner when the log is quiet, when the table needs to
 /// evict, and when the disk is tight.
 ///
+/// A patch counts for the log's size as the record that it makes, since that is the work and the memory that it takes.
+///
 /// Reading the log again costs a copy from the page cache; for that the loop thread hands nothing over, nothing waits in
 /// memory when RocksDB is slow, and replay is what runs all the time.
 final class WriteBack: Sendable {

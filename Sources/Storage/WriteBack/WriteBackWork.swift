@@ -31,9 +31,10 @@ struct WriteBackWork {
         while tail.last < ends.synced, mayGoOn() {
             let gatheredMax: Int = isHurried() ? tuning.writeBackBytes : tuning.checkpointLogBytes
             var bytes: Int = 0
-            try tail.read(upTo: ends.synced) { sequence, segment, range throws(StorageFailure) in
+            try tail.read(upTo: ends.synced, for: writer.replay) { sequence, segment, range throws(StorageFailure) in
+                let patchedBefore: Int = writer.replay.patchedBytes
                 let isWritten: Bool = try writer.take(sequence, segment, range)
-                bytes += LogFrame.headBytes + range.count
+                bytes += LogFrame.headBytes + range.count + writer.replay.patchedBytes - patchedBefore
                 return !writer.isFull && gathered + bytes < gatheredMax && (!isWritten || mayGoOn())
             }
             gathered += bytes

@@ -29,6 +29,8 @@ final class TestNodes {
     private static let tables = Mutex<[UInt64: [Targets]]>([:])
     /// Whose words do not arrive.
     var isSilenced: (TestHost) -> Bool = { _ in false }
+    /// Returns true for a message that it takes off the network.
+    var intercept: (PeerMessage) -> Bool = { _ in false }
     /// Whether what new nodes keep outlives them.
     var isPersistent = true
 
@@ -278,15 +280,27 @@ final class TestNodes {
         links.removeAll { $0 === host || $1 === host }
     }
 
+    /// Log entries arrive in their logged form.
+    private static func received(_ message: PeerMessage) -> PeerMessage {
+        switch message {
+        case .append, .supply:
+            var writer = ByteWriter()
+            writer.write(message)
+            var reader = ByteReader(writer.bytes)
+            return (try? reader.read()) ?? message
+        default: return message
+        }
+    }
+
     private func deliver(from host: TestHost) {
         let messages = host.messages
         let packets = host.packets
         host.messages = []
         host.packets = []
         guard !isSilenced(host) else { return }
-        for (message, to) in messages {
+        for (message, to) in messages where !intercept(message) {
             guard let target = hosts.first(where: { $0.id == to && isLinked(host, $0) }) else { continue }
-            turn(target) { $0.onMessage(message, from: host.id) }
+            turn(target) { $0.onMessage(Self.received(message), from: host.id) }
         }
         for (bytes, to) in packets {
             guard let target = hosts.first(where: { $0.settings.address == to }) else { continue }

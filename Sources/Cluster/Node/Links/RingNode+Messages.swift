@@ -37,9 +37,13 @@ extension RingNode {
         case .responses(let run):
             replicator.onSignOfLife(from: node, now: now)
             coordinator.onResponses(run, from: node)
+        case .provisional(let responses):
+            replicator.onSignOfLife(from: node, now: now)
+            coordinator.provisional.hold(responses, from: node)
         case .keepAlive, .disk, .statusReport, .statusRequest, .question, .answer, .addressReport, .repairQuery, .repairReport,
             .clockQuestion, .clock, .farewell, .farewellHeard, .settings, .users, .foundingPlan, .records, .gateway, .channels:
             replicator.onSignOfLife(from: node, now: now)
+            service.provisional.commitAcknowledged()
             dispatch(message, from: node)
         default: replicator.onMessage(message, from: node, now: now)
         }

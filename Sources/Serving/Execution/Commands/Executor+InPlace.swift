@@ -25,6 +25,7 @@ extension Executor {
             return nil
         }
         let view: ProcedureView = writeSets.begin(version, in: slot, of: replica)
+        writeSets.allowPatches()
         defer { view.draft.end() }
         guard let result = runner.run(command, on: view) else { return nil }
         var (id, answer, remembered): (RequestID, BriefAnswer, BriefAnswer) = (id, BriefAnswer(), BriefAnswer())

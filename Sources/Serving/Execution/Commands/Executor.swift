@@ -59,6 +59,7 @@ package final class Executor: ServingPart {
     ) -> WriteAnswer {
         guard let runner = runner, !procedure.isInquiry else { return .refused(.interrupted) }
         let view = writeSets.begin(version, in: slot, of: replica)
+        if procedure.isWrite { writeSets.allowPatches() }
         view.snapshot = snapshot
         // A long reply that began before a flush goes on.
         if snapshot != nil { view.draft.ignoreFlushes() }

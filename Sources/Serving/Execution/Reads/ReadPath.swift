@@ -225,12 +225,13 @@ package final class ReadPath: ServingPart {
         }
     }
 
-    /// - Returns: nil if the read has to wait for more confirmations.
+    /// - Returns: nil if the read has to wait for more confirmations or commits.
     private func outcome(of read: WaitingRead) -> Outcome? {
-        if case .query(.emptySlots) = read.request.operation {
-            emptySlots(for: read)
-        } else {
-            self.read(read.request, of: read.replica)
+        switch read.request.operation {
+        case .query(.emptySlots): emptySlots(for: read)
+        // It reads the tables of all shards that this node leads.
+        case .query(.randomKey) where !service.provisional.areCommitted(asOf: read.since): nil
+        default: self.read(read.request, of: read.replica)
         }
     }
 

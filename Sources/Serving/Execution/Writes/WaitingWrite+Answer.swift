@@ -11,6 +11,14 @@ extension WaitingWrite {
 }
 
 extension ResponseRun {
+    /// - Returns: false if its answer has no short form.
+    mutating func append(_ write: WaitingWrite) -> Bool {
+        if write.isOfCommandView, write.showReply({ append(.reply($0), to: write.number) }) { return true }
+        guard let sum = write.answer.plain else { return false }
+        append(write, sum: sum)
+        return true
+    }
+
     /// - Parameter sum: `BriefAnswer.plain` of its answer.
     mutating func append(_ write: WaitingWrite, sum: Int64) {
         if write.answer.isNothing {

@@ -37,7 +37,7 @@ extension WritePath {
         }
         // A group of one without a disk has committed it already.
         if !isEarly, replica.log.commit < version {
-            wait(write, replica, leadership)
+            if !provisional.take(write, replica, leadership) { wait(write, replica, leadership) }
         } else if origin != .coordinator || !write.showAnswer(see) {
             responder.answer(write)
         }

@@ -13,17 +13,19 @@ package final class WritePath: ServingPart {
     let writeSets: WriteSets
     let executor: Executor
     let responder: Responder
+    let provisional: ProvisionalResponder
     let earlyAnswers: EarlyAnswers
 
     init(
         _ replicator: Replicator, _ admission: Admission, _ memory: MemoryLimits, _ writeSets: WriteSets, _ executor: Executor,
-        _ responder: Responder, _ earlyAnswers: EarlyAnswers
+        _ responder: Responder, _ provisional: ProvisionalResponder, _ earlyAnswers: EarlyAnswers
     ) {
         self.admission = admission
         self.memory = memory
         self.writeSets = writeSets
         self.executor = executor
         self.responder = responder
+        self.provisional = provisional
         self.earlyAnswers = earlyAnswers
         super.init(replicator)
     }
@@ -60,7 +62,16 @@ package final class WritePath: ServingPart {
             return self.responder.answer(waitingWrite(version, wallTime, answer, request, from: origin))
         }
         replicator.propose(entry, in: replica, leadership)
-        wait(version, wallTime, answer, request, from: origin, replica, leadership)
+        let write: WaitingWrite = waitingWrite(version, wallTime, answer, request, from: origin)
+        guard !endsRequest(request, write.answer) || !provisional.take(write, replica, leadership) else { return }
+        wait(write, replica, leadership)
+    }
+
+    /// Whether the answer goes straight to a client. Otherwise the coordinator goes on to a step that may rely on the commit.
+    private func endsRequest(_ request: ForwardedRequest, _ answer: BriefAnswer) -> Bool {
+        guard request.lane != .own, !request.operation.isStep else { return false }
+        guard case .procedure(let procedure) = request.operation, procedure.manner != .whole else { return true }
+        return answer.withReply { _ in }
     }
 
     /// The log entry of a write, and its whole answer.

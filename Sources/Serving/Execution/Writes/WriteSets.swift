@@ -30,6 +30,10 @@ package final class WriteSets: ServingPart {
         return view
     }
 
+    /// For a draft that is appended in this turn, so that the records that it has read are still the latest.
+    @inline(__always)
+    func allowPatches() { view.draft.patchBytesMin = service.usesLevelSix ? service.settings.patchBytesMin : .max }
+
     /// Tells the view's draft which keys of the database a stored marker hides.
     func noteFlush(of database: Database, in view: ProcedureView) {
         let slot: Slot = view.draft.slot

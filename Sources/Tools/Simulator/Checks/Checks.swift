@@ -1,6 +1,7 @@
 import TorcModel
 import TorcReplication
 import TorcStore
+import TorcWire
 
 /// Looks at a node after each of its turns, from outside, and compares what it has with the omniscient model
 /// of each slot.
@@ -42,6 +43,8 @@ final class Checks {
     var room = RoomWatch()
     private var ages: AgeWatch
     private var tables: TableComparer = TableComparer()
+    /// Up to where the node whose turn it is has released provisional responses.
+    private var released: [ShardPosition] = []
 
     init(_ world: World) {
         self.world = world
@@ -90,10 +93,24 @@ final class Checks {
             look(at: replica, of: node, index)
             if world.settings.replication.alwaysUsesLeases { checkLeases(on: replica, at: node) }
         }
+        commitReleased(by: node)
         if node.isReader { checkAges(at: node, replicator) }
         node.disk.forgetAppended()
         room.endTurn(of: node)
         checkLimits(of: node)
+    }
+
+    func noteRelease(through position: ShardPosition) { released.append(position) }
+
+    /// A member that answers its client takes the write for committed, though no log says so yet.
+    private func commitReleased(by node: SimulatedNode) {
+        for through in exchange(&released, with: []) {
+            for index in models.indices where models[index].shard(in: through.epoch) == through.shard {
+                for entry in models[index].lasting(after: models[index].committedEnd, through: through.position) {
+                    commit(entry, of: node, index)
+                }
+            }
+        }
     }
 
     private func look(at replica: Replica, of node: SimulatedNode, _ index: Int) {
@@ -391,6 +408,7 @@ final class Checks {
             guard table[key] != wanted else { continue }
             if let rot = rot.unrepaired(in: slot, at: node), rot.key == key, rot.corrupt == table[key],
                 rot.original == wanted
+                    || replica.isCorrupt && model.isOnlyPatched(key, from: rot.original, at: replica.log.commit)
             {
                 continue
             }
@@ -412,6 +430,15 @@ final class Checks {
         // In a wide shard, one slot's tally may be right while the copy is still being repaired.
         guard tally != wanted else { return replica.isWide && replica.isCorrupt ? () : rot.sawRightTally(of: slot, at: node) }
         if let rot = rot.unrepaired(in: slot, at: node) {
+            // The patches that did not fit the rotten entry are missing from the tally too.
+            var wanted: Tally = wanted
+            if replica.isCorrupt, node.disk.live.tables[slot]?[rot.key] == rot.corrupt,
+                let patched = model.entry(of: rot.key, at: replica.log.commit)
+            {
+                wanted.remove(patched, key: rot.key)
+                wanted.add(rot.original, key: rot.key)
+                if tally == wanted { return }
+            }
             // A write that replaced the rotten entry subtracted that instead of the original.
             var skewed = wanted
             skewed.add(rot.original, key: rot.key)

@@ -188,7 +188,7 @@ struct SlotModel {
             guard known.entry != entry else { return nil }
             return (.order, "\(member) committed \(entry.words) of slot \(slot) where \(known.entry.words) was")
         }
-        let version = entry.version
+        let (entry, version): (LogEntry, Version) = (withWholeValues(entry), entry.version)
         guard version > committedEnd, version == committedEnd.next(in: version.epoch) else {
             return (.order, "\(member) committed \(version) of slot \(slot) after \(committedEnd)")
         }
@@ -226,6 +226,36 @@ struct SlotModel {
         }
         guard !hasStagedEffects, let problem = owners.takeProblem(), !hasLost else { return nil }
         return (.pages, "after \(entry.words) slot \(slot) has \(problem)")
+    }
+
+    /// The next committed entry as its leader made it. If the leader ended before that was seen, its patches are applied here.
+    private func withWholeValues(_ entry: LogEntry) -> LogEntry {
+        guard entry.hasPatches, case .several(var changes) = entry.change else { return entry }
+        if let known = issued[entry.version], !known.hasPatches { return known }
+        entry.forEachPatch { patch in
+            let key: [UInt8] = Array(patch.key)
+            guard patch.slot ?? slot == slot, let new = patch.patched(states[key]?.last?.entry, by: entry),
+                let index = changes.firstIndex(where: { $0.key == key && $0.slot == patch.slot })
+            else { return }
+            changes[index] = LogEntry.KeyedChange(key: key, change: .set(new.content, expiry: new.expiry), slot: patch.slot)
+        }
+        let whole: LogEntry = LogEntry(
+            version: entry.version, request: entry.request, timestamp: entry.timestamp, key: entry.key, change: .several(changes),
+            answer: entry.answer.answer)
+        whole.log(as: entry)
+        return whole
+    }
+
+    /// Whether every change of the key after `base`, up to `version`, was a patch.
+    func isOnlyPatched(_ key: [UInt8], from base: Entry, at version: Version) -> Bool {
+        let changes: [(version: Version, entry: Entry?)] = (states[key] ?? []).filter {
+            $0.version > base.version && $0.version <= version && $0.entry?.version ?? $0.version == $0.version
+        }
+        return changes.allSatisfy { change in
+            var isPatch: Bool = false
+            committed[change.version]?.entry.logged.forEachPatch { isPatch = isPatch || Array($0.key) == key }
+            return isPatch
+        }
     }
 
     /// The pages of a long command have their heads once all its effects are applied.

@@ -100,6 +100,8 @@ struct PlanMaker {
         settings.hasFlushes = kinds.contains(.flush)
         settings.serving.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
         settings.serving.garbagePagesMax = 2
+        // The workloads' values are short.
+        (settings.serving.alwaysUsesLevelSix, settings.serving.patchBytesMin) = (request.seed % 4 < 2, 1)
         settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
         settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache) || settings.converts
         if kinds.contains(.cache) { settings.cachePolicy = EvictionPolicy(rawValue: UInt8(1 + request.seed % 7)) }

@@ -54,6 +54,8 @@ struct PlanSetting {
             PlanSetting("leaseTime", \.settings.replication.leaseTime),
             PlanSetting("alwaysUsesLeases", \.settings.replication.alwaysUsesLeases),
             PlanSetting("alwaysAsync", \.settings.serving.alwaysAsync),
+            PlanSetting("alwaysUsesLevelSix", \.settings.serving.alwaysUsesLevelSix),
+            PlanSetting("patchBytesMin", \.settings.serving.patchBytesMin),
             PlanSetting("pullsMax", \.settings.replication.pullsMax),
             PlanSetting("closingMax", \.settings.replication.closingMax),
             PlanSetting("changeRate", \.settings.replication.changeRate),

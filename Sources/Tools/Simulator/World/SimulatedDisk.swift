@@ -132,7 +132,7 @@ package final class SimulatedDisk: Store {
 
     package func remove(key: [UInt8], in slot: Slot) { change(.remove(slot, key)) }
     package func append(_ entry: LogEntry, to shard: ShardID) {
-        change(.append(shard.firstSlot, entry))
+        change(.append(shard.firstSlot, entry.logged))
         appended.append((shard.firstSlot, entry))
     }
     package func removeLogEntry(_ version: Version, of shard: ShardID) { change(.removeLogEntry(shard.firstSlot, version)) }

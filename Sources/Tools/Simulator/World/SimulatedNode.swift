@@ -186,6 +186,7 @@ package final class SimulatedNode {
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
         process.service.executor.runner = makeRunner()
+        process.coordinator.provisional.onRelease = { [unowned self] in world.checks.noteRelease(through: $0) }
         return process
     }
 

@@ -1,0 +1,102 @@
+"""What a small change of a large value logs, on three nodes with default flags."""
+
+import contextlib
+import pathlib
+import random
+import re
+import signal
+import unittest
+import urllib.request
+
+import redis
+
+import settings
+from processes import HOST, Node, Ring
+
+# Beyond the command's arguments, on average and on each node.
+LOGGED_BYTES_MAX = 600
+# The first change of a page after a checkpoint logs the whole page, and few pages of a large set change twice in this test.
+LARGE_SET_BYTES_MAX = 4_000
+COUNT = 1_000
+
+
+def metric(node: Node, name: str) -> int:
+    with urllib.request.urlopen(f"http://{HOST}:{node.port}/metrics", timeout=10) as page:
+        return int(re.search(rf"^{name} (\d+)$", page.read().decode(), re.M)[1])
+
+
+@unittest.skipUnless(settings.target == "torc", "about Torc")
+class Costs(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.ring = cls.enterClassContext(contextlib.closing(Ring(settings.binaries, 3, "-fsync", "always", storage="rocksdb")))
+        follower = next(node for node in cls.ring.nodes if node is not cls.ring.leader("key"))
+        cls.client = cls.enterClassContext(redis.Redis(*follower.address))
+
+    def setUp(self) -> None:
+        self.random = random.Random(61)
+
+    def send(self, commands: list[tuple], pipeline: int) -> None:
+        for first in range(0, len(commands), pipeline):
+            batch = self.client.pipeline(transaction=False)
+            for command in commands[first : first + pipeline]:
+                batch.execute_command(*command)
+            batch.execute()
+
+    def logged(self, commands: list[tuple], pipeline: int = 1) -> int:
+        """The most that a node logs for a command, beyond its arguments."""
+        before = [metric(node, "torc_log_written_bytes_total") for node in self.ring.nodes]
+        self.send(commands, pipeline)
+        after = [metric(node, "torc_log_written_bytes_total") for node in self.ring.nodes]
+        arguments = sum(len(str(word)) for command in commands for word in command)
+        return (max(end - start for start, end in zip(before, after, strict=True)) - arguments) // len(commands)
+
+    def assert_cheap(self, commands: list[tuple], pipeline: int = 1, most: int = LOGGED_BYTES_MAX) -> None:
+        self.assertLessEqual(self.logged(commands, pipeline), most, commands[0])
+
+    def test_strings(self) -> None:
+        for size in (3_000, 1_250_000):
+            key = f"string{size}"
+            self.client.set(key, self.random.randbytes(size))
+            self.assert_cheap([("SETBIT", key, self.random.randrange(8 * size), 1) for _ in range(100)])
+            self.assert_cheap([("APPEND", key, f"line {number}") for number in range(100)])
+            self.assert_cheap([("EXPIRE", key, 1_000 + number) for number in range(100)])
+
+    def test_hyperloglog(self) -> None:
+        self.client.pfadd("visitors", *range(20_000))
+        self.assert_cheap([("PFADD", "visitors", f"visitor{number}") for number in range(300)])
+
+    def test_hash(self) -> None:
+        self.client.hset("hash", mapping={f"field{number}": 1 for number in range(400)})
+        self.assert_cheap([("HINCRBY", "hash", f"field{self.random.randrange(400)}", 7) for _ in range(COUNT)], pipeline=16)
+
+    def test_sorted_sets(self) -> None:
+        for size, most in ((400, LOGGED_BYTES_MAX), (50_000, LARGE_SET_BYTES_MAX)):
+            key = f"zset{size}"
+            self.client.zadd(key, {f"member{number}": self.random.random() for number in range(size)})
+            updates = [("ZADD", key, self.random.random(), f"member{self.random.randrange(size)}") for _ in range(COUNT)]
+            self.assert_cheap(updates, pipeline=16, most=most)
+
+    def test_patched_values_survive_a_kill_of_all_nodes(self) -> None:
+        bitmap, scores = bytearray(200_000), {f"member{number}".encode(): float(number) for number in range(2_000)}
+        self.client.set("bitmap", bytes(bitmap))
+        self.client.zadd("scores", scores)
+        for _ in range(2):
+            commands = []
+            for _ in range(300):
+                bit, member, score = self.random.randrange(8 * len(bitmap)), self.random.choice(list(scores)), self.random.random()
+                bitmap[bit // 8] |= 0x80 >> bit % 8
+                scores[member] = score
+                commands += [("SETBIT", "bitmap", bit, 1), ("ZADD", "scores", score, member)]
+            self.send(commands, pipeline=4)
+            for node in self.ring.nodes:
+                node.end(signal.SIGKILL)
+            for node in self.ring.nodes:
+                node.start()
+            for node in self.ring.nodes:
+                node.await_ready()
+            self.ring.await_settled(60)
+            self.assertEqual(self.client.get("bitmap"), bitmap)
+            self.assertEqual(dict(self.client.zrange("scores", 0, -1, withscores=True)), scores)
+        for node in self.ring.nodes:
+            self.assertNotRegex(pathlib.Path(node.folder, "log").read_text(), "digest|checksum")
