@@ -324,7 +324,9 @@ struct SlotTable {
             moved += 1
             old.release(before: moved)
         }
-        if moved == old.capacity { freeOld(&heap) }
+        guard moved < old.capacity else { return freeOld(&heap) }
+        // The next step hashes these keys.
+        for index in moved..<min(moved + 2 * Self.movesPerStep, old.capacity) { old[index]?.prefetchKey() }
     }
 
     private mutating func freeOld(_ heap: inout Heap) {

@@ -70,6 +70,8 @@ struct TableEntry: Equatable {
     /// Has it fetched from memory: of a large one the beginning.
     func prefetch() { for line in 0..<3 { torc_prefetch(base + line * 64) } }
 
+    func prefetchKey() { for part in 0..<2 { torc_prefetch(base + part * 48) } }
+
     func free(_ heap: inout Heap) {
         if form.isShared { sharedValue.deinitialize(count: 1).deallocate() }
         heap.free(base, bytes: form.bytes)
