@@ -149,10 +149,16 @@ struct DatabaseWriter {
         if batch.bytes >= Self.batchBytes { try database.writeBatch(logged: false) }
     }
 
-    private var position: [UInt8] { withUnsafeBytes(of: taken.littleEndian, Array.init) }
+    private var position: [UInt8] { Self.position(taken) }
+    private static func position(_ batch: UInt64) -> [UInt8] { withUnsafeBytes(of: batch.littleEndian, Array.init) }
 
     /// - Returns: how many records it deletes.
     private func ingestData() throws(RocksError) -> Int {
+        // RocksDB puts the file just above the first level that it overlaps, and that must be level 0. The file has keys from all over, so
+        // further down one merge would rewrite the whole next level, and might fill the disk. Every such file overlaps the position.
+        if database.unmergedFiles(of: .data) == 0 {
+            try database.write([.put(.data, key: StorageKey.position, value: Self.position(last))], logged: false)
+        }
         var removals: Int = 0
         try database.ingest(into: .data) { add throws(RocksError) in
             try checkpoint.data.forEach { key, value throws(RocksError) in

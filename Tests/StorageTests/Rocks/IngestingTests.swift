@@ -51,7 +51,7 @@ final class IngestingTests: XCTestCase {
         XCTAssertFalse(FileSystem.exists(database.ingestedPath))
     }
 
-    func test_largeCheckpoint_isInATableFileWithoutAFlush() throws {
+    func test_largeCheckpoint_isATableFileOfLevelZero_withoutAFlush() throws {
         let folder = try TemporaryFolder()
         var tuning = DiskTuning.tiny
         (tuning.flushBytes, tuning.checkpointBytes, tuning.checkpointLogBytes) = (.max, 1 << 20, 1 << 20)
@@ -59,6 +59,7 @@ final class IngestingTests: XCTestCase {
         defer { store.close() }
         for number in 1...50 { store.put(entry(UInt64(number), bytes: 1_000), key: [UInt8(number)], in: slot(1)) }
         store.settle()
-        XCTAssertEqual(store.database.totals(of: .data).count, 51)
+        XCTAssertEqual(store.database.totals(of: .data).count, 52)
+        XCTAssertEqual(store.database.unmergedFiles(of: .data), 2)
     }
 }
