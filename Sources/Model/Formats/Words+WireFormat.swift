@@ -149,10 +149,10 @@ extension LogEntry: WireFormat {
         storage.withUnsafeMutablePointers { head, bytes in
             let count: Int = Int(head.pointee.keyCount) + Int(head.pointee.packedCount)
             writer.pack(count: 36 + count) { target in
-                target.pack(head.pointee.version.rawValue)
-                target.pack(head.pointee.request.origin)
-                target.pack(head.pointee.request.number)
-                target.pack(head.pointee.timestamp.milliseconds)
+                target.pack(head.pointee.stamp.version.rawValue)
+                target.pack(head.pointee.stamp.request.origin)
+                target.pack(head.pointee.stamp.request.number)
+                target.pack(head.pointee.stamp.timestamp.milliseconds)
                 target.pack(UInt32(head.pointee.keyCount))
                 target.copyMemory(from: bytes, byteCount: count)
                 target += count
@@ -169,13 +169,14 @@ extension LogEntry: WireFormat {
         let key = try reader.readRange(max: Limits.nameBytesMax)
         if let (length, size, hasPatches) = reader.withRest(PackedChanges.measure) {
             let packed: Range<Int> = reader.skip(length)
-            let head: LogEntryStorage.Head = .init(
-                version: version, request: request, timestamp: timestamp, answer: try reader.read(), hasPatches: hasPatches)
+            let stamp: LogEntryStorage.Stamp = .init(
+                version: version, request: request, timestamp: timestamp, answer: try reader.read())
             let storage: LogEntryStorage = reader.withBytes { bytes in
-                .make(head, key: UnsafeRawBufferPointer(rebasing: bytes[key]), packedCount: length, changeSize: size) {
+                .make(stamp, key: UnsafeRawBufferPointer(rebasing: bytes[key]), packedCount: length, changeSize: size) {
                     UnsafeMutableRawBufferPointer(start: $0, count: length).copyMemory(from: .init(rebasing: bytes[packed]))
                 }
             }
+            if hasPatches { storage.header.hasPatches = true }
             self.init(storage)
             return
         }

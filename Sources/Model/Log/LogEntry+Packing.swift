@@ -13,9 +13,10 @@ extension LogEntry {
         answer: BriefAnswer
     ) {
         var (count, packedCount, size, isSmall): (Int, Int, Int, Bool) = (0, 5, 0, true)
-        var head: LogEntryStorage.Head = .init(version: version, request: request, timestamp: timestamp, answer: answer)
+        var hasPatches: Bool = false
+        let stamp: LogEntryStorage.Stamp = .init(version: version, request: request, timestamp: timestamp, answer: answer)
         changes.forEachView { view in
-            if view.isPatch { head.hasPatches = true }
+            if view.isPatch { hasPatches = true }
             let valueBytes: Int = view.value?.count ?? 0
             count += 1
             packedCount += 4 + view.key.count + view.packedBytes
@@ -24,7 +25,7 @@ extension LogEntry {
         }
         guard isSmall, (1...PackedChanges.countMax).contains(count) else { return nil }
         let storage: LogEntryStorage = key.withUnsafeBytes { key in
-            .make(head, key: key, packedCount: packedCount, changeSize: size) { start in
+            .make(stamp, key: key, packedCount: packedCount, changeSize: size) { start in
                 var target: UnsafeMutableRawPointer = start
                 target.pack(PackedChanges.Kind.several.rawValue)
                 target.pack(UInt32(count))
@@ -34,6 +35,7 @@ extension LogEntry {
                 }
             }
         }
+        if hasPatches { storage.header.hasPatches = true }
         self.init(storage)
     }
 }

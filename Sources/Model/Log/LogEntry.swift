@@ -36,21 +36,21 @@ package struct LogEntry: Sendable {
         version: Version, request: RequestID, timestamp: Timestamp, key: [UInt8], change: Change,
         answer: WriteAnswer = .written()
     ) {
-        var head: LogEntryStorage.Head = .init(
+        let stamp: LogEntryStorage.Stamp = .init(
             version: version, request: request, timestamp: timestamp, answer: BriefAnswer(answer))
         let size: Int = change.size
         var packed: ByteWriter = ByteWriter()
-        if change.canBePacked {
+        let isPacked: Bool = change.canBePacked
+        if isPacked {
             packed = ByteWriter(reserving: size + 16)
             packed.write(change)
-        } else {
-            head.shared = LogEntryStorage.SharedChange(change)
         }
         storage = key.withUnsafeBytes { key in
-            .make(head, key: key, packedCount: packed.count, changeSize: size) {
+            .make(stamp, key: key, packedCount: packed.count, changeSize: size) {
                 $0.copyMemory(from: packed.bytes, byteCount: packed.count)
             }
         }
+        if !isPacked { storage.header.shared = LogEntryStorage.SharedChange(change) }
     }
 
     /// One that gives `key` a small value for ever.
@@ -69,18 +69,18 @@ package struct LogEntry: Sendable {
             self = placed
             return
         }
-        let head: LogEntryStorage.Head = .init(version: version, request: request, timestamp: timestamp, answer: answer)
-        storage = .make(head, key: key, packedCount: view.packedBytes, changeSize: value.count) {
+        let stamp: LogEntryStorage.Stamp = .init(version: version, request: request, timestamp: timestamp, answer: answer)
+        storage = .make(stamp, key: key, packedCount: view.packedBytes, changeSize: value.count) {
             var target: UnsafeMutableRawPointer = $0
             view.pack(into: &target)
         }
     }
 
-    package var version: Version { storage.header.version }
-    package var request: RequestID { storage.header.request }
+    package var version: Version { storage.header.stamp.version }
+    package var request: RequestID { storage.header.stamp.request }
     /// When the primary took the write.
-    package var timestamp: Timestamp { storage.header.timestamp }
-    package var answer: BriefAnswer { storage.header.answer }
+    package var timestamp: Timestamp { storage.header.stamp.timestamp }
+    package var answer: BriefAnswer { storage.header.stamp.answer }
     /// Bytes that it takes in memory and on the wire, roughly.
     package var size: Int { 64 + Int(storage.header.keyCount) + storage.header.changeSize }
     /// A copy.

@@ -1,10 +1,15 @@
 /// The memory of a log entry: its header, then its key and its `PackedChanges`. It never changes once it is made.
 final class LogEntryStorage: ManagedBuffer<LogEntryStorage.Head, UInt8> {
-    struct Head {
+    /// The part of the header without references, which is cheap to pass around.
+    struct Stamp {
         let version: Version
         let request: RequestID
         let timestamp: Timestamp
         let answer: BriefAnswer
+    }
+
+    struct Head {
+        let stamp: Stamp
         /// Nil if the changes are packed.
         var shared: SharedChange?
         /// `LogEntry.logged`, if that differs.
@@ -26,12 +31,10 @@ final class LogEntryStorage: ManagedBuffer<LogEntryStorage.Head, UInt8> {
     /// - Parameter pack: writes `packedCount` bytes.
     @inline(__always)
     static func make(
-        _ head: Head, key: UnsafeRawBufferPointer, packedCount: Int, changeSize: Int, pack: (UnsafeMutableRawPointer) -> Void
+        _ stamp: Stamp, key: UnsafeRawBufferPointer, packedCount: Int, changeSize: Int, pack: (UnsafeMutableRawPointer) -> Void
     ) -> LogEntryStorage {
         let new: ManagedBuffer<Head, UInt8> = create(minimumCapacity: key.count + packedCount) { _ in
-            var head: Head = head
-            (head.keyCount, head.packedCount, head.changeSize) = (Int32(key.count), Int32(packedCount), changeSize)
-            return head
+            Head(stamp: stamp, keyCount: Int32(key.count), packedCount: Int32(packedCount), changeSize: changeSize)
         }
         new.withUnsafeMutablePointerToElements { bytes in
             UnsafeMutableRawBufferPointer(start: bytes, count: key.count).copyMemory(from: key)

@@ -35,8 +35,7 @@ final class PatchApplier: ReplicationPart {
         let value: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: start, count: patch.count)
         var isMade: Bool = false
         _ = store.look(in: slot, at: change.key) { old in
-            guard let old, old.version == patch.base, patch.fits(old.value) else { return }
-            patch.apply(to: old.value, into: start)
+            guard let old, old.version == patch.base, patch.apply(to: old.value, into: start) else { return }
             isMade = patch.hasResult(value)
         }
         guard isMade else { return false }

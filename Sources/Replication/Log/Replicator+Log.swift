@@ -113,7 +113,7 @@ extension Replicator {
     }
 
     private func apply(_ entry: LogEntry, to replica: Replica) {
-        if replica.spansRing || staysInShard(entry, replica) {
+        if isPersistent, replica.spansRing || staysInShard(entry, replica) {
             store.apply(entry, of: replica.shard) { makeChanges(of: entry, to: replica) }
         } else {
             makeChanges(of: entry, to: replica)

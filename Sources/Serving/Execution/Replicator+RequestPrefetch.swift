@@ -22,28 +22,4 @@ extension Replicator {
             }
         }
     }
-
-    /// Prefetches the records of a pipeline. It takes each command's first argument for its key, which is only a guess.
-    func prefetch(_ commands: [RESPCommand], in database: Database) {
-        let (home, nameBytesMax): (Slot?, Int) = (database.slot, 128)
-        withUnsafeTemporaryAllocation(byteCount: Self.aheadMax * nameBytesMax, alignment: 1) { names in
-            withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { records in
-                var count: Int = 0
-                for command in commands where command.count > 1 {
-                    command.withWord(1) { key in
-                        let length: Int = key.count + (home == nil ? 0 : Space.prefixBytes)
-                        guard length <= nameBytesMax else { return }
-                        let name: UnsafeMutableRawBufferPointer = .init(rebasing: names[(count * nameBytesMax)...].prefix(length))
-                        if let home { Space.database.writeName(of: key, in: home, to: name) } else { name.copyMemory(from: key) }
-                        records.initializeElement(at: count, to: (home ?? Slot(key: key), UnsafeRawBufferPointer(name)))
-                        count += 1
-                    }
-                    if count == records.count {
-                        store.prefetch(UnsafeBufferPointer(rebasing: records[..<exchange(&count, with: 0)]))
-                    }
-                }
-                if count > 0 { store.prefetch(UnsafeBufferPointer(rebasing: records[..<count])) }
-            }
-        }
-    }
 }

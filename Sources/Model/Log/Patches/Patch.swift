@@ -70,15 +70,21 @@ package struct Patch {
     }
 
     /// Writes the `count` bytes of the result.
-    /// - Precondition: it `fits` the value.
-    package func apply(to value: Bytes, into target: UnsafeMutableRawPointer) {
-        _ = forEachRun(over: value) { offset, source, addend in
-            guard addend != 0 else {
-                return UnsafeMutableRawBufferPointer(start: target + offset, count: source.count).copyMemory(from: source)
+    /// - Returns: whether it `fits` the value. If not, only some of them were written.
+    @discardableResult
+    package func apply(to value: Bytes, into target: UnsafeMutableRawPointer) -> Bool {
+        forEachRun(over: value) { offset, source, addend in
+            guard let start = source.baseAddress else { return }
+            guard addend != 0 else { return (target + offset).copyMemory(from: start, byteCount: source.count) }
+            var index: Int = 0
+            while source.count &- index >= 8 {
+                FourWords(at: start + index).adding(addend).store(at: target + offset + index)
+                index &+= 8
             }
-            for index in stride(from: 0, to: source.count, by: 2) {
+            while index < source.count {
                 let word: UInt16 = source.littleEndian(at: index)
                 target.storeBytes(of: (word &+ addend).littleEndian, toByteOffset: offset + index, as: UInt16.self)
+                index &+= 2
             }
         }
     }

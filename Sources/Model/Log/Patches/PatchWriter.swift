@@ -85,41 +85,73 @@ package struct PatchWriter {
 
     /// The longest match of those that are worth trying. A page gains or loses two bytes of offsets with each item.
     private func match(at offset: Int, before end: Int, near shift: Int) -> Match? {
+        guard end - offset >= Self.matchBytesMin else { return nil }
+        let words: FourWords = FourWords(at: value + offset)
         var best: Match = Match()
         for step in 0..<3 where best.count < 4 * Self.matchBytesMin {
             let shift: Int = shift + (step == 2 ? 2 : -2 * step)
-            let equal: Int = equalBytes(from: offset, to: end, shift: shift)
-            if equal > best.count { best = Match(count: equal, shift: shift) }
-            if equal < 2, case let sum = sum(at: offset, before: end, shift: shift), sum.count > best.count { best = sum }
+            guard offset + shift >= 0, offset + shift <= baseCount - Self.matchBytesMin,
+                let addend = words.commonDifference(from: FourWords(at: base + offset + shift))
+            else { continue }
+            let count: Int =
+                addend == 0
+                ? equalBytes(from: offset, to: end, shift: shift) : sumBytes(from: offset, to: end, shift: shift, addend)
+            if count > best.count { best = Match(count: count, shift: shift, addend: addend) }
         }
-        if best.count >= Self.matchBytesMin { return best }
+        if best.count > 0 { return best }
         return (32..<48).contains(offset - covered) && end - offset >= 128 ? search(at: offset, before: end, near: shift) : nil
     }
 
-    /// The words from `offset` on that all differ from the base by the same amount.
-    private func sum(at offset: Int, before end: Int, shift: Int) -> Match {
-        let most: Int = offset + shift < 0 ? 0 : min(end - offset, baseCount - offset - shift) & ~1
-        guard most > 0 else { return Match() }
-        func difference(_ index: Int) -> UInt16 {
-            value.loadUnaligned(fromByteOffset: offset + index, as: UInt16.self).littleEndian
-                &- base.loadUnaligned(fromByteOffset: offset + shift + index, as: UInt16.self).littleEndian
+    /// The length of the words from `offset` on that all exceed those of the base by `addend`.
+    private func sumBytes(from offset: Int, to end: Int, shift: Int, _ addend: UInt16) -> Int {
+        let most: Int = min(end - offset, baseCount - offset - shift) & ~1
+        let (left, right): (UnsafeRawPointer, UnsafeRawPointer) = (value + offset, base + offset + shift)
+        var count: Int = 0
+        while most &- count >= 8, FourWords(at: left + count) == FourWords(at: right + count).adding(addend) { count &+= 8 }
+        while count < most,
+            (left + count).loadUnaligned(as: UInt16.self).littleEndian
+                == (right + count).loadUnaligned(as: UInt16.self).littleEndian &+ addend
+        {
+            count &+= 2
         }
-        var match: Match = Match(count: 2, shift: shift, addend: difference(0))
-        while match.count < most, difference(match.count) == match.addend { match.count += 2 }
-        return match
+        return count
     }
 
     /// For a value with several edits, between which the shift is unknown.
     private func search(at offset: Int, before end: Int, near shift: Int) -> Match? {
-        let wanted: UInt64 = value.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-        let last: Int = min(baseCount - 8, offset + shift + Self.searchBytes)
         var best: Match = Match()
-        for source in stride(from: max(0, offset + shift - Self.searchBytes), through: last, by: 1)
-        where base.loadUnaligned(fromByteOffset: source, as: UInt64.self) == wanted && best.count < Self.blockBytes {
+        var source: Int = max(0, offset + shift - Self.searchBytes)
+        while best.count < min(Self.blockBytes, end - offset) {
+            // A longer match must agree where the best one ends, so only those eight bytes are looked for.
+            let probe: Int = max(0, best.count - 7)
+            let last: Int = min(baseCount - 8, offset + shift + Self.searchBytes + probe)
+            guard let found = find(value + offset + probe, from: source + probe, through: last) else { break }
+            source = found - probe
             let equal: Int = equalBytes(from: offset, to: end, shift: source - offset)
             if equal > best.count { best = Match(count: equal, shift: source - offset) }
+            source += 1
         }
         return best.count >= Self.matchBytesMin ? best : nil
+    }
+
+    /// Where the base first has these eight bytes. It tests eight positions at a time for the first and the last of them.
+    private func find(_ bytes: UnsafeRawPointer, from first: Int, through last: Int) -> Int? {
+        let (wanted, ones): (UInt64, UInt64) = (bytes.loadUnaligned(as: UInt64.self).littleEndian, 0x0101_0101_0101_0101)
+        let (heads, tails): (UInt64, UInt64) = ((wanted & 0xFF) &* ones, (wanted >> 56) &* ones)
+        func word(at position: Int) -> UInt64 { (base + position).loadUnaligned(as: UInt64.self).littleEndian }
+        var position: Int = first
+        while position &+ 7 <= last {
+            let bits: UInt64 = (word(at: position) ^ heads) | (word(at: position &+ 7) ^ tails)
+            var candidates: UInt64 = (bits &- ones) & ~bits & (ones << 7)
+            while candidates != 0 {
+                let candidate: Int = position &+ candidates.trailingZeroBitCount >> 3
+                if word(at: candidate) == wanted { return candidate }
+                candidates &= candidates &- 1
+            }
+            position &+= 8
+        }
+        while position <= last, word(at: position) != wanted { position &+= 1 }
+        return position <= last ? position : nil
     }
 
     private func equalBytes(from offset: Int, to end: Int, shift: Int) -> Int {

@@ -24,9 +24,6 @@ package final class Executor: ServingPart {
     /// Longer than a request can be retried.
     private static let replyLifetime = RequestTable.age * 3
 
-    /// A pipeline of so many commands has its keys prefetched.
-    private static let prefetchedCommands: PartialRangeFrom<Int> = 4...
-
     let writeSets: WriteSets
 
     init(_ replicator: Replicator, _ writeSets: WriteSets) {
@@ -63,9 +60,6 @@ package final class Executor: ServingPart {
         guard let runner = runner, !procedure.isInquiry else { return .refused(.interrupted) }
         let view = writeSets.begin(version, in: slot, of: replica)
         if procedure.isWrite { writeSets.allowPatches() }
-        if procedure.manner == .alone, Self.prefetchedCommands.contains(procedure.commands.count) {
-            replicator.prefetch(procedure.commands, in: procedure.database)
-        }
         view.snapshot = snapshot
         // A long reply that began before a flush goes on.
         if snapshot != nil { view.draft.ignoreFlushes() }
