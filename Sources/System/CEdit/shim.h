@@ -8,8 +8,13 @@ static inline void torc_edit_complete_with(char **(*complete)(const char *, int,
     rl_attempted_completion_function = complete;
 }
 
-/* libedit sets the terminal up anew with every line, and then asks this. */
-static int torc_edit_control_c_is_a_key(void) { return rl_parse_and_bind("setty -d -isig"); }
+/* libedit sets the terminal up anew with every line, and then calls this. By itself it would switch to the editing mode only after
+   the prompt, and a Ctrl-C in between would end the program. */
+static int torc_edit_control_c_is_a_key(void) {
+    int result = rl_parse_and_bind("setty -d -isig");
+    rl_prep_terminal(1);
+    return result;
+}
 
 /* While a line is edited Ctrl-C is a key like others, and takes the line away; at other times it is a signal as ever. */
 static inline void torc_edit_control_c_clears_the_line(void) {
