@@ -192,12 +192,13 @@ class Waiters(unittest.TestCase):
 
     @unittest.skipUnless(targets.is_torc(), 'about -memory')
     def test_a_full_node_refuses_to_move_a_job_and_goes_on_popping(self):
-        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 1, '-replicas', '1', '-memory', '2MiB')))
+        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 1, '-replicas', '1', '-memory', '8MiB')))
         with Scene([ring.nodes[0].address]) as scene:
             scene.run('ZADD delayed 1 job 2 other')
             filler, job = scene.client(), 'j' * 4000
             self.assertTrue(any(filler.ask(b'RPUSH', b'a', job.encode()).startswith(b'-OOM') for _ in range(5000)))
             before = scene.run('ZCARD delayed; LLEN a')
+            self.assertGreater(int(before[1][1:]), 500, 'the jobs have filled the node')
             self.assertRegex(scene.run(f'MULTI; ZREM delayed job; LPUSH a {job} {job}; EXEC')[-1], rb'^-.*OOM')
             self.assertEqual(scene.run('ZCARD delayed; LLEN a'), before)
             self.assertEqual(scene.run('ZPOPMIN delayed; BRPOP a 0'), [encode([b'job', b'1']), encode([b'a', job.encode()])])
