@@ -22,6 +22,10 @@ extension RedisConversation {
         return withUnsafeTemporaryAllocation(of: RequestView.self, capacity: LookAhead.countMax) { requests in
             withUnsafeTemporaryAllocation(of: Found.self, capacity: LookAhead.countMax) { found in
                 var (count, size): (Int, Int) = (0, 0)
+                func isSeries() -> Bool {
+                    areBetterAsSeries(
+                        UnsafeBufferPointer(rebasing: requests[..<count]), size: size, isOnStrings: found[0].isOnStrings)
+                }
                 func add(_ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer) -> Bool {
                     guard let info = CommandTable.find(arguments[0]), let request = request(info, arguments, resp) else {
                         return false
@@ -30,13 +34,13 @@ extension RedisConversation {
                     requests.initializeElement(at: count, to: request)
                     found.initializeElement(at: count, to: Found(place: info.place, isOnStrings: info.isOnStrings))
                     (count, size) = (count + 1, size + resp.count)
-                    return count < requests.count
+                    // Further commands cannot change the choice of a series, which parses them again.
+                    return count < requests.count && (count != Self.seriesCountMin || !isSeries())
                 }
                 if answers.isEmpty { scriptBytesUnderWay = 0 }
                 while reader.showWords(behind: size, add) {}
-                let taken: UnsafeBufferPointer<RequestView> = UnsafeBufferPointer(rebasing: requests[..<count])
-                guard count > 0, !areBetterAsSeries(taken, size: size, isOnStrings: found[0].isOnStrings) else { return false }
-                return hand(taken, UnsafeBufferPointer(found), openMax: openMax)
+                guard count > 0, !isSeries() else { return false }
+                return hand(UnsafeBufferPointer(rebasing: requests[..<count]), UnsafeBufferPointer(found), openMax: openMax)
             }
         }
     }

@@ -7,6 +7,19 @@ import XCTest
 
 /// What COMMAND says fits what the commands do.
 final class CommandTableTests: XCTestCase {
+    func test_commandName_ignoresTheCaseOfASCIILettersOnly() {
+        func name(_ bytes: [UInt8]) -> CommandName? { bytes.withUnsafeBytes { CommandName($0) } }
+        for count in [1, 7, 8, 9, 16, 17, 24] {
+            for index in 0..<count {
+                for byte in UInt8.min...UInt8.max where byte & 0x20 == 0 {
+                    var (upper, lower) = ([UInt8](repeating: 0x5A, count: count), [UInt8](repeating: 0x7A, count: count))
+                    (upper[index], lower[index]) = (byte, byte | 0x20)
+                    XCTAssertEqual(name(upper) == name(lower), (0x41...0x5A).contains(byte), "\(upper)")
+                }
+            }
+        }
+    }
+
     func test_evidentSlot_isThatOfTheOnlyKey() throws {
         let cases: [(line: String, key: String?, mayWait: Bool)] = [
             ("MSETEX 1 a v EX 5", "a", false), ("MSETEX 2 a v b v", nil, false), ("FCALL f 1 a b", "a", false),
