@@ -64,7 +64,7 @@ package final class MemoryStore: Store {
     package func put(_ entry: Entry, key: [UInt8], in slot: Slot) { table.put(entry, key: key, in: slot) }
     package func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
-        before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
+        before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool {
         table.exchange(entry, key: key, in: slot, before: before, after: after)
         return true

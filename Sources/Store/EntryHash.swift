@@ -44,9 +44,9 @@ package enum EntryHash {
     private static func hash(
         _ head: Head, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, seed: UInt64
     ) -> UInt64 {
-        let start = withUnsafeBytes(of: head) { XXH3_64bits_withSeed($0.baseAddress, $0.count, seed) }
-        let keyed = XXH3_64bits_withSeed(key.baseAddress, key.count, start)
-        return torc_xxh3_wide(value.baseAddress, value.count, keyed)
+        let start = withUnsafeBytes(of: head) { torc_xxh3($0.baseAddress, $0.count, seed) }
+        let keyed = torc_xxh3(key.baseAddress, key.count, start)
+        return torc_xxh3(value.baseAddress, value.count, keyed)
     }
 }
 

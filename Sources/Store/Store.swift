@@ -128,12 +128,12 @@ package protocol Store: AnyObject {
     func remove(key: [UInt8], in slot: Slot)
     /// Like `put`, but only if the key is not cold.
     /// - Parameters:
-    ///   - before: receives the old entry, if there is one.
-    ///   - after: receives the new entry and its `EntryHash.sum`. Neither closure may call the store or keep its view.
+    ///   - before: receives the old entry, if there is one, and its `EntryHash.sum`. That may date from when it was put.
+    ///   - after: receives the new entry and its hash. Neither closure may call the store or keep its view.
     /// - Returns: false if nothing was stored; neither closure was called.
     func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
-        before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
+        before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool
     /// Puts all entries of a chunk that was copied from another node.
     func putAll(_ run: EntryRun, in slot: Slot)
@@ -187,7 +187,7 @@ extension Store {
 
     package func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
-        before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
+        before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool { false }
 
     package func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void) { changes() }

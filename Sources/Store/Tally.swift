@@ -88,10 +88,10 @@ package struct Tally: Equatable, Sendable {
         digest &-= EntryHash.sum(of: entry, key: key)
     }
 
-    /// - Parameter view: of the entry as it was added.
-    package mutating func remove(_ view: EntryView) {
+    /// - Parameter hash: with which the entry was added.
+    package mutating func remove(_ view: EntryView, hash: UInt64) {
         count(-1, view.key, valueBytes: view.value.count, expires: view.expiry != nil)
-        digest &-= EntryHash.sum(of: view)
+        digest &-= hash
     }
 
     @inline(__always)

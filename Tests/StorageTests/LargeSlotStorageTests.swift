@@ -20,7 +20,7 @@ final class LargeSlotStorageTests: XCTestCase {
         table.prepare(slot(0), seed: 1)
         var (hand, longest) = (0, 0)
         for number in 0..<24_000 {
-            key(number).withUnsafeBytes { entry(1).withView(key: $0) { table.put($0, checksum: 0, changed: 0, &heap) } }
+            key(number).withUnsafeBytes { entry(1).withView(key: $0) { table.put($0, sum: 0, changed: 0, &heap) } }
             while table.count > 10_500 { hand = table.evict(from: hand, countMax: 64, stored: 0, &heap) ?? 0 }
             if number % 1_000 == 0 { longest = max(longest, table.longestRun) }
         }

@@ -147,11 +147,11 @@ package final class TestStore: Store {
 
     package func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
-        before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
+        before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool {
         guard !isOnDiskOnly, !entry.isLarge else { return false }
         let content: Content = entry.isCollection ? .collection(Array(entry.value)) : .plain(Array(entry.value))
-        _ = look(in: slot, at: key) { $0.map(before) }
+        _ = look(in: slot, at: key) { if let old = $0 { before(old, EntryHash.sum(of: old)) } }
         put(Entry(content, version: entry.version, timestamp: entry.timestamp, expiry: entry.expiry), key: Array(key), in: slot)
         return look(in: slot, at: key) { if let new = $0 { after(new, EntryHash.sum(of: new)) } }
     }

@@ -150,7 +150,7 @@ package final class Draft {
     /// The same name has another hash in each slot, so a lookup need not compare slots.
     @inline(__always)
     private func hash(of name: UnsafeRawBufferPointer, in slot: Slot) -> UInt64 {
-        XXH3_64bits_withSeed(name.baseAddress, name.count, seed) ^ UInt64(slot.rawValue)
+        torc_xxh3(name.baseAddress, name.count, seed) ^ UInt64(slot.rawValue)
     }
 
     package func unread(_ name: UnsafeRawBufferPointer) -> DraftEntry { unread(name, in: slot(of: name)) }

@@ -223,9 +223,9 @@ extension Replicator {
         )
         let isPut: Bool = store.exchange(
             entry, key: key, in: slot,
-            before: { old in
-                tally.remove(old)
-                counted?.remove(old)
+            before: { old, hash in
+                tally.remove(old, hash: hash)
+                counted?.remove(old, hash: hash)
                 expiry = old.expiry
             },
             after: { new, hash in

@@ -37,7 +37,7 @@ extension DiskStore {
 
     package func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
-        before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
+        before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool {
         if !table.isWhole(slot), case .absent = table.find(key, in: slot) { return false }
         let isLogged: Bool = logsRecord(key, in: slot, bytes: entry.value.count)

@@ -81,7 +81,7 @@ struct LogFrame {
         XXH3_64bits_reset_withSeed(state, salt)
         var skipped: Int = 8
         frame.forEachPiece { piece in
-            torc_xxh3_wide_update(state, piece.baseAddress?.advanced(by: skipped), piece.count - skipped)
+            torc_xxh3_update(state, piece.baseAddress?.advanced(by: skipped), piece.count - skipped)
             skipped = 0
         }
         return XXH3_64bits_digest(state)
@@ -89,6 +89,6 @@ struct LogFrame {
 
     private static func checksum(_ buffer: UnsafeRawBufferPointer, _ range: Range<Int>, _ salt: UInt64) -> UInt64 {
         let part = UnsafeRawBufferPointer(rebasing: buffer[range])
-        return torc_xxh3_wide(part.baseAddress, part.count, salt)
+        return torc_xxh3(part.baseAddress, part.count, salt)
     }
 }

@@ -1,11 +1,12 @@
 import TorcModel
 
-/// The head of a `TableEntry`: two words and a checksum, and a third word where something does not fit. In memory only.
+/// The head of a `TableEntry`: two words and a checksum, and 12 more bytes where something does not fit. In memory only.
 ///
 ///     first    bits 0-15 `BlockOwner`, 16-21 flags, 22-63 the low 42 bits of the time stamp
 ///     second   the version; of a short one bits 32-39 are the length of the value and 56-63 that of the key
 ///     checksum the low 32 bits of the entry's `EntryHash.sum`, taken when it was put
 ///     third    of a long one: bits 0-16 length of the key, 17-32 of the value, 33-34 flags, 42-63 the rest of the time stamp
+///     hash     of a long one: the high 32 bits of that hash, so that replacing the entry need not hash it again
 ///
 /// Behind it come the key; the value, or the address of a shared one's `Content`; the expiry, 8 bytes, if there is one; the batch that
 /// changed it last, 5, unless that is 0.
@@ -58,7 +59,7 @@ struct EntryForm {
         first = BlockOwner(entryOf: slot).bits | flags | time << 22
     }
 
-    /// Writes the bytes before `keyStart`, except the checksum.
+    /// Writes the bytes before `keyStart`, except the checksum and the hash.
     @inline(__always)
     func write(to base: UnsafeMutableRawPointer) {
         let (key, value) = (UInt64(truncatingIfNeeded: keyCount), UInt64(truncatingIfNeeded: valueCount))
@@ -78,7 +79,7 @@ struct EntryForm {
             && valueCount == other.valueCount
     }
 
-    private var isLong: Bool { first & Self.longFlag != 0 }
+    var isLong: Bool { first & Self.longFlag != 0 }
     var expires: Bool { first & Self.expiryFlag != 0 }
     var isCollection: Bool { first & Self.collectionFlag != 0 }
     var hasBatch: Bool { first & Self.batchFlag != 0 }
@@ -87,7 +88,8 @@ struct EntryForm {
     var timestamp: Timestamp { Timestamp(milliseconds: first >> 22 | (third >> 42) << 42) }
 
     static var checksumStart: Int { 16 }
-    var keyStart: Int { 20 &+ 8 &* bit(Self.longFlag) }
+    static var hashStart: Int { 28 }
+    var keyStart: Int { 20 &+ 12 &* bit(Self.longFlag) }
     var valueStart: Int { keyStart &+ keyCount }
     var expiryStart: Int { valueStart &+ valueCount }
     var batchStart: Int { expiryStart &+ 8 &* bit(Self.expiryFlag) }

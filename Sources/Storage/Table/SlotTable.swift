@@ -176,10 +176,11 @@ struct SlotTable {
 
     /// - Parameters:
     ///   - view: of nothing in the heap.
+    ///   - sum: its `EntryHash.sum`.
     ///   - before: is shown what is under the key, if there is anything.
     @inline(__always)
     mutating func put(
-        _ view: EntryView, isRemoval: Bool = false, checksum: UInt32, changed: UInt64, _ heap: inout Heap,
+        _ view: EntryView, isRemoval: Bool = false, sum: UInt64, changed: UInt64, _ heap: inout Heap,
         before: (TableEntry) -> Void = { _ in }
     ) {
         if old.capacity > 0 { moveSome(&heap) }
@@ -188,12 +189,12 @@ struct SlotTable {
         if let found { before(found.entry) }
         let form = EntryForm(of: view, isRemoval: isRemoval, slot: slot, hasBatch: changed != 0)
         guard let found else {
-            return add(TableEntry(view, form, checksum: checksum, changed: changed, &heap), hash: hash, &heap)
+            return add(TableEntry(view, form, sum: sum, changed: changed, &heap), hash: hash, &heap)
         }
         if form.isShort(like: found.entry.form), !form.expires || unmanagedOrders == nil {
-            found.entry.rewrite(view, form, checksum: checksum, changed: changed)
+            found.entry.rewrite(view, form, sum: sum, changed: changed)
         } else {
-            replace(found, by: view, form, checksum: checksum, changed: changed, hash: hash, &heap)
+            replace(found, by: view, form, sum: sum, changed: changed, hash: hash, &heap)
         }
     }
 
@@ -207,16 +208,16 @@ struct SlotTable {
 
     @inline(never)
     private mutating func replace(
-        _ found: Found, by view: EntryView, _ form: EntryForm, checksum: UInt32, changed: UInt64, hash: UInt64, _ heap: inout Heap
+        _ found: Found, by view: EntryView, _ form: EntryForm, sum: UInt64, changed: UInt64, hash: UInt64, _ heap: inout Heap
     ) {
         var entry = found.entry
         let hasRoom = entry.hasRoom(for: form)
         let keepsOrder = hasRoom && entry.expiry == view.expiry
         if !keepsOrder, entry.expiry != nil { orders?.byExpiry.remove(entry) }
         if hasRoom {
-            entry.rewrite(view, form, checksum: checksum, changed: changed)
+            entry.rewrite(view, form, sum: sum, changed: changed)
         } else {
-            entry = TableEntry(view, form, checksum: checksum, changed: changed, &heap)
+            entry = TableEntry(view, form, sum: sum, changed: changed, &heap)
             point(found, to: entry, hash: hash)
             heapBytes += entry.takenBytes(heap) - found.entry.takenBytes(heap)
             found.entry.free(&heap)
@@ -247,7 +248,7 @@ struct SlotTable {
         guard isWhole, !keepsRemovals else {
             let nothing = PlainEntry(
                 value: UnsafeRawBufferPointer(start: nil, count: 0), version: .zero, timestamp: Timestamp(milliseconds: 0))
-            return put(nothing.view(key: key), isRemoval: true, checksum: 0, changed: changed, &heap)
+            return put(nothing.view(key: key), isRemoval: true, sum: 0, changed: changed, &heap)
         }
         removedBy = changed
         guard count > 0 else { return }

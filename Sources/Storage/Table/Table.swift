@@ -148,13 +148,13 @@ final class Table {
     func isCorrupt(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         guard let entry = place(slot.index).pointee.find(key), !entry.isRemoval else { return false }
         let view = entry.view
-        guard entry.checksum == UInt32(truncatingIfNeeded: EntryHash.sum(of: view)) else { return true }
+        guard entry.hasKept(EntryHash.sum(of: view)) else { return true }
         return view.digest.map { $0 != ContentDigest(of: view.content.bytes) } ?? false
     }
 
     func renewChecksum(of key: [UInt8], in slot: Slot) {
         guard let entry = key.withUnsafeBytes({ place(slot.index).pointee.find($0) }), !entry.isRemoval else { return }
-        entry.checksum = UInt32(truncatingIfNeeded: EntryHash.sum(of: entry.view))
+        entry.keep(EntryHash.sum(of: entry.view), entry.form)
     }
 
     // MARK: Changing; `batch` is the number of the batch that does it, where there is a database
@@ -168,11 +168,11 @@ final class Table {
 
     /// - Returns: `EntryHash.sum` of `view`, which serves the slot's tally as well as the entry's checksum.
     @inline(__always)
-    private func put(_ view: EntryView, in slot: Slot, batch: UInt64, before: (EntryView) -> Void) -> UInt64 {
+    private func put(_ view: EntryView, in slot: Slot, batch: UInt64, before: (TableEntry) -> Void) -> UInt64 {
         let hash = EntryHash.sum(of: view)
         let table = beginChange(of: slot)
-        table.pointee.put(view, checksum: UInt32(truncatingIfNeeded: hash), changed: batch, &heap) {
-            if !$0.isRemoval { before($0.view) }
+        table.pointee.put(view, sum: hash, changed: batch, &heap) {
+            if !$0.isRemoval { before($0) }
         }
         endChange(of: table)
         return hash
@@ -180,25 +180,26 @@ final class Table {
 
     /// As `put`.
     /// - Parameters:
-    ///   - before: is shown what is under the key, if there is anything.
-    ///   - after: is shown what is there now, with its `EntryHash.sum`.
+    ///   - before: is shown what is under the key, if there is anything, with its `EntryHash.sum`.
+    ///   - after: is shown the same for the new entry.
     @inline(__always)
     func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, batch: UInt64 = 0,
-        before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
+        before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) {
         guard !entry.isLarge else { return exchange(large: entry, key: key, in: slot, batch, before, after) }
         let view = entry.view(key: key)
-        after(view, put(view, in: slot, batch: batch, before: before))
+        after(view, put(view, in: slot, batch: batch) { before($0.view, $0.sum) })
     }
 
     @inline(never)
     private func exchange(
-        large entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, _ batch: UInt64, _ before: (EntryView) -> Void,
+        large entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, _ batch: UInt64,
+        _ before: (EntryView, _ hash: UInt64) -> Void,
         _ after: (EntryView, _ hash: UInt64) -> Void
     ) {
         entry.largeEntry?.withView(key: key) { view in
-            after(view, put(view, in: slot, batch: batch, before: before))
+            after(view, put(view, in: slot, batch: batch) { before($0.view, $0.sum) })
         }
     }
 

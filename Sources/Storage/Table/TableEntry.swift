@@ -3,6 +3,7 @@ import CTorcXXHash
 import Glibc
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// An entry of the table: one block of the `Heap` with everything in it (`EntryForm`) but a large value, which it shares with others.
 ///
@@ -20,12 +21,13 @@ struct TableEntry: Equatable {
     /// A new one.
     /// - Parameters:
     ///   - form: of `view`.
+    ///   - sum: the `EntryHash.sum` of `view`.
     ///   - changed: the batch that brings it.
-    init(_ view: EntryView, _ form: EntryForm, checksum: UInt32, changed: UInt64, _ heap: inout Heap) {
+    init(_ view: EntryView, _ form: EntryForm, sum: UInt64, changed: UInt64, _ heap: inout Heap) {
         base = heap.allocate(form.bytes)
         write(view.key, at: form.keyStart)
         writeAround(view, form, changed)
-        self.checksum = checksum
+        keep(sum, form)
         if form.isShared {
             if view.value.count >= LargeValueMemory.valueBytesMin { _ = LargeValueMemory.isSet }
             let content = UnsafeMutablePointer<Content>.allocate(capacity: 1)
@@ -46,9 +48,9 @@ struct TableEntry: Equatable {
 
     /// - Precondition: it has room for it.
     @inline(__always)
-    func rewrite(_ view: EntryView, _ new: EntryForm, checksum: UInt32, changed: UInt64) {
+    func rewrite(_ view: EntryView, _ new: EntryForm, sum: UInt64, changed: UInt64) {
         writeAround(view, new, changed)
-        self.checksum = checksum
+        keep(sum, new)
         write(view.value, at: new.valueStart)
     }
 
@@ -89,9 +91,23 @@ struct TableEntry: Equatable {
     @inline(__always)
     var isRemoval: Bool { form.isRemoval }
 
-    var checksum: UInt32 {
-        get { base.loadUnaligned(fromByteOffset: EntryForm.checksumStart, as: UInt32.self) }
-        nonmutating set { base.storeBytes(of: newValue, toByteOffset: EntryForm.checksumStart, as: UInt32.self) }
+    private var checksum: UInt32 { base.loadUnaligned(fromByteOffset: EntryForm.checksumStart, as: UInt32.self) }
+
+    /// Its `EntryHash.sum`. A long entry has kept all of it, and a short one is hashed again.
+    /// - Precondition: no removal.
+    @inline(__always)
+    var sum: UInt64 {
+        guard form.isLong else { return EntryHash.sum(of: view) }
+        return UInt64(base.loadUnaligned(fromByteOffset: EntryForm.hashStart, as: UInt32.self)) << 32 | UInt64(checksum)
+    }
+
+    /// Whether `sum` agrees with what the entry has kept of its hash.
+    func hasKept(_ sum: UInt64) -> Bool { form.isLong ? sum == self.sum : UInt32(truncatingIfNeeded: sum) == checksum }
+
+    @inline(__always)
+    func keep(_ sum: UInt64, _ form: EntryForm) {
+        base.storeBytes(of: UInt32(truncatingIfNeeded: sum), toByteOffset: EntryForm.checksumStart, as: UInt32.self)
+        if form.isLong { base.storeBytes(of: UInt32(sum >> 32), toByteOffset: EntryForm.hashStart, as: UInt32.self) }
     }
 
     /// Whether it was looked at since this was last made false.
@@ -163,6 +179,6 @@ struct TableEntry: Equatable {
     }
 
     static func hash(_ key: UnsafeRawBufferPointer, seed: UInt64) -> UInt64 {
-        XXH3_64bits_withSeed(key.baseAddress, key.count, seed)
+        torc_xxh3(key.baseAddress, key.count, seed)
     }
 }

@@ -135,7 +135,7 @@ final class RecordChanges {
         for line in 0..<3 { torc_prefetch(record + 64 * line) }
     }
 
-    private func hash(_ key: Bytes) -> UInt64 { XXH3_64bits_withSeed(key.baseAddress, key.count, seed) }
+    private func hash(_ key: Bytes) -> UInt64 { torc_xxh3(key.baseAddress, key.count, seed) }
 
     private func firstBucket(for hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (buckets.count - 1) }
 

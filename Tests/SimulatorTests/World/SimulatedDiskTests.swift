@@ -56,7 +56,7 @@ final class SimulatedDiskTests: XCTestCase {
                 [UInt8]([1]).withUnsafeBytes { key in
                     disk.exchange(
                         PlainEntry(value: value, version: new.version, timestamp: new.timestamp), key: key, in: Self.slot,
-                        before: { shown.before = $0.entry }, after: { view, _ in shown.after = view.entry })
+                        before: { view, _ in shown.before = view.entry }, after: { view, _ in shown.after = view.entry })
                 }
             }
             declined += isPut ? 0 : 1

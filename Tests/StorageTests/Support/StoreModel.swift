@@ -103,7 +103,7 @@ extension Store {
             entry.value.withUnsafeBytes { value in
                 exchange(
                     PlainEntry(value: value, version: entry.version, timestamp: entry.timestamp), key: key, in: slot,
-                    before: { shown.before = $0.entry }, after: { view, _ in shown.after = view.entry })
+                    before: { view, _ in shown.before = view.entry }, after: { view, _ in shown.after = view.entry })
             }
         }
         return isPut ? shown : nil

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 import XCTest
 
 @testable import TorcStorage
@@ -45,9 +46,28 @@ final class ChecksumTests: XCTestCase {
     }
 
     func test_renewChecksum_acceptsWhatIsThere() {
-        table.put(entry(1, bytes: 10), key: key, in: slot(1))
-        flip(0)
-        table.renewChecksum(of: key, in: slot(1))
-        XCTAssertFalse(isCorrupt())
+        for bytes in [10, 300] {
+            table.put(entry(1, bytes: bytes), key: key, in: slot(1))
+            flip(0)
+            table.renewChecksum(of: key, in: slot(1))
+            XCTAssertFalse(isCorrupt())
+        }
+    }
+
+    func test_exchange_showsTheOldEntryWithTheHashThatItWasPutWith() {
+        var (added, removed): ([UInt64], [UInt64]) = ([], [])
+        for (number, bytes) in [10, 10, 300, 300, 301, 70_000, 5_000, 10].enumerated() {
+            let new = entry(UInt64(number + 1), bytes: bytes)
+            new.value.withUnsafeBytes { value in
+                key.withUnsafeBytes { key in
+                    table.exchange(
+                        PlainEntry(value: value, version: new.version, timestamp: new.timestamp), key: key, in: slot(1),
+                        before: { removed.append($1) }, after: { added.append($1) })
+                }
+            }
+            // A long entry is not hashed again.
+            if bytes == 5_000 { flip(0) }
+        }
+        XCTAssertEqual(removed, added.dropLast())
     }
 }

@@ -50,7 +50,7 @@ package struct Patch {
     }
 
     static func checksum(of value: Bytes) -> UInt32 {
-        UInt32(truncatingIfNeeded: torc_xxh3_wide(value.baseAddress, value.count, 0))
+        UInt32(truncatingIfNeeded: torc_xxh3(value.baseAddress, value.count, 0))
     }
 
     /// Whether `value` is the result that the leader had.

@@ -118,13 +118,13 @@ package final class SimulatedDisk: Store {
     /// Declines one version in eight, as a real store does when the old entry is on disk only: both paths are taken.
     package func exchange(
         _ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot,
-        before: (EntryView) -> Void, after: (EntryView, _ hash: UInt64) -> Void
+        before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool {
         guard !(entry.version.rawValue &+ diskID.rawValue).isMultiple(of: 8) else { return false }
         let (name, value) = (Array(key), Array(entry.value))
         let content = entry.large.map(Content.digested) ?? (entry.isCollection ? .collection(value) : .plain(value))
         let new = Entry(content, version: entry.version, timestamp: entry.timestamp, expiry: entry.expiry)
-        live.tables[slot]?[name]?.show(under: name, to: before)
+        live.tables[slot]?[name]?.show(under: name) { before($0, EntryHash.sum(of: $0)) }
         put(new, key: name, in: slot)
         new.show(under: name) { after($0, EntryHash.sum(of: $0)) }
         return true
