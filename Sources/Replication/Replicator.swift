@@ -241,6 +241,9 @@ package final class Replicator {
     /// A message or write of this size is passing through this node.
     package func onTransfer(of bytes: Int) { sizeAllowance.note(bytes: bytes, now: now, timeout: settings.requestTimeout) }
 
+    /// Call it in each tick while a transaction or relocation holds these slots.
+    package func onTransaction(over slots: Int) { sizeAllowance.note(slots: slots, now: now, timeout: settings.requestTimeout) }
+
     /// How long a peer may be silent. It copies a large value within one turn, in which it sends nothing.
     package var silenceAllowed: Duration { settings.failoverAfter + sizeAllowance.span / 8 }
 

@@ -60,7 +60,8 @@ class Base(unittest.TestCase):
     def found(self, *flags: str, kind: type[Ring] = Ring) -> None:
         self.ring = kind(settings.binaries, 3, "-fsync", "always", *flags, storage="rocksdb")
         self.addCleanup(self.ring.close)
-        self.client = self.enterContext(redis.Redis(*self.ring.nodes[0].address, decode_responses=True))
+        # With a shard for each slot this MSET takes seconds, and by default redis-py would send it again after five.
+        self.client = self.enterContext(redis.Redis(*self.ring.nodes[0].address, decode_responses=True, socket_timeout=120))
         self.client.mset({f"key{number}": number for number in range(KEY_COUNT)})
 
     def await_shards(self, count: int, seconds: int = 60) -> None:

@@ -167,6 +167,7 @@ final class CrossSlotDriver {
     /// Keeps the slots reserved while the transaction takes longer than usual.
     func onTick() {
         if replicator.now.since(startedAt) >= Self.queueTimeout { releaseFollowers() }
+        replicator.onTransaction(over: held.count)
         guard !held.isEmpty, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else { return }
         renewedAt = replicator.now
         var leaders: Set<NodeID?> = []

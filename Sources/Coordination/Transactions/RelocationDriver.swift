@@ -44,6 +44,7 @@ final class RelocationDriver {
 
     func onTick() {
         if let (outcome, locks) = ending.take() { return awaitEnd(of: locks, outcome) }
+        coordinator.replicator.onTransaction(over: locks.count)
         guard let home = locks.first?.id, !isRenewing else { return }
         isRenewing = true
         coordinator.ask(.relocation(.ask(home.version, isDriver: true)), of: [], in: home.slot) { [weak self] _ in

@@ -108,17 +108,22 @@ package final class Reservations: ServingPart {
         starvedSince = starvedSince.filter { slot, since in
             now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(in: slot)
         }
+        var renewedCount: Int = 0
         for slot in slots {
             guard case let all = lockTable.reservations(in: slot), !all.isEmpty else {
                 slots.remove(slot)
                 continue
             }
             for held in all {
-                if renewed.contains(held.owner) { held.renew(at: now) }
+                if renewed.contains(held.owner) {
+                    held.renew(at: now)
+                    renewedCount += 1
+                }
                 if !isActive(held), !held.isPrepared || !slotLocks.isStored(held) { end(held, replica(slot)) }
             }
             if starvedSince[slot] == nil, longCommands.hasOverdueUpkeep(in: slot) { starvedSince[slot] = now }
         }
+        replicator.onTransaction(over: renewedCount)
         renewed = []
     }
 }
