@@ -29,6 +29,8 @@ final class Checks {
     /// By node, then by slot.
     private var seen: [[Seen]] = []
     private var durable: [[DurableSlot]] = []
+    /// What was last read from each node's disk, by shard. Decoding a record again would be costly.
+    private var decoded: [Int: [ShardID: DurableSlot]] = [:]
     /// What `checkRequests` last checked, by node and slot. A settling world asks again every few milliseconds.
     private var checkedRequests: [Int: [Slot: RequestState]] = [:]
     /// What was on disks that are no more.
@@ -233,7 +235,9 @@ final class Checks {
         guard !touched.isEmpty else { return }
         let isWide: Bool = world.settings.isOneShard || world.settings.reshapes
         func read(_ shard: ShardID) -> DurableSlot {
-            DurableSlot(shard, on: node.disk.safe, known: index(of: shard.firstSlot).map { durable[node.number][$0] })
+            let found: DurableSlot = DurableSlot(shard, on: node.disk.safe, known: decoded[node.number]?[shard])
+            decoded[node.number, default: [:]][shard] = found
+            return found
         }
         let shards: [DurableSlot] =
             isWide ? world.slots.map(ShardID.init(startingAt:)).filter { node.disk.safe.meta[.shard($0)] != nil }.map(read) : []
