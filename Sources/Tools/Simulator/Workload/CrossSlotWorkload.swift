@@ -127,18 +127,31 @@ final class CrossSlotWorkload: SideWorkload {
         let isNamed: Bool = procedure.isWrite && number % 3 == 0
         let id: RequestID = RequestID(origin: RequestID.originOfClient(44 << 32 | UInt64(number)), number: 1)
         let name: ClientRequest? = isNamed ? ClientRequest(id: id, isRetry: retries > 0) : nil
+        let began: Instant = world.now
         send(procedure, in: Self.slots[key % 4], as: name, pause: .zero) { [unowned self] outcome in
             if let numbers = Self.values(of: outcome).map({ triples($0.map { Int($0) ?? 0 }) }) {
                 let observations: [AppendHistory.Observation] = stride(from: 0, to: numbers.count, by: 3).map {
                     AppendHistory.Observation(key: numbers[$0], count: numbers[$0 + 1] / Self.digits, last: numbers[$0 + 2])
                 }
-                history.end(number, .done(at: world.now, observations))
+                let intact: [AppendHistory.Observation] = observations.filter { procedure.isWrite || !showsRot($0, since: began) }
+                if intact.count < observations.count { world.skip(\.corruptReads) }
+                history.end(number, .done(at: world.now, intact))
             } else if outcome?.mayHaveWritten == false, retries == 0 {
                 history.end(number, .failed)
             } else if isNamed, retries < 3 {
                 return run(procedure, number, from: key, retries: retries + 1, triples)
             }
             transact()
+        }
+    }
+
+    /// Within one shard, a transaction that only reads is a plain read. It verifies nothing, so it may see a rotten value of its key.
+    private func showsRot(_ seen: AppendHistory.Observation, since began: Instant) -> Bool {
+        world.checks.rot.overlapping(in: Self.slots[seen.key % 4], since: began).contains { rot in
+            let (original, corrupt): ([UInt8], [UInt8]) = (rot.original.value, rot.corrupt.value)
+            return rot.key == Array(Self.key(seen.key).utf8) && original.suffix(Self.digits) != corrupt.suffix(Self.digits)
+                && seen.count == corrupt.count / Self.digits
+                && seen.last == Int(String(decoding: corrupt.suffix(Self.digits), as: UTF8.self)) ?? 0
         }
     }
 
