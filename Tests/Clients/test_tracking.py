@@ -299,6 +299,8 @@ class Failures(Case):
             until(lambda w=writers: read(keys) == [writer.mget(keys) for writer in w], 10, 'the caches show what the ring has')
             victim.start().await_ready()
             self.ring.await_settled()
+        # redis-py does not cache a missing key, and a slow writer may not have reached every key.
+        for writer in writers: writer.mset(dict.fromkeys(keys, 'last'))
         self.assert_is_cached(lambda: read(keys))
 
     def assert_is_cached(self, read):
