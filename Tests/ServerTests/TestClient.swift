@@ -68,13 +68,24 @@ final class TestClient {
             let count = recv(descriptor, &bytes, bytes.count, Int32(MSG_DONTWAIT))
             if count > 0 {
                 received += bytes.prefix(count)
-                lineCount += bytes.prefix(count).withUnsafeBytes { $0.count { $0 == UInt8(ascii: "\n") } }
+                lineCount += bytes.prefix(count).withUnsafeBytes(Self.countLines)
             } else if count == 0 || errno == ECONNRESET {
                 isAtEnd = true
             } else {
                 break
             }
         }
+    }
+
+    /// An unoptimized loop over the bytes would take most of a test's time.
+    private static func countLines(in bytes: UnsafeRawBufferPointer) -> Int {
+        guard let start = bytes.baseAddress else { return 0 }
+        var offset = 0, count = 0
+        while let found = memchr(start + offset, 0x0A, bytes.count - offset) {
+            offset = UnsafeRawPointer(found) - start + 1
+            count += 1
+        }
+        return count
     }
 
     // MARK: - What it received

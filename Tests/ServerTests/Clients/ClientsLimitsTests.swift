@@ -56,13 +56,15 @@ final class ClientsLimitsTests: ClientsTestCase {
         var most = 0
         var lastRead = ContinuousClock.now
         run(within: .seconds(120)) {
-            client.reads = ContinuousClock.now - lastRead >= .milliseconds(200)
+            // A slow server would never get ahead of a client that reads by the clock alone.
+            let isBehind = self.clients.room.isShort || self.sink.submissions == count
+            client.reads = isBehind && ContinuousClock.now - lastRead >= .milliseconds(200)
             if client.reads { lastRead = ContinuousClock.now }
             most = max(most, self.clients.room.unreadBytes)
             return client.lineCount == count || client.isAtEnd
         }
         XCTAssertEqual(client.lineCount, count)
-        XCTAssertGreaterThan(most, littleRoom.outputBytesToPause)
+        XCTAssertGreaterThan(most, littleRoom.outputBytesMax / 2)
         XCTAssertLessThanOrEqual(most, littleRoom.outputBytesMax)
     }
 
