@@ -78,9 +78,10 @@ class AsRedis(unittest.TestCase):
 class Bounds(unittest.TestCase):
     def assert_ended(self, script, why):
         with self.subTest(script):
-            ended, after = results(f"redis.call('set', KEYS[1], 1) {script}", "return redis.call('exists', KEYS[1])")
+            ended, = results(f"redis.call('set', KEYS[1], 1) {script}")
             self.assertRegex(ended, b'(%s).*(nothing has happened|nothing was done)' % why)
-            self.assertEqual(after, b'0')
+            # Not in the same pipeline, where it would get BUSY if the script took 5 s.
+            self.assertEqual(targets.lone_node().ask('EVAL', "return redis.call('exists', KEYS[1])", 1, KEY), (':', b'0'))
 
     def assert_all_end_in_time(self, scripts, why):
         """Their threads too, which the node does not wait for."""
