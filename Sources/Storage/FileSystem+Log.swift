@@ -13,7 +13,8 @@ extension FileSystem {
     static func writeZeros(_ count: Int, to path: String) throws(Failure) {
         let file: Int32 = try open(path, flags: O_WRONLY | O_CREAT)
         defer { close(file) }
-        let zeros = [UInt8](repeating: 0, count: min(count, 1 << 20))
+        // The page cache keeps a write as one unit of that size, and each later append and sync goes through all blocks of its unit.
+        let zeros: [UInt8] = [UInt8](repeating: 0, count: min(count, 64 << 10))
         var rest = count
         while rest > 0 {
             try writeAll(rest < zeros.count ? Array(zeros.prefix(rest)) : zeros, to: file)
