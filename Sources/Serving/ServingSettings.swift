@@ -21,7 +21,7 @@ package struct ServingSettings: Sendable {
     /// Long replies that one slot keeps for their coordinators; then it is busy.
     package var keptReplyBytesMax: Int = Limits.keptReplyBytesPerSlotMax
     /// Changes of a long command that one log entry stages or applies. Requests for other slots wait for that.
-    package var stagedChangesMax: Int = 128
+    package var stagedChangesMax: Int = 512
     /// How long the loop waits for a long command in one turn, and how long after that it may do so again.
     package var slice: Gate.Slice = .time(.microseconds(400))
     package var slicePause: Duration = .zero
