@@ -14,11 +14,11 @@ class Row:
         self.ours, self.theirs, self.note = list(ours), None if theirs is None else list(theirs), note
 
     def spread(self):
-        """Median, least and greatest: of a ratio the ratio of the medians, and that of single rounds."""
+        """Median, least and greatest of the rounds. A ratio is taken within each round, since the machine's speed drifts between them."""
         if not self.ours or self.theirs == []: return None
         if self.theirs is None: return statistics.median(self.ours), min(self.ours), max(self.ours)
         single = [ours / theirs for ours, theirs in zip(self.ours, self.theirs)]
-        return statistics.median(self.ours) / statistics.median(self.theirs), min(single), max(single)
+        return statistics.median(single), min(single), max(single)
 
     def report(self):
         spread = self.spread()
