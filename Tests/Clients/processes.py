@@ -6,6 +6,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import threading
 import time
@@ -91,6 +92,9 @@ def until(condition, seconds, what):
     while not (value := condition()):
         if time.monotonic() > end: raise TimeoutError(f'{what() if callable(what) else what}: not within {seconds} s')
         time.sleep(0.02)
+    if (left := end - time.monotonic()) < seconds / 2:
+        caller = sys._getframe(1)
+        print(f'close call: {seconds - left:.1f} of {seconds} s at {os.path.basename(caller.f_code.co_filename)}:{caller.f_lineno}', flush=True)
     return value
 
 

@@ -9,7 +9,7 @@ import tempfile
 import threading
 import time
 
-from outcome import Outcome
+from outcome import CLOSE_CALL, Outcome
 
 # Each worker's servers get ports that no other worker uses, so nobody takes the port of a node while it restarts.
 FIRST_PORT, PORTS, WORKERS_MAX = 10_000, 1_250, 8
@@ -111,4 +111,5 @@ class Runner:
             self.failed += outcome.failed
             self.skipped += len(outcome.skips)
             print(f'{outcome.verdict:7} {seconds:6.1f} s {processor_seconds:6.1f} s CPU  {job.name}',
-                  *(f'        skipped {name}: {reason}' for name, reason in outcome.skips), sep='\n', flush=True)
+                  *(f'        skipped {name}: {reason}' for name, reason in outcome.skips),
+                  *(f'        {line}' for line in CLOSE_CALL.findall(output)[:5]), sep='\n', flush=True)

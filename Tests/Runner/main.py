@@ -60,7 +60,10 @@ def unit_jobs(folder: str) -> list[Job]:
 
 
 def start_units(runner: Runner, folder: str) -> None:
-    runner.start(unit_jobs(folder), workers=CORES)
+    # The compiler is at work meanwhile. Tests with real timeouts get a core of their own, and the others take what is left.
+    jobs = unit_jobs(folder)
+    runner.start([job for job in jobs if not VIRTUAL_TIME.match(job.name)], workers=max(CORES // 2, 1))
+    runner.start([job for job in jobs if VIRTUAL_TIME.match(job.name)], workers=min(CORES, 4), when_idle=True)
 
 
 def start_quick(runner: Runner, folder: str) -> None:

@@ -5,6 +5,8 @@ import re
 PASSED = re.compile(r"^Test Case '.*' passed |^passed |✔\S* Test (?!run )", re.MULTILINE)
 FAILED = re.compile(r"^Test Case '.*' failed |^FAILED ", re.MULTILINE)
 REASON = re.compile(r'^.*(?:error: |recorded an issue|FAILED|Error: |Fatal error|DIFFERS).*$', re.MULTILINE)
+# A wait that took more than half of its deadline, and may fail on a slower machine.
+CLOSE_CALL = re.compile(r'^close call: .*$', re.MULTILINE)
 # As XCTest, Swift Testing and Tests/Clients print them: the test's name, then the reason.
 SKIPS = [re.compile(pattern, re.MULTILINE) for pattern in (
     r'(\S+) : Test skipped(?:.*? - )?(.*)$', r'➜\S* (?:Test|Suite) (.+?) skipped[.:]? ?(.*)$', r'^skipped (.+?) \([\d.]+ s\) ?(.*)$')]

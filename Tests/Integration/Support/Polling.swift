@@ -18,7 +18,11 @@ func poll<Value>(
     var lastError: (any Error)?
     while true {
         do {
-            if let value = try body() { return value }
+            if let value = try body() {
+                let left = deadline - .now
+                if left < limit / 2 { print("close call: \(limit - left) of \(limit) for \(what)") }
+                return value
+            }
             lastError = nil
         } catch let error as GivenUp {
             throw error

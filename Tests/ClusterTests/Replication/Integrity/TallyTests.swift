@@ -54,6 +54,13 @@ final class TallyTests: XCTestCase {
         XCTAssertEqual(other, Tally(of: Slot(key: [])))
     }
 
+    /// Not the clock on the wall, since this class runs only when the processor is idle.
+    private func processorNanoseconds() -> Int {
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        return time.tv_sec * 1_000_000_000 + time.tv_nsec
+    }
+
     /// What a write pays for digests: one entry out, one in. The numbers are in docs/design/sync.md; the limit here is only
     /// there to notice something absurd.
     func test_cost_ofReplacingAnEntry() {
@@ -64,16 +71,14 @@ final class TallyTests: XCTestCase {
             let rounds = 20_000_000 / (bytes + 200)
             var tally = Tally(of: Slot(key: []))
             tally.add(old, key: key)
-            let clock = ContinuousClock()
-            let span = clock.measure {
-                for _ in 0..<rounds {
-                    tally.remove(old, key: key)
-                    tally.add(new, key: key)
-                    tally.remove(new, key: key)
-                    tally.add(old, key: key)
-                }
+            let began = processorNanoseconds()
+            for _ in 0..<rounds {
+                tally.remove(old, key: key)
+                tally.add(new, key: key)
+                tally.remove(new, key: key)
+                tally.add(old, key: key)
             }
-            let nanoseconds = Int(span / .nanoseconds(1)) / (2 * rounds)
+            let nanoseconds = (processorNanoseconds() - began) / (2 * rounds)
             print("digest of a write that replaces \(bytes) bytes: \(nanoseconds) ns")
             XCTAssertLessThan(nanoseconds, 100_000 + bytes * 10)
             XCTAssertEqual(tally.keys, 1)
