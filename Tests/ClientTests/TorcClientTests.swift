@@ -240,8 +240,8 @@ final class TorcClientTests: XCTestCase {
     }
 
     func test_onlyServerSilent_writeIsUnknown() async throws {
-        let writer = try client([try serve { _ in .ignore }], timeout: .milliseconds(300))
-        await assertFails(.outcomeUnknown, saying: "no answer within 300 ms") { () async throws(TorcError) in
+        let writer = try client([try serve { _ in .ignore }], timeout: .milliseconds(900))
+        await assertFails(.outcomeUnknown, saying: "no answer within 900 ms") { () async throws(TorcError) in
             try await writer.set("k", "v")
         }
     }

@@ -78,7 +78,7 @@ class Maker:
         for _ in range(max(2, self.length // 15)):
             # A key that is watched must still be there then.
             watched = p.chance(0.3)
-            key, soon = p.key(), str(p.random.randint(1, 25) if not watched else 300).encode()
+            key, soon = p.key(), str(p.random.randint(1, 25) if not watched else 1000).encode()
             for _ in range(p.random.randint(0, 3)): self.command(commands.STRINGS)
             how = p.random.randrange(4)
             if how == 0: self.add(b'SET', key, p.value(), b'PX', soon)
@@ -87,7 +87,7 @@ class Maker:
                 self.add(b'SET', key, p.value())
                 self.add(*([b'PEXPIRE', key, soon] if how == 2 else [b'GETEX', key, b'PX', soon]))
             if watched: self.add(b'WATCH', key)
-            self.steps.append(Pause(0.06 if not watched else 0.35))
+            self.steps.append(Pause(0.06 if not watched else 1.05))
             if watched:
                 self.add(b'MULTI')
                 self.add(b'PING')

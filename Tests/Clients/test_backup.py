@@ -43,7 +43,7 @@ class BackupTests(unittest.TestCase):
     def test_no_transaction_is_saved_in_part_while_nodes_die_and_join(self):
         ring, target, folder = self.ring(3), self.ring(1).nodes[0], processes.folder('backup')
         node, accounts, over, done = ring.nodes[0], [f'account{number}' for number in range(2000)], threading.Event(), []
-        zero, one = (redis.Redis(*node.address, db=database) for database in (0, 1))
+        zero, one = (redis.Redis(*node.address, db=database, socket_timeout=120) for database in (0, 1))
         zero.mset(dict.fromkeys(accounts, 100) | {f'filler{number}': b'v' * 1000 for number in range(2000)})
         # Its slot takes several pages.
         one.mset({f'filler{number}': b'v' * 1000 for number in range(1000)})
@@ -69,6 +69,9 @@ class BackupTests(unittest.TestCase):
             try:
                 workers = [pool.submit(keep, seed) for seed in range(4)]
                 back_up('whole')
+                # Without this much to save, the incremental backup could end before anybody sees it.
+                zero.mset({f'filler{number}': b'w' * 1000 for number in range(2000)})
+                one.mset({f'filler{number}': b'w' * 1000 for number in range(1000)})
                 back_up('newer', '-since', os.path.join(folder, 'whole'))
                 back_up('joined', meanwhile=ring.add)
                 back_up('killed', meanwhile=lambda: ring.nodes[1].end(signal.SIGKILL))

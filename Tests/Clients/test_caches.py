@@ -209,7 +209,7 @@ class CacheTests(unittest.TestCase):
     @unittest.skipUnless(hits.VALKEY, 'valkey-server is not installed')
     def test_the_hit_rate_is_that_of_valkey_through_a_failover(self):
         self.addCleanup(self.ring.order, 'RING', 'db7.maxmemory=default', 'db7.maxmemory-policy=default')
-        self.assertEqual(hits.problems(hits.measure(self.ring, 7, 'allkeys-lfu', 500)), [])
+        self.assertEqual(hits.problems(hits.measure(self.ring, 7, 'allkeys-lfu', 1500)), [])
 
 
 @unittest.skipUnless(settings.target == 'torc', 'it is about a ring')

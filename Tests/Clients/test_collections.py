@@ -15,7 +15,8 @@ class Collections(unittest.TestCase):
     def differ(self): return Differ({'alone': targets.oracle().address}, targets.addresses(), lambda text: print(text, flush=True))
 
     def clients(self, database):
-        return [self.enterContext(redis.Redis(*address, db=database)) for address in (targets.oracle().address, targets.addresses()[0])]
+        addresses = targets.oracle().address, targets.addresses()[0]
+        return [self.enterContext(redis.Redis(*address, db=database, socket_timeout=120)) for address in addresses]
 
     def test_random_commands_have_the_replies_of_redis(self):
         differ = self.differ()

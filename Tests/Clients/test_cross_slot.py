@@ -128,10 +128,10 @@ class Behaviour(OnSharedRing):
 
     def test_expiries_move_with_their_keys_and_fields(self):
         client = self.client()
-        client.hset('hash', mapping={f'field{n}': 'v' * 100 for n in range(3000)}), client.set('string', 1, px=300)
-        client.hpexpire('hash', 300, 'field1')
+        client.hset('hash', mapping={f'field{n}': 'v' * 100 for n in range(3000)}), client.set('string', 1, px=3000)
+        client.hpexpire('hash', 3000, 'field1')
         client.pipeline().rename('hash', 'other').rename('string', 'moved').execute()
-        until(lambda: client.dbsize() == 1 and client.hlen('other') == 2999, 10, 'both have expired')
+        until(lambda: client.dbsize() == 1 and client.hlen('other') == 2999, 13, 'both have expired')
 
     def test_events_come_for_every_slot(self):
         client = self.client()

@@ -64,7 +64,7 @@ class Bystander:
         self.thread.start()
 
     def _run(self):
-        while not self.done:
+        while not (self.done and self.count):
             begun = time.monotonic()
             try:
                 self.client.set('bystander', str(self.count))

@@ -371,11 +371,11 @@ class FollowCase(Case):
         follower.await_state('imported')
         return follower
 
-    def sentinel(self, master, down_after=30_000):
+    def sentinel(self, master):
         sentinel = processes.Server(processes.free_ports(1)[0])
         configuration = os.path.join(self.folder, 'sentinel.conf')
         with open(configuration, 'w') as file:
-            file.write(f'port {sentinel.port}\nbind {HOST}\nsentinel monitor main {HOST} {master.port} 1\nsentinel down-after-milliseconds main {down_after}\n')
+            file.write(f'port {sentinel.port}\nbind {HOST}\nsentinel monitor main {HOST} {master.port} 1\n')
         sentinel.launch(['redis-server', configuration, '--sentinel'], self.folder)
         self.addCleanup(sentinel.end)
 
@@ -481,13 +481,15 @@ class Following(FollowCase):
         replica = self.source('--replicaof', HOST, str(master.port))
         fill(master)
         until(lambda: b'master_link_status:up' in replica.ask('INFO')[1], 30, 'the replica is there')
-        sentinel = self.sentinel(master, down_after=500)
+        sentinel = self.sentinel(master)
         self.assertIn('is a Sentinel', self.torc('import', url(sentinel), code=2))
         until(lambda: int(re.search(rb'uptime_in_seconds:(\d+)', replica.ask('INFO')[1])[1]) >= 3, 30, 'the replica is clearly older than the import')
         follower = self.follow(f'redis+sentinel://{HOST}:{processes.free_ports(1)[0]},{HOST}:{sentinel.port}/main')
         with writing(master) as await_more:
             await_more()
             master.end()
+        # Only now, or a stall of the master would cause a failover too.
+        sentinel.ask('SENTINEL', 'SET', 'main', 'down-after-milliseconds', 500)
         until(lambda: b'role:master' in replica.ask('INFO')[1], 60, 'Sentinel has promoted the replica')
         with writing(replica) as await_more: await_more()
         self.assertEqual(follower.finish(), 0)

@@ -49,7 +49,8 @@ class Base(unittest.TestCase):
         self.client().flushall()
 
     def client(self, server: Server | None = None, database: int = 0) -> redis.Redis:
-        return self.enterContext(redis.Redis(*(server or follower()).address, db=database, decode_responses=True))
+        address = (server or follower()).address
+        return self.enterContext(redis.Redis(*address, db=database, decode_responses=True, socket_timeout=120))
 
 
 class AsOneRedis(Base):
@@ -155,14 +156,14 @@ class Concurrently(Base):
         self.assertEqual(self.at_every_node(work), 0)
 
     def test_a_rename_of_a_large_list_holds_only_its_keys(self) -> None:
-        zero, other = self.client(), self.client()
-        for _ in range(20):
+        zero, other = self.client(), self.client(leader())
+        for _ in range(40):
             zero.rpush("large", *["e" * 500] * 5_000)
 
         def is_served_meanwhile() -> bool:
             """Memory has grown by a quarter, so the copy is being written. The same transaction shows that it has not taken effect."""
             has_grown = other.info("memory")["used_memory_dataset"] > before * 5 // 4
-            return has_grown and other.pipeline().incr("other").llen("large").exists("moved").execute()[1:] == [100_000, 0]
+            return has_grown and other.pipeline().incr("other").llen("large").exists("moved").execute()[1:] == [200_000, 0]
 
         before = other.info("memory")["used_memory_dataset"]
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -171,7 +172,7 @@ class Concurrently(Base):
             while not (seen or renamed.done()):
                 seen = is_served_meanwhile()
             self.assertEqual([seen, renamed.result()], [True, True])
-        self.assertEqual([other.exists("large"), other.llen("moved")], [0, 100_000])
+        self.assertEqual([other.exists("large"), other.llen("moved")], [0, 200_000])
 
     def test_a_long_script_holds_only_its_own_database(self) -> None:
         zero, one = self.client(), self.client(database=1)

@@ -11,7 +11,7 @@ import urllib.request
 import redis
 
 import settings
-from processes import HOST, Node, Ring
+from processes import HOST, Node, Ring, until
 
 # Beyond the command's arguments, on average and on each node.
 LOGGED_BYTES_MAX = 600
@@ -31,7 +31,7 @@ class Costs(unittest.TestCase):
     def setUpClass(cls) -> None:
         cls.ring = cls.enterClassContext(contextlib.closing(Ring(settings.binaries, 3, "-fsync", "always", storage="rocksdb")))
         follower = next(node for node in cls.ring.nodes if node is not cls.ring.leader("key"))
-        cls.client = cls.enterClassContext(redis.Redis(*follower.address))
+        cls.client = cls.enterClassContext(redis.Redis(*follower.address, socket_timeout=120))
 
     def setUp(self) -> None:
         self.random = random.Random(61)
@@ -45,6 +45,8 @@ class Costs(unittest.TestCase):
 
     def logged(self, commands: list[tuple], pipeline: int = 1) -> int:
         """The most that a node logs for a command, beyond its arguments."""
+        self.client.set("barrier", 1)
+        until(lambda: self.client.wait(2, 100) == 2, 30, "the third node has logged the earlier writes too")
         before = [metric(node, "torc_log_written_bytes_total") for node in self.ring.nodes]
         self.send(commands, pipeline)
         after = [metric(node, "torc_log_written_bytes_total") for node in self.ring.nodes]

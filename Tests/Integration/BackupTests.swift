@@ -159,7 +159,8 @@ final class BackupTests: IntegrationTestCase {
         let client = try LineClient(port: node.port)
         let value = String(repeating: "x", count: 100_000)
         // A node looks at its memory once in a tick: far more than comes in one.
-        try client.setAll((0..<2_000).map { ("key-\($0)", value) })
+        let requests = (0..<2_000).map { LineClient.setRequest("key-\($0)", value) }
+        try client.pipeline(requests, window: 16) { XCTAssertTrue($1.isSuccess, $1.error ?? "") }
         let file = "\(folder)/backup"
         XCTAssertEqual(try runClient(["-server", "127.0.0.1:\(node.port)", "backup", file, "-rate", "0"]).exitCode, 0)
         let small = try startOther("small", ["-storage", "memory", "-memory", "20MB"])
