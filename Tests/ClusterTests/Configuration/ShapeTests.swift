@@ -311,9 +311,11 @@ final class ShapeTests: XCTestCase {
         XCTAssertEqual(run("exists {db1}a"), ":0")
     }
 
-    func test_largeTransaction_thatFindsTheRingMerged_isRefused() {
+    func test_largeTransaction_thatFindsTheRingMerged_isRefused() throws {
         let host = ring.leader
-        let operation = transaction("mset " + (0..<600).map { "{db\($0 % 2 + 1)}\($0) 1" }.joined(separator: " "))
+        // Each of the two slots gets more than one entry holds.
+        let count = try 2 * (XCTUnwrap(host.node).service.settings.stagedChangesMax + 1)
+        let operation = transaction("mset " + (0..<count).map { "{db\($0 % 2 + 1)}\($0) 1" }.joined(separator: " "))
         ring.nodes.turn(host) { $0.coordinator.crossSlot.begin(operation, in: slots[0], .quorum, token: 1, as: nil) }
         XCTAssertEqual(ring.wait { host.answers[1] }, .busy("the ring has just become one shard"))
         XCTAssertEqual(run("dbsize"), ":0")
