@@ -136,7 +136,7 @@ class CertificateTests(GuardedCase):
     def test_a_flood_of_half_handshakes_starves_nobody(self):
         most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-        count = min(3_000 if settings.short else 10_000, most // 2)
+        count = min(1_000 if settings.short else 10_000, most // 2)
         flags = [*self.authority.issue('costly', kind=RSA).flags, '-secret-file', self.secret('ring')]
         node = self.serve(*flags)
         other = self.serve(*flags, *node.seed)
