@@ -13,7 +13,7 @@ extension FileSystem {
     static func writeZeros(_ count: Int, to path: String) throws(Failure) {
         let file: Int32 = try open(path, flags: O_WRONLY | O_CREAT)
         defer { close(file) }
-        // The page cache keeps a write as one unit of that size, and each later append and sync goes through all blocks of its unit.
+        // Larger writes create larger page cache folios, and every later append and sync walks all blocks of its folio.
         let zeros: [UInt8] = [UInt8](repeating: 0, count: min(count, 64 << 10))
         var rest = count
         while rest > 0 {
