@@ -1,6 +1,7 @@
 """Commands and scripts that take long or change much (docs/design/long-commands.md)."""
 import asyncio
 import concurrent.futures
+import socket
 import unittest
 
 import bullmq
@@ -11,6 +12,7 @@ from redis.retry import Retry
 import settings
 import targets
 from processes import until
+from wire import encode
 
 FILL = """for i = 1, ARGV[1] do redis.call('ZADD', KEYS[1], i, i) redis.call('HSET', KEYS[1] .. ':' .. i, 'result', i) end
     return redis.call('INCR', KEYS[1] .. ':runs')"""
@@ -109,8 +111,7 @@ class EndlessScripts(Case):
 
         def is_busy():
             other.incr('beside')
-            try: self.assertIsNone(client.get('half'))
-            except redis.ResponseError as error: return str(error).startswith('BUSY')
+            return self.hears_busy(client)
         until(is_busy, 60, 'a client hears BUSY')
         self.assertEqual(other.delete('beside'), 1)
         self.assertTrue(self.ring().settled())
@@ -119,11 +120,27 @@ class EndlessScripts(Case):
         self.assertIsNone(client.get('half'))
         with self.assertRaisesRegex(redis.ResponseError, 'NOTBUSY'): client.script_kill()
 
-    def test_script_kill_spares_the_rest_of_a_pipeline(self):
+    def hears_busy(self, client):
+        try: self.assertIsNone(client.get('half'))
+        except redis.ResponseError as error: return str(error).startswith('BUSY')
+
+    def test_a_client_that_reconnects_gets_busy_for_the_script_that_it_gave_up(self):
+        client, node = self.empty(1), self.ring().nodes[0]
+        with socket.create_connection(node.address) as link:
+            link.sendall(b''.join(map(encode, [[b'SELECT', b'1'], [b'EVAL', ENDLESS.encode(), b'1', b'half']])))
+            until(lambda: self.hears_busy(client), 60, 'a client hears BUSY')
+            address, observer = '{}:{}'.format(*link.getsockname()), self.client(0, node)
+            observer.client_kill_filter(addr=address)
+        until(lambda: address not in [item['addr'] for item in observer.client_list()], 60, 'the connection is gone')
+        self.assertTrue(self.hears_busy(self.client(1, node)))
+        self.kill_script(client)
+
+    def test_neither_busy_nor_script_kill_hits_the_rest_of_a_pipeline(self):
         client = self.empty(1)
         pipeline = self.client(1).pipeline(transaction=False).rpush('list', 0).eval(ENDLESS, 1, 'half')
         for number in range(1, 10): pipeline.rpush('list', number)
         replies = self.beside(pipeline.execute, False)
+        until(lambda: self.hears_busy(client), 60, 'another client hears BUSY')
         self.kill_script(client)
         first, killed, *rest = replies.result(60)
         self.assertRegex(str(killed), 'Script killed by user')

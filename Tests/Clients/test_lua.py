@@ -78,10 +78,9 @@ class AsRedis(unittest.TestCase):
 class Bounds(unittest.TestCase):
     def assert_ended(self, script, why):
         with self.subTest(script):
-            ended, = results(f"redis.call('set', KEYS[1], 1) {script}")
+            ended, after = results(f"redis.call('set', KEYS[1], 1) {script}", "return redis.call('exists', KEYS[1])")
             self.assertRegex(ended, b'(%s).*(nothing has happened|nothing was done)' % why)
-            # Not in the same pipeline, where it would get BUSY if the script took 5 s.
-            self.assertEqual(targets.lone_node().ask('EVAL', "return redis.call('exists', KEYS[1])", 1, KEY), (':', b'0'))
+            self.assertEqual(after, b'0')
 
     def assert_all_end_in_time(self, scripts, why):
         """Their threads too, which the node does not wait for."""

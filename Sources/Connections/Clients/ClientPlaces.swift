@@ -1,4 +1,7 @@
 /// The table of client connections. A connection's index is part of its requests' tokens (`ClientToken`).
+///
+/// Leaders take requests with the same index for one pipeline (`Lane`). So if a connection closes with open requests, its place is reused as late as
+/// possible. Otherwise a client that reconnects after a timeout would wait behind the script that it has given up.
 package struct ClientPlaces {
     private struct Place {
         var connection: ClientConnection?
@@ -8,8 +11,12 @@ package struct ClientPlaces {
         var countedSequence: UInt64 = 0
     }
 
+    private static let abandonedMax: Int = 1_024
+
     private var places: [Place] = []
     private var free: [Int] = []
+    /// The empty places whose last connection left open requests, oldest first.
+    private var abandoned: ArraySlice<Int> = []
     package private(set) var count = 0
 
     /// The size of the table, including empty places.
@@ -27,7 +34,9 @@ package struct ClientPlaces {
 
     /// - Returns: a place that is empty until `fill`, and the sequence of the first request there.
     package mutating func take() -> (place: Int, firstSequence: UInt64) {
-        if let place = free.popLast() { return (place, places[place].nextSequence) }
+        // The highest index would be the lane of the node's own requests.
+        let mayGrow: Bool = abandoned.count < Self.abandonedMax && places.count < ClientToken.placesMax - 1
+        if let place = free.popLast() ?? (mayGrow ? nil : abandoned.popFirst()) { return (place, places[place].nextSequence) }
         places.append(Place())
         return (places.count - 1, 0)
     }
@@ -41,7 +50,7 @@ package struct ClientPlaces {
     package mutating func remove(_ place: Int) {
         guard let connection = places[place].connection else { return }
         places[place] = Place(connection: nil, nextSequence: connection.nextSequence)
-        free.append(place)
+        if connection.conversation.openRequests > 0 { abandoned.append(place) } else { free.append(place) }
         count -= 1
     }
 

@@ -79,10 +79,14 @@ package final class BusyNotices: ServingPart {
         return true
     }
 
-    /// A second sending of the script's own request goes on waiting for its result.
+    /// A second sending of the script's own request goes on waiting for its result. So does the rest of its pipeline, as in Redis.
     private func refuseHeld(behind script: LongCommand) {
         let replica: Replica = replica(script.request.slot)
+        let sender: WaitQueue.Sender = WaitQueue.Sender(of: script.request, from: script.origin, isPartial: false)
         admission.refuseWaiting(in: replica) { held in
+            if held.request.lane != .own, WaitQueue.Sender(of: held.request, from: held.origin, isPartial: false) == sender {
+                return nil
+            }
             let homes: [Slot] = admission.homes(of: held.request, in: replica, awaited: held.awaited)
             let isKeptOut: Bool = !replica.isWide || homes.contains(where: script.homes.contains)
             return isKeptOut && held.request.request != script.request.request ? .busy(Outcome.busyScript) : nil
