@@ -20,6 +20,8 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private static let pollInterval: Duration = .milliseconds(1)
     /// The most requests that share a driver. They all run in one turn.
     private static let groupMax: Int = 32
+    /// Other clients wait during each attempt, so a relocation that keeps losing its locks is given up.
+    private static let relocationAttemptsMax: Int = 3
 
     /// Asked when a procedure that was sent to one slot turns out to need others. If it says no, the client gets the refusal.
     package var mayEscalate: (Procedure) -> Bool = { _ in true }
@@ -90,9 +92,15 @@ package final class CrossSlotTransactions: CoordinatorPart {
         return true
     }
 
-    func relocate(_ relocation: Relocation, token: UInt64) {
+    /// A stall of this node, of the home or of a disk can cost a relocation its locks. It has had no effect then, and starts again.
+    func relocate(_ relocation: Relocation, token: UInt64, attempt: Int = 1) {
         let driver: RelocationDriver = RelocationDriver(relocation, at: coordinator) { [unowned self] in
-            coordinator.replies.complete(token, with: $0, servedBy: replicator.me.node)
+            var outcome: Outcome = $0
+            if outcome == .refused(.interrupted) {
+                if attempt < Self.relocationAttemptsMax { return relocate(relocation, token: token, attempt: attempt + 1) }
+                outcome = .busy("the \(relocation.commandName) met a SWAPDB of database 0, or this node was silent for too long")
+            }
+            coordinator.replies.complete(token, with: outcome, servedBy: replicator.me.node)
         }
         relocations.append(driver)
         driver.begin()

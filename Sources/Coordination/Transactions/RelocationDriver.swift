@@ -6,7 +6,8 @@ import TorcModel
 ///     lock the home ──▶ lock the others ──▶ read, stage ──▶ commit at the home ──▶ commit the others ──▶ await their end
 ///           └─────────────────┴──────────────────┴──▶ abort all      └── unanswered ──▶ the others ask the home
 ///
-/// Invariant: the decision is sent only when everything is staged. From then on only the home can declare an abort.
+/// Invariants: the decision is sent only when everything is staged. From then on only the home can declare an abort. The outcome
+/// `refused(.interrupted)` comes only after the locks are released, so that another attempt does not meet them.
 final class RelocationDriver {
     private let relocation: Relocation
     private unowned let coordinator: Coordinator
@@ -20,7 +21,7 @@ final class RelocationDriver {
     private var collections: UInt32 = 0
     /// The reason for aborting.
     private var failure: Outcome?
-    /// After the commit: the answer, and the locks that must be released before it is sent.
+    /// After the commit or abort: the answer, and the locks that must be released before it is sent.
     private var ending: (outcome: Outcome, locks: [SlotLock.ID])?
     private var isRenewing = false
 
@@ -57,7 +58,9 @@ final class RelocationDriver {
     private func then(_ next: @escaping (RelocationDriver) -> Void) {
         steps.run { [unowned self] in
             guard let failure else { return next(self) }
-            for (lock, _) in locks { steps.add(.abort(lock.version), to: lock.slot) }
+            let aborted: [SlotLock.ID] = exchange(&locks, with: []).map(\.id)
+            for lock in aborted { steps.add(.abort(lock.version), to: lock.slot) }
+            if failure == .refused(.interrupted) { return steps.run { [unowned self] in awaitEnd(of: aborted, failure) } }
             steps.run {}
             answer.take()?(failure)
         }
@@ -68,8 +71,7 @@ final class RelocationDriver {
         guard failure == nil else { return }
         switch outcome {
         case .unknown(let reason): failure = .unavailable(reason)
-        case .refused(.interrupted), .answer:
-            failure = .busy("the \(relocation.commandName) met a SWAPDB of database 0, or this node was silent for too long")
+        case .answer: failure = .refused(.interrupted)
         default: failure = outcome
         }
     }

@@ -70,6 +70,34 @@ final class LockTests: XCTestCase {
         XCTAssertEqual(values, [[1], [0]])
     }
 
+    /// Swaps, and lets the home abort the first attempts as it does after a silence.
+    private func swap(losingItsLocks losses: Int) throws -> Outcome? {
+        let (host, home) = (nodes.hosts[0], places[0].slot)
+        let leader = try XCTUnwrap(nodes.hosts.first { $0.node?.replicator.replica(home).leadership != nil })
+        nodes.turn(host) { $0.coordinator.submit(.relocation(.whole(swap)), key: [], slot: home, consistency: .quorum, token: 1) }
+        var lost: [SlotLock.ID] = []
+        var lock: SlotLock.ID? { leader.node?.service.slotLocks.lock(at: home)?.id }
+        while lost.count < losses {
+            XCTAssertTrue(nodes.run(until: { lock.map { !lost.contains($0) } ?? false }))
+            lost.append(try XCTUnwrap(lock))
+            nodes.turn(leader) {
+                $0.coordinator.ask(.relocation(.abort(lost[lost.count - 1].version)), of: [], in: home) { _ in }
+            }
+        }
+        nodes.run(until: { host.answers[1] != nil })
+        return host.answers[1]
+    }
+
+    func test_swap_thatLosesItsLocks_startsAgain() throws {
+        guard case .written = try swap(losingItsLocks: 2) else { return XCTFail("it was given up") }
+        XCTAssertEqual(values, [[1], [0]])
+    }
+
+    func test_swap_thatKeepsLosingItsLocks_isRefusedAndChangesNothing() throws {
+        guard case .busy = try swap(losingItsLocks: 3) else { return XCTFail("it was not refused") }
+        XCTAssertEqual(values, [[0], [1]])
+    }
+
     private func primaryStore(_ index: Int) throws -> TestStore {
         try XCTUnwrap(nodes.hosts.first { $0.node?.replicator.replica(places[index].slot).leadership != nil }).store
     }
