@@ -8,6 +8,7 @@ import signal
 import subprocess
 import threading
 import time
+from collections.abc import Callable
 
 import loads
 import processes
@@ -30,6 +31,9 @@ LOADS = [
 SHAPES = {"50 connections": (50, 1, 1_000), "pipeline 16": (50, 16, 1_000)}
 # A shard starts to delete request ids once it has 64. A ring with a shard for each slot is spared that work for its first million writes.
 WARM_UP_WRITES = 1_500_000
+# Two rings of the same programs can differ by a tenth for as long as they live, so each pair of rings gets only these rounds.
+ROUNDS_PER_RING = 2
+ROUNDS = 12
 # A write counts for a change of shape if it was open this close to the line in the log.
 MARGIN_SECONDS = 0.25
 
@@ -46,6 +50,16 @@ def rate(generator: loads.Generator, load: Load, shape: str, store: Torc) -> flo
 def with_last_release(count: int) -> list[Torc]:
     released = subprocess.check_output([pathlib.Path(__file__).parents[2] / "scripts" / "build-release"], text=True).strip()
     return [Torc(count, "-fsync", "always", binaries=binaries, storage="rocksdb") for binaries in (None, released)]
+
+
+def on_new_rings(measure: Callable[[], list[Row]]) -> list[Row]:
+    """Repeats `measure`, which founds its own rings, and joins the rounds of each row."""
+    rows = measure()
+    for _ in range(ROUNDS_PER_RING, settings.runs or settings.amount(ROUNDS_PER_RING, ROUNDS), ROUNDS_PER_RING):
+        for row, more in zip(rows, measure(), strict=True):
+            row.ours += more.ours
+            row.theirs += more.theirs
+    return rows
 
 
 def databases() -> list[Row]:
@@ -66,7 +80,7 @@ def databases() -> list[Row]:
     rows = []
     for load in reference_loads.ALL:
         for shape in SHAPES:
-            zero, one, old = interleaved(*(functools.partial(run, load, shape, *side) for side in sides), times=settings.runs or 9)
+            zero, one, old = interleaved(*(functools.partial(run, load, shape, *side) for side in sides), times=ROUNDS_PER_RING)
             rows.append(Row("Database 0 ÷ database 1", load.name, "requests/s", AT_LEAST, None, zero, one, column=shape))
             rows.append(Row("Database 1 ÷ the last release", load.name, "requests/s", AT_LEAST, None, one, old, column=shape))
     today.end()
@@ -85,7 +99,7 @@ def speed(count: int) -> list[Row]:
     rows = []
     for load in LOADS:
         for shape in list(SHAPES)[: 1 if load.name == "MSET of 10" else 2]:
-            sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=settings.runs or 9)
+            sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=ROUNDS_PER_RING)
             rows.append(Row(f"{count} nodes ÷ the last release", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
     for store in stores:
         store.end()
@@ -140,4 +154,9 @@ def holds() -> list[Row]:
     return [Row(f"The longest wait of a write, with {keys:,} keys", name, "ms", AT_MOST, None, [wait]) for name, wait in waits.items()]
 
 
-SCENES = {"databases": databases, "five": functools.partial(speed, 5), "twelve": functools.partial(speed, 12), "reshape": holds}
+SCENES = {
+    "databases": lambda: on_new_rings(databases),
+    "five": lambda: on_new_rings(lambda: speed(5)),
+    "twelve": lambda: on_new_rings(lambda: speed(12)),
+    "reshape": holds,
+}
