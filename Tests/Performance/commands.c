@@ -4,10 +4,10 @@
 
    Each connection sends the COMMANDs (in RESP) in turn, again and again; ######## in them is the number of a key that no other
    connection has, drawn anew for each round, and each ???????? is any number below KEYS. A COMMAND may hold several commands,
-   such as a transaction, and counts as one. With WAIT 1 a `WAIT 1 0` follows each batch. Subscribers listen to `news` at the
-   ports of the list; a message is done when all of them have it. The run ends after MILLISECONDS, or after COUNT commands
-   unless that is 0. Prints commands a second, and their number. An error or a null ends the run: what does not work is not
-   fast. */
+   such as a transaction, and counts as one. With WAIT 1 a `WAIT 1 0` ends each batch, and with WAIT 2 a `WAITAOF 1 1 0` follows
+   its replies. Subscribers listen to `news` at the ports of the list; a message is done when all of them have it. The run ends
+   after MILLISECONDS, or after COUNT commands unless that is 0. Prints commands a second, and their number. An error or a null
+   ends the run: what does not work is not fast. */
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
@@ -18,10 +18,12 @@
 #include <unistd.h>
 
 enum { DIGITS = 8, EVENTS = 1024, SILENCE_MS = 10000, FIRST_COMMAND = 12 };
+enum { WAIT_IN_BATCH = 1, WAITAOF_AFTER_REPLIES = 2 };
+static const char WAITAOF[] = "WAITAOF 1 1 0\r\n";
 static const char WAIT[] = "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n";
 
 struct link {
-    int socket, awaited, next;
+    int socket, awaited, next, owes_waitaof;
     long key, length, unread;
     char kind; /* of the line that is being read */
 };
@@ -86,7 +88,8 @@ static long count_commands(const char *text)
 static void send_batch(struct link *link)
 {
     char *end = buffer;
-    link->awaited = waits;
+    link->awaited = waits == WAIT_IN_BATCH;
+    link->owes_waitaof = waits == WAITAOF_AFTER_REPLIES;
     for (int count = 0; count < pipeline; count++) {
         if (link->next == 0)
             link->key = lrand48() % (keys / connections) * connections + (link - links);
@@ -99,10 +102,18 @@ static void send_batch(struct link *link)
         for (char *digits = command; (digits = strchr(digits, '?'));)
             write_number(digits, lrand48() % keys);
     }
-    if (waits)
+    if (waits == WAIT_IN_BATCH)
         end = stpcpy(end, WAIT);
     if (write(link->socket, buffer, end - buffer) != end - buffer)
         fail("a batch could not be sent");
+}
+
+/* Within the batch it would make the replicas acknowledge before their sync, and the next acknowledgement comes up to a second later. */
+static void send_waitaof(struct link *link)
+{
+    link->awaited = 1, link->owes_waitaof = 0;
+    if (write(link->socket, WAITAOF, sizeof WAITAOF - 1) != sizeof WAITAOF - 1)
+        fail("WAITAOF could not be sent");
 }
 
 /* The elements of an array are awaited in its place; a value has come when its last byte has. */
@@ -164,6 +175,8 @@ int main(int count, char **words)
     for (;;) {
         int is_over = wanted ? sent >= wanted : now() > end, is_busy = heard < sent * bytes_each;
         for (struct link *link = links; link < links + connections; link++) {
+            if (!link->awaited && link->owes_waitaof)
+                send_waitaof(link);
             /* Publishers stay two batches ahead of the subscribers at most, and a round is finished: no lock stays taken. */
             if (!link->awaited && (!is_over || link->next) && heard >= (sent - 2 * connections * pipeline) * bytes_each) {
                 send_batch(link);

@@ -16,6 +16,9 @@ RELEASE = b"if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL
 LIMITER = (b"local count = redis.call('INCR', KEYS[1]) if count == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end "
            b"return count <= tonumber(ARGV[2]) and 1 or 0")
 
+# For `wait`: whether a client waits until a replica has each batch, in memory or synced. commands.c has the same numbers.
+NO_WAIT, WAIT, WAITAOF = range(3)
+
 
 @dataclass
 class Load:
@@ -109,9 +112,9 @@ class Generator:
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
         self.program = compiled('commands')
 
-    def run(self, load: Load, shape: Shape, servers: list, database: int, wait: bool = False) -> tuple[float, int]:
+    def run(self, load: Load, shape: Shape, servers: list, database: int, wait: int = NO_WAIT) -> tuple[float, int]:
         """Requests a second, and their number. They go to the first server; subscribers go to all, from the last one on."""
-        numbers = [servers[0].port, database, shape.connections, shape.pipeline, shape.milliseconds, shape.keys, int(wait),
+        numbers = [servers[0].port, database, shape.connections, shape.pipeline, shape.milliseconds, shape.keys, wait,
                    load.subscribers, ','.join(str(server.port) for server in reversed(servers)),
                    len(encode([b'message', b'news', VALUE])), shape.count]
         commands = [encode(command) for command in load.commands]
@@ -121,6 +124,6 @@ class Generator:
         rate, count = output.split()
         return float(rate), int(count)
 
-    def side(self, load, pipeline, servers, wait=False, database=1):
+    def side(self, load, pipeline, servers, wait=NO_WAIT, database=1):
         """A run, which gives commands a second."""
         return lambda: self.run(load, Shape(load.connections, pipeline, milliseconds()), servers, database, wait)[0]

@@ -76,6 +76,18 @@ class Contest:
         return [self.row(load, '50 connections ÷ always', 'requests/s', AT_LEAST, goals.REFERENCE_ALWAYS, ours, always),
                 self.row(load, '50 connections ÷ everysec', 'requests/s', AT_LEAST, goals.REFERENCE_EVERYSEC, ours, everysec)]
 
+    def like_for_like(self, load: Load) -> list[Row]:
+        """Beside a Valkey whose clients wait, as Torc's do, until two servers have synced their writes."""
+        def run(store: object, how: Shape) -> float:
+            if store is self.torc: rate = self.send(store, load, how)[0]
+            else: rate = self.generator.run(load, how, [store], self.database, loads.WAITAOF)[0]
+            self.await_background(store)
+            return rate
+        shapes = {'pipeline 16': shape(50, 16, 1_000), '50 connections': shape(50, 1, 250), 'one connection': shape(1, 1, 150)}
+        return [Row(f'{self.table} ÷ Valkey with WAITAOF', load.name, 'requests/s', AT_LEAST, None,
+                    *self.interleaved(lambda store, how=how: run(store, how), self.torc, self.always), column=column)
+                for column, how in shapes.items()]
+
     def single(self, load: Load) -> list[Row]:
         how = shape(1, 1, 150)
 
@@ -108,11 +120,13 @@ class Contest:
 
     def rows(self, load: Load) -> list[Row]:
         # The pipelined run comes last: it waits for the background work that it leaves, so the next load starts in quiet.
-        try: single, concurrent, pipelined = self.single(load), self.concurrent(load), self.pipelined(load)
+        try:
+            waiting = self.like_for_like(load) if load.writes and self.database == 0 else []
+            single, concurrent, pipelined = self.single(load), self.concurrent(load), self.pipelined(load)
         except tools.Failed as error: raise tools.Failed(f'{load.name} in database {self.database}: {error}') from error
         for store in self.stores: reference_loads.clear(store, self.database)
         for store in self.stores: self.await_background(store)
-        return pipelined + concurrent + single
+        return pipelined + concurrent + single + waiting
 
 
 def scene() -> list[Row]:
@@ -124,4 +138,4 @@ def scene() -> list[Row]:
         leased += contest.leased()
         for load in reference_loads.ALL: rows += contest.rows(load)
         contest.end()
-    return rows + leased
+    return sorted(rows, key=lambda row: row.table) + leased

@@ -260,7 +260,7 @@ def loads_replicated(generator, title, chosen, prepare, through_another=False):
         ways = [('', goals.APPLICATIONS_REPLICATED, [leader, *rest])]
         if through_another and not load.subscribers: ways.append((', through another node', None, rest))
         sides, note = [generator.side(load, pipeline, nodes) for _, _, nodes in ways], ''
-        try: other, *ours = interleaved(generator.side(load, pipeline, redis.servers, wait=load.writes), *sides)
+        try: other, *ours = interleaved(generator.side(load, pipeline, redis.servers, wait=loads.WAIT if load.writes else loads.NO_WAIT), *sides)
         except tools.Failed as error: other, ours, note = [], [[] for _ in ways], str(error)
         for (words, goal, _), mine in zip(ways, ours):
             yield Row(table, f'{load.name}, P{pipeline}{words}', 'requests/s', AT_LEAST, goal, mine, other, note)
