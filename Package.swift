@@ -2,6 +2,19 @@
 import Foundation
 import PackageDescription
 
+/// Which branches and calls of a node are frequent. scripts/train renews the file (docs/bench-suite.md#the-profile).
+#if compiler(>=6.3)
+    let profileFlags: [String] = [
+        "-Xfrontend", "-ir-profile-use=\(Context.packageDirectory)/Sources/torc-node.profdata",
+        // A function that has changed since is compiled without its counts.
+        "-Xllvm", "-no-pgo-warn-mismatch",
+        // What the training did not reach must not be optimized for size.
+        "-Xllvm", "-pgso=false",
+    ]
+#else
+    let profileFlags: [String] = []
+#endif
+
 /// The layers, top to bottom; a target sees only what it declares (ARCHITECTURE.md).
 let swift: [SwiftSetting] = [
     .enableUpcomingFeature("ExistentialAny"),
@@ -10,6 +23,7 @@ let swift: [SwiftSetting] = [
     // Cross-module optimization specializes generic code for the modules that call it.
     .unsafeFlags(
         ["-enforce-exclusivity=unchecked", "-enable-testing", "-cross-module-optimization"], .when(configuration: .release)),
+    .unsafeFlags(profileFlags, .when(configuration: .release)),
     // The defects that prove the simulator's checks; optimized builds leave them out, but for those that are
     // told to have them with -Xswiftc -DDEFECTS.
     .define("DEFECTS", .when(configuration: .debug)),
