@@ -54,10 +54,11 @@ final class LongCommandTests: XCTestCase {
     }
 
     @discardableResult
-    private func submit(_ lines: [[String]], isWrite: Bool = true, at host: TestHost? = nil) -> UInt64 {
+    private func submit(_ lines: [[String]], isWrite: Bool = true, at host: TestHost? = nil, connection: UInt64 = 0) -> UInt64 {
         var procedure = Procedure(lines.map { RESPCommand($0.map { Array($0.utf8) }) }, in: database, .two, isWrite: isWrite)
         if lines[0][0].hasPrefix("eval") { procedure.scripts = [nil] }
-        token += 1
+        self.token += 1
+        let token = connection << 48 | self.token
         nodes.turn(host ?? hosts[1]) {
             $0.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token)
         }
@@ -133,12 +134,15 @@ final class LongCommandTests: XCTestCase {
         XCTAssertNil(try XCTUnwrap(outcomeBehindSlowDisks(fill(100))).procedureReply)
     }
 
-    func test_scriptKill_endsTheScript_afterOthersGotBusy() {
+    func test_scriptKill_endsTheScript_afterOtherConnectionsGotBusy() {
         let long = script(Self.endless)
         nodes.run(for: .milliseconds(100))
-        XCTAssertEqual(outcome(submit([["incr", "n"]])), .busy(Outcome.busyScript))
+        let pipelined = submit([["dbsize"]], isWrite: false)
+        XCTAssertEqual(outcome(submit([["incr", "n"]], connection: 1)), .busy(Outcome.busyScript))
+        XCTAssertEqual(outcome(submit([["incr", "n"]], at: hosts[2])), .busy(Outcome.busyScript))
         nodes.turn(hosts[0]) { XCTAssertEqual($0.service.longCommands.killScripts(), 1) }
         XCTAssertEqual(outcome(long), .refused(.killed))
+        XCTAssertEqual(reply(pipelined), ":0")
         XCTAssertEqual(keyCount(), ":0")
     }
 
