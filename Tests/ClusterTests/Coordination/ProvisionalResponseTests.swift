@@ -63,6 +63,28 @@ final class ProvisionalResponseTests: XCTestCase {
         XCTAssertEqual(counts, [1])
     }
 
+    func test_write_rightAfterAnAnsweredDeletion_mayUseTheFreedMemory() {
+        let ring = makeRing()
+        let (leader, member) = (ring.leader, ring.followers[0])
+        XCTAssertEqual(ring.run("setrange k 20000 x"), ":20001")
+        leader.node?.service.parameters.set(Parameter(.init(.maxmemory), 10_000))
+        XCTAssertTrue(ring.nodes.run(until: { leader.node?.service.memory.isAnyDatabaseFull == true }))
+        var held: [PeerMessage] = []
+        ring.followers[1].store.syncTime = { .seconds(1) }
+        ring.nodes.intercept = { message in
+            guard case .acknowledge = message else { return false }
+            held.append(message)
+            return true
+        }
+        XCTAssertEqual(DatabaseRing.text(of: ring.ask(ring.commands("del k"), to: member)), ":1")
+        let answer = ring.send(ring.commands("incr n"), to: member)[0]
+        held += member.messages.filter { $0.1 == leader.id }.map(\.0)
+        (member.messages, ring.nodes.intercept) = ([], { _ in false })
+        // The acknowledgement and the next request arrive in one turn.
+        ring.nodes.turn(leader) { node in for message in held { node.onMessage(message, from: member.id) } }
+        XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: answer)), ":1")
+    }
+
     func test_whileEitherDiskHasNotSynced_thereIsNoAnswer() {
         for isLeaderSlow in [false, true] {
             let ring = makeRing()

@@ -46,8 +46,12 @@ package final class ProvisionalResponder: ServingPart {
     private(set) var nextReminderAt: Instant?
 
     /// A member acknowledges a write before it answers its client. Call this before a peer's request or answer is handled, so that the
-    /// client's next read does not find the write pending.
-    package func commitAcknowledged() { if !sent.isEmpty { replicator.commitAcknowledged() } }
+    /// client's next read does not find the write pending, and its next write is judged by the memory that the first has taken or freed.
+    package func commitAcknowledged() {
+        guard !sent.isEmpty else { return }
+        replicator.commitAcknowledged()
+        if memory.hasMemoryLimits { memory.review() }
+    }
 
     /// Runs `read` once the tables have every write that has been answered so far. It is for counts that pass no `ReadPath`.
     package func afterCommits(_ read: @escaping () -> Void) {
