@@ -1,7 +1,7 @@
 /// The table of client connections. A connection's index is part of its requests' tokens (`ClientToken`).
 ///
-/// Leaders take requests with the same index for one pipeline (`Lane`). So if a connection closes with open requests, its place is reused as late as
-/// possible. Otherwise a client that reconnects after a timeout would wait behind the script that it has given up.
+/// A leader treats requests with the same index as one pipeline (`Lane`). So if a connection closes with open requests, its index is not reused
+/// until `abandonedMax` such indices have piled up. Otherwise a client that reconnects after a timeout would wait behind its abandoned script.
 package struct ClientPlaces {
     private struct Place {
         var connection: ClientConnection?

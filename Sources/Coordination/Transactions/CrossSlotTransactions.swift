@@ -92,7 +92,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
         return true
     }
 
-    /// A stall of this node, of the home or of a disk can cost a relocation its locks. It has had no effect then, and starts again.
+    /// If a node or disk stalls, the home may abort the relocation. An aborted attempt has no effect, so it is retried.
     func relocate(_ relocation: Relocation, token: UInt64, attempt: Int = 1) {
         let driver: RelocationDriver = RelocationDriver(relocation, at: coordinator) { [unowned self] in
             var outcome: Outcome = $0
