@@ -137,7 +137,9 @@ extension Replicator {
 
     /// The index is more likely to be in the processor's cache, but has only the configured shards.
     @inline(__always)
-    private func holds(_ slot: Slot, _ replica: Replica) -> Bool { shard(of: slot) == replica.shard || replica.holds(slot) }
+    private func holds(_ slot: Slot, _ replica: Replica) -> Bool {
+        replica.spansRing || shard(of: slot) == replica.shard || replica.holds(slot)
+    }
 
     /// Encodes the value in a buffer that is used again and again.
     @inline(__always)
@@ -150,9 +152,8 @@ extension Replicator {
     /// Like `applyChanges`, without decoding the entry.
     /// - Returns: false if nothing was done.
     private func applyInPlace(_ entry: LogEntry, to replica: Replica) -> Bool {
-        if entry.keyCount > 1 { prefetchKeys(of: entry, in: replica.shard) }
         let (version, timestamp): (Version, Timestamp) = (entry.version, entry.timestamp)
-        return entry.forEachView { change in
+        return forEachPrefetched(changeOf: entry, in: replica) { change in
             let slot: Slot = change.slot ?? replica.firstSlot
             guard change.slot == nil || isInShard(slot, replica) else { return true }
             if change.isPatch {

@@ -86,20 +86,25 @@ extension Replicator {
         for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchRequestQueue() } }
     }
 
-    /// Prefetches the records of the first keys of an entry that is about to be applied.
-    func prefetchKeys(of entry: LogEntry, in shard: ShardID) {
-        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { names in
+    /// Like `LogEntry.forEachView`, for an entry that is being applied. A pipeline's entry has hundreds of changes, so they are
+    /// prefetched in groups.
+    @inline(__always)
+    func forEachPrefetched(changeOf entry: LogEntry, in replica: Replica, _ body: (ChangeView) -> Bool) -> Bool {
+        guard entry.keyCount > 1 else { return entry.forEachView(body) }
+        defer { extendLifetime(entry) }
+        return withUnsafeTemporaryAllocation(of: ChangeView.self, capacity: Self.aheadMax) { group in
             var count: Int = 0
-            _ = entry.forEachView { change in
-                names.initializeElement(at: count, to: (change.slot ?? shard.firstSlot, change.key))
-                count += 1
-                return count < names.count
+            let isShown: Bool = entry.forEachView { change in
+                group.initializeElement(at: count, to: change)
+                count = (count + 1) % Self.aheadMax
+                return count > 0 || prefetched(group[...], in: replica).allSatisfy(body)
             }
-            store.prefetch(UnsafeBufferPointer(rebasing: names[..<count]))
+            _ = prefetched(group[..<count], in: replica).allSatisfy(body)
+            return isShown
         }
     }
 
-    /// Prefetches the record of each entry's first key, for many small writes to one shard.
+    /// Prefetches for the first change of each entry, for many small writes to one shard.
     func prefetchFirstKeys(ofEntries indices: Range<Int>, in replica: Replica) {
         withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { names in
             var count: Int = 0
@@ -108,8 +113,27 @@ extension Replicator {
                 names.initializeElement(at: count, to: (change.slot ?? replica.firstSlot, change.key))
                 count += 1
             }
-            store.prefetch(UnsafeBufferPointer(rebasing: names[..<count]))
+            prefetch(UnsafeBufferPointer(rebasing: names[..<count]), in: replica)
         }
+    }
+
+    private func prefetched(
+        _ group: Slice<UnsafeMutableBufferPointer<ChangeView>>, in replica: Replica
+    ) -> UnsafeBufferPointer<ChangeView> {
+        let changes: UnsafeBufferPointer<ChangeView> = UnsafeBufferPointer(rebasing: group)
+        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: Self.aheadMax) { names in
+            for (index, change) in changes.enumerated() {
+                names.initializeElement(at: index, to: (change.slot ?? replica.firstSlot, change.key))
+            }
+            prefetch(UnsafeBufferPointer(rebasing: names[..<changes.count]), in: replica)
+        }
+        return changes
+    }
+
+    /// Prefetches the records and the tallies of their slots.
+    private func prefetch(_ names: UnsafeBufferPointer<RecordName>, in replica: Replica) {
+        if let wide = replica.wide { for name in names { wide.prefetch(name.slot) } }
+        store.prefetch(names)
     }
 
     /// Prefetches the record that each shard's next commit will change.

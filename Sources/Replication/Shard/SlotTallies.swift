@@ -30,8 +30,10 @@ package final class SlotTallies {
 
     @inline(__always)
     func prefetch(_ slot: Slot) {
-        table.tallies.withUnsafeBufferPointer {
-            if slot.index < $0.count { torc_prefetch($0.baseAddress?.advanced(by: slot.index)) }
+        table.tallies.withUnsafeBufferPointer { tallies in
+            guard slot.index < tallies.count else { return }
+            // A tally lies across two cache lines.
+            for index in slot.index...slot.index + 1 { torc_prefetch(tallies.baseAddress?.advanced(by: index)) }
         }
     }
 
