@@ -52,7 +52,14 @@ final class LockRecovery: CoordinatorPart {
         coordinator.ask(.relocation(.ask(home.version)), of: [], in: home.slot) { [unowned self] in
             let standing: RelocationStep.Standing? = RelocationStep.Standing($0)
             let isCommitted: Bool = standing == .decided && home.version.isTicket
-            end(standing == .gone || isCommitted ? locks : [], commits: isCommitted) { [unowned self] in asked.remove(home) }
+            guard standing == .gone || isCommitted else {
+                asked.remove(home)
+                return
+            }
+            end(locks, commits: isCommitted) { [unowned self] in
+                asked.remove(home)
+                service.slotLocks.checkAllSoon()
+            }
         }
     }
 

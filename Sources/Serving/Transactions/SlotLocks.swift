@@ -13,13 +13,11 @@ import TorcStore
 /// committed: the slot stays locked until the record is repaired.
 package final class SlotLocks: ServingPart {
     /// Slots that may have a lock or a decision. A new leader rebuilds this state from the stored records.
-    private var slots: SlotSet = SlotSet()
+    private var watch: LockWatch = LockWatch()
     /// Slots whose lock is committed or aborted, but not resolved yet.
     private var ending: SlotSet = SlotSet()
     /// True if requests wait for a shard that has become free.
     private(set) var isAnyFreed: Bool = false
-    /// When each lock or decision was first seen here, or last renewed by its driver.
-    private var heardAt: [SlotLock.ID: Instant] = [:]
     /// When `resolveLocks` is due; nil if it has no work.
     private(set) var nextStepAt: Instant?
 
@@ -101,32 +99,39 @@ package final class SlotLocks: ServingPart {
         if lockTable.hasStoredLock(at: slot, replica) || replica.tally(of: slot).spaces.decisions > 0
             || lockTable.reservations(in: slot).contains(where: \.isPrepared)
         {
-            slots.insert(slot)
+            watch.notice(slot)
         }
     }
 
-    package var hasLocks: Bool { !slots.isEmpty }
+    package var hasLocks: Bool { !watch.isEmpty }
 
-    /// Reports the decisions and open locks in the slots led here whose coordinator has been silent for `failoverAfter`.
+    /// Reports the decisions and open locks in the slots led here whose coordinator has been silent for `failoverAfter`. Of many
+    /// locks that wait for their homes, each call reports only some (`LockWatch`).
     package func findAbandoned(decision: (_ home: SlotLock.ID, _ others: [SlotLock.ID]) -> Void, lock onLock: (SlotLock) -> Void)
     {
-        let previous: [SlotLock.ID: Instant] = exchange(&heardAt, with: [:])
-        // A transaction takes milliseconds, and neither asking its home nor announcing its decision can do harm.
-        func isAbandoned(_ id: SlotLock.ID, isAborted: Bool = false) -> Bool {
-            heardAt[id] = previous[id] ?? now
-            let timeout: Duration = settings.failoverAfter + (id.version.isTicket ? replicator.sizeAllowance.span : .zero)
-            return now.since(previous[id] ?? now) >= (id.version.isTicket && !isAborted ? timeout / 8 : timeout)
-        }
-        for slot in slots.take() {
-            let replica: Replica = replica(slot)
+        for slot in watch.takeSlotsToCheck() {
+            let (replica, previous): (Replica, [Version: Instant]) = (replica(slot), watch.takeTimes(in: slot))
             noticeLock(in: slot)
             guard admission.isClear(replica, .forLockRecovery) else { continue }
-            for (home, others) in decisions(in: slot, replica) where isAbandoned(home) { decision(home, others) }
+            var isHome: Bool = false
+            defer { if !isHome { watch.rest(slot) } }
+            // A transaction takes milliseconds, and neither asking its home nor announcing its decision can do harm.
+            func isAbandoned(_ id: SlotLock.ID, isAborted: Bool = false) -> Bool {
+                let heardAt: Instant = previous[id.version] ?? now
+                watch.set(id, heardAt: heardAt)
+                let timeout: Duration = settings.failoverAfter + (id.version.isTicket ? replicator.sizeAllowance.span : .zero)
+                return now.since(heardAt) >= (id.version.isTicket && !isAborted ? timeout / 8 : timeout)
+            }
+            for (home, others) in decisions(in: slot, replica) {
+                isHome = true
+                if isAbandoned(home) { decision(home, others) }
+            }
             for held in lockTable.reservations(in: slot) where held.isPrepared && replica.isWide {
                 let name: [UInt8] = SlotLock.ID(slot: slot, version: held.ticket).nameOfIntent
                 if let intent = lock(named: name, in: slot, withChanges: false), isAbandoned(intent.id) { onLock(intent) }
             }
             guard let lock = lock(at: slot).flatMap(longCommands.settled) else { continue }
+            if lock.home == lock.id { isHome = true }
             if lock.state != .open {
                 noteEnding(in: slot)
             } else if !lock.isOfLongCommand, isAbandoned(lock.id, isAborted: lock.home == lock.id) {
@@ -134,6 +139,9 @@ package final class SlotLocks: ServingPart {
             }
         }
     }
+
+    /// Has the next `findAbandoned` check every slot, since a home has ended that may have more locks here.
+    package func checkAllSoon() { watch.wakeAll() }
 
     // MARK: Resolving
 
@@ -239,7 +247,7 @@ package final class SlotLocks: ServingPart {
             draft.put(SlotLock.name(in: draft.slot)) { $0.write(lock) }
             lockTable.noteLock(draft.version, at: draft.slot, replica)
         }
-        slots.insert(draft.slot)
+        watch.wake(draft.slot)
     }
 
     /// A wide shard always has pending writes, so those under a slot's lock are tracked by themselves.
@@ -294,7 +302,7 @@ package final class SlotLocks: ServingPart {
                     version: version, entries: entries, kept: KeptEntries(through: entries.isEmpty ? next : nil)))
         case .ask(let version, let isDriver):
             let id = SlotLock.ID(slot: slot, version: version)
-            if isDriver, heardAt[id] != nil { heardAt[id] = now }
+            if isDriver { watch.renew(id, at: now) }
             answer = .count(standing(of: id, replica).rawValue)
         default: answer = .piece(nil)
         }
