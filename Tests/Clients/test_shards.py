@@ -26,7 +26,7 @@ class Bank:
     def __init__(self, nodes: list[Node]) -> None:
         self.is_over = threading.Event()
         self.acknowledged: list[int] = [0] * len(nodes)
-        self.unknown: list[int] = [0] * len(nodes)
+        self.errors: list[list[str]] = [[] for _ in nodes]
         self.pool = concurrent.futures.ThreadPoolExecutor(len(nodes))
         self.runs = [self.pool.submit(self.transfer, index, node) for index, node in enumerate(nodes)]
 
@@ -38,8 +38,8 @@ class Bank:
                 transaction.decr(ACCOUNTS[number % 8]).incr(ACCOUNTS[(number + 3) % 8]).incr(f"done{index}").mget(ACCOUNTS)
                 try:
                     balances = transaction.execute()[-1]
-                except redis.RedisError:
-                    self.unknown[index] += 1
+                except redis.RedisError as error:
+                    self.errors[index].append(repr(error))
                     continue
                 self.acknowledged[index] += 1
                 assert sum(int(balance or 0) for balance in balances) == 0, balances
@@ -81,8 +81,8 @@ class Base(unittest.TestCase):
     def assert_nothing_is_lost(self, bank: Bank) -> None:
         bank.await_progress()
         bank.stop()
-        for index, (acknowledged, unknown) in enumerate(zip(bank.acknowledged, bank.unknown, strict=True)):
-            self.assertIn(int(self.client.get(f"done{index}")), range(acknowledged, acknowledged + unknown + 1))
+        for index, (acknowledged, errors) in enumerate(zip(bank.acknowledged, bank.errors, strict=True)):
+            self.assertIn(int(self.client.get(f"done{index}")), range(acknowledged, acknowledged + len(errors) + 1))
         self.assert_keys_are_there()
         self.assertEqual(self.select_in_transaction()[-1], "0")
 
@@ -137,7 +137,7 @@ class UnderFaults(Base):
         self.ring.add().await_ready()
         self.await_shards(12)
         self.assertNotIn("would split", torc(first, "PLAN", "-join", "another")[1])
-        self.assertEqual(self.bank.unknown, [0, 0, 0])
+        self.assertEqual(self.bank.errors, [[], [], []])
 
         fifth = self.ring.add()
         until(lambda: len(first.status()["nodes"]) == 5, 30, "the ring knows the fifth node")
@@ -206,7 +206,7 @@ class Converting(Base):
         self.addCleanup(bank.stop)
         self.assertIn("sharding=auto", torc(first, "RING", "sharding=auto")[1])
         self.await_shards(1, seconds=240)
-        self.assertEqual(bank.unknown, [0, 0])
+        self.assertEqual(bank.errors, [[], []])
 
         last.end()
         last.start(first).await_ready()
