@@ -120,19 +120,16 @@ package final class ShardService {
         replicator.reporter.status(after: walk, keysLed: keyQueries.keysLed().keys)
     }
 
-    /// The fullest queue of each kind, and the cached values that disagree with a recount. The simulator checks them.
-    package var bounds: [Bound] {
-        let miscounted: Int = replicator.configurations.slots.count { slot in
-            replicator.census.expiries[slot].map { $0 != keyQueries.countExpiries(in: slot) } ?? false
+    /// The queues that are over their limits, and the cached values that disagree with a recount. The simulator checks them.
+    package var exceededBounds: [Bound] {
+        var (miscounted, mislisted): (Int, Int) = (0, 0)
+        for slot in replicator.configurations.slots {
+            if let count = replicator.census.expiries[slot], count != keyQueries.countExpiries(in: slot) { miscounted += 1 }
+            if expirer.needingUpkeep.contains(slot) != replicator.tally(of: slot).needsUpkeep { mislisted += 1 }
         }
-        return replicator.reporter.bounds + admission.bounds + [
-            Bound(what: "slots with miscounted expiries", count: miscounted, max: 0),
-            Bound(
-                what: "slots wrongly listed or not listed for housekeeping",
-                count: replicator.configurations.slots.count {
-                    expirer.needingUpkeep.contains($0) != replicator.tally(of: $0).needsUpkeep
-                },
-                max: 0),
-        ]
+        var found: [Bound] = replicator.reporter.exceededBounds + admission.exceededBounds
+        found.check("slots with miscounted expiries", miscounted, max: 0)
+        found.check("slots wrongly listed or not listed for housekeeping", mislisted, max: 0)
+        return found
     }
 }

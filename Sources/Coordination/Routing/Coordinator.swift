@@ -426,10 +426,6 @@ package final class Coordinator: LocalCoordinator {
         resend(inFlight.waiting().filter { retryAt[$0] == nil })
     }
 
-    package var bound: Bound {
-        Bound(what: "requests in flight", count: requestsInFlight, max: Limits.requestsInFlightMax)
-    }
-
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
         continuations.isAnyDue || serial.isAnyDue(isInFlight: inFlight.contains)

@@ -1,40 +1,32 @@
 import TorcBase
 
 extension StatusReporter {
-    /// Every bounded queue. For queues that each shard has, the fullest one.
-    package var bounds: [Bound] {
-        let replicas = Array(replicator.configuredReplicas)
-        func fullest(_ count: (Replica) -> Int) -> Int { replicas.map(count).max() ?? 0 }
-        return [
-            Bound(what: "copies under way", count: copier.active.count, max: settings.pullsMax),
-            Bound(what: "proposals under way", count: paxos.activeCount, max: settings.proposalsMax),
-            Bound(
-                what: "slots that close", count: reconfigurer.closingCount - merger.closingDonorCount,
-                max: reconfigurer.closingMax),
-            Bound(what: "pending writes beyond the limit", count: fullest { $0.log.pendingCount - $0.pendingWritesMax }, max: 0),
-            Bound(
-                what: "request ids", count: fullest { $0.requests?.count ?? 0 },
-                max: Limits.requestIDsPerSlotMax),
-            Bound(
-                what: "request marks", count: fullest { $0.requests?.markCount ?? 0 }, max: Limits.requestMarksPerSlotMax),
-            Bound(
-                what: "fetches that wait", count: supplier.waitingCount, max: settings.waitingFetchesMax),
-            Bound(what: "backlog bytes", count: replicator.backlog.bytes, max: replicator.backlog.bytesMax),
-            // Cached counts must match a recount.
-            Bound(
-                what: "miscounted copies", count: abs(replicas.count { $0.pull != nil } - copier.active.count), max: 0),
-            Bound(
-                what: "miscounted proposals",
-                count: abs(replicas.count { $0.proposer.proposal != nil } - paxos.activeCount), max: 0),
-            Bound(
-                what: "miscounted closings",
-                count: abs(replicas.count { $0.leadership?.isClosing == true } - reconfigurer.closingCount), max: 0),
-            Bound(what: "miscounted slots", count: isCensusRight ? 0 : 1, max: 0),
-            Bound(
-                what: "slots wrongly taken for settled",
-                count: replicas.count { !replicator.census.unsettled.contains($0.shard) && !isAtRest($0) }, max: 0),
-        ]
+    /// The queues that are over their limits, and the cached counts that differ from a recount.
+    package var exceededBounds: [Bound] {
+        var found: [Bound] = []
+        var (copies, proposals, closings, wronglySettled): (Int, Int, Int, Int) = (0, 0, 0, 0)
+        for replica in replicator.configuredReplicas {
+            found.check("pending writes", replica.log.pendingCount, max: replica.pendingWritesMax)
+            found.check("request ids", replica.requests?.count ?? 0, max: Limits.requestIDsPerSlotMax)
+            found.check("request marks", replica.requests?.markCount ?? 0, max: Limits.requestMarksPerSlotMax)
+            if replica.pull != nil { copies += 1 }
+            if replica.proposer.proposal != nil { proposals += 1 }
+            if replica.leadership?.isClosing == true { closings += 1 }
+            if !replicator.census.unsettled.contains(replica.shard), !isAtRest(replica) { wronglySettled += 1 }
+        }
+        found.check("copies under way", copier.active.count, max: settings.pullsMax)
+        found.check("proposals under way", paxos.activeCount, max: settings.proposalsMax)
+        found.check("slots that close", reconfigurer.closingCount - merger.closingDonorCount, max: reconfigurer.closingMax)
+        found.check("fetches that wait", supplier.waitingCount, max: settings.waitingFetchesMax)
+        found.check("backlog bytes", replicator.backlog.bytes, max: replicator.backlog.bytesMax)
+        found.check("miscounted copies", abs(copies - copier.active.count), max: 0)
+        found.check("miscounted proposals", abs(proposals - paxos.activeCount), max: 0)
+        found.check("miscounted closings", abs(closings - reconfigurer.closingCount), max: 0)
+        found.check("miscounted slots", isCensusRight ? 0 : 1, max: 0)
+        found.check("slots wrongly taken for settled", wronglySettled, max: 0)
+        return found
     }
+
     private var isCensusRight: Bool {
         replicator.census.counts == replicator.replicas.reduce(into: SlotCensus.Counts()) { $0 &+= $1.census }
     }

@@ -327,13 +327,12 @@ package final class Admission: ServingPart {
         isStuck(replica) ? "writes of slot \(replica.shard) wait for their majority" : nil
     }
 
-    var bounds: [Bound] {
-        [
-            Bound(what: "held requests", count: queue.longestCount, max: Limits.requestsInFlightMax),
-            Bound(what: "parked requests", count: queue.parkedCount, max: Limits.requestsInFlightMax),
-            Bound(
-                what: "slots wrongly taken for steadily led",
-                count: census.steady.map(replica).count { !isFollowed($0, by: $0.memberCount - 1) }, max: 0),
-        ]
+    var exceededBounds: [Bound] {
+        let unfollowed: Int = census.steady.lazy.map(replica).count { !isFollowed($0, by: $0.memberCount - 1) }
+        var found: [Bound] = []
+        found.check("held requests", queue.longestCount, max: Limits.requestsInFlightMax)
+        found.check("parked requests", queue.parkedCount, max: Limits.requestsInFlightMax)
+        found.check("slots wrongly taken for steadily led", unfollowed, max: 0)
+        return found
     }
 }

@@ -23,7 +23,7 @@ final class WriteTogetherTests: XCTestCase {
     override func tearDown() {
         for host in nodes.hosts {
             XCTAssertEqual(host.answeredTwice, [], "answered twice")
-            XCTAssertEqual(host.node?.service.bounds.filter { $0.count > $0.max }.map(\.what), [])
+            XCTAssertEqual(host.node?.service.exceededBounds.map(\.what), [])
         }
     }
 

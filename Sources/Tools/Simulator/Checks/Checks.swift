@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -488,8 +489,9 @@ final class Checks {
 
     private func checkLimits(of node: SimulatedNode) {
         guard let process = node.process else { return }
-        for bound in process.service.bounds + [process.coordinator.bound]
-        where bound.count > bound.max {
+        var exceeded: [Bound] = process.service.exceededBounds
+        exceeded.check("requests in flight", process.coordinator.requestsInFlight, max: Limits.requestsInFlightMax)
+        for bound in exceeded {
             world.fail(.limit, "\(node) has \(bound.count) \(bound.what), the limit is \(bound.max)")
         }
     }

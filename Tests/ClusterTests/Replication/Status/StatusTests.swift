@@ -18,7 +18,7 @@ final class StatusTests: XCTestCase {
             nodes.run(for: .milliseconds(10))
             for host in nodes.hosts where host.isRunning {
                 guard let service = host.node?.service, case let replicator = service.replicator else { continue }
-                for bound in service.bounds { XCTAssertLessThanOrEqual(bound.count, bound.max, bound.what) }
+                XCTAssertEqual(service.exceededBounds.map(\.what), [])
                 var walk = replicator.reporter.beginStatusWalk()
                 replicator.reporter.advance(&walk, slotsMax: Slot.count)
                 let said = Set(walk.waiting.values.flatMap { $0.values.joined() })

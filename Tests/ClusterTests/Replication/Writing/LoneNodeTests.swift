@@ -62,7 +62,7 @@ final class LoneNodeTests: XCTestCase {
             for (key, entry) in quick.store.table(of: slot) { tally.add(entry, key: key) }
             XCTAssertEqual(quick.node?.replicator.replica(slot).tally, tally)
         }
-        XCTAssertEqual(quick.node?.service.bounds.filter { $0.count > $0.max }.map(\.what), [])
+        XCTAssertEqual(quick.node?.service.exceededBounds.map(\.what), [])
     }
 
     /// But for times, and versions: removals of what has expired come in between at other moments.
@@ -167,7 +167,7 @@ final class LoneNodeTests: XCTestCase {
         XCTAssertNil(first.answers[token])
         nodes.run(until: { first.answers[token] != nil })
         guard case .written? = first.answers[token] else { return XCTFail("\(String(describing: first.answers[token]))") }
-        for host in nodes.hosts { XCTAssertEqual(host.node?.service.bounds.filter { $0.count > $0.max }.map(\.what), []) }
+        for host in nodes.hosts { XCTAssertEqual(host.node?.service.exceededBounds.map(\.what), []) }
     }
 
     // MARK: Where it takes time to be durable
