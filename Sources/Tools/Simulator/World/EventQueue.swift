@@ -7,7 +7,8 @@ package struct EventQueue<Event> {
         let at: Instant
         let lot: UInt64
         let number: Int
-        let event: Event
+        /// In `events`. With the event itself here, each step through the heap would retain and release it.
+        let index: Int
 
         func isBefore(_ other: Entry) -> Bool {
             if at != other.at { return at < other.at }
@@ -16,6 +17,8 @@ package struct EventQueue<Event> {
     }
 
     private var heap: [Entry] = []
+    private var events: [Event?] = []
+    private var freeIndices: [Int] = []
     private var inserted = 0
     private var lots: Random
 
@@ -23,7 +26,9 @@ package struct EventQueue<Event> {
 
     package mutating func insert(_ event: Event, at instant: Instant) {
         inserted += 1
-        heap.append(Entry(at: instant, lot: lots.next(), number: inserted, event: event))
+        let index: Int = freeIndices.popLast() ?? events.count
+        if index == events.count { events.append(event) } else { events[index] = event }
+        heap.append(Entry(at: instant, lot: lots.next(), number: inserted, index: index))
         var child = heap.count - 1
         while child > 0, heap[child].isBefore(heap[(child - 1) / 2]) {
             heap.swapAt(child, (child - 1) / 2)
@@ -36,14 +41,15 @@ package struct EventQueue<Event> {
         heap.swapAt(0, heap.count - 1)
         heap.removeLast()
         sinkFirst()
-        return (first.at, first.event)
+        freeIndices.append(first.index)
+        return events[first.index].take().map { (first.at, $0) }
     }
 
     private mutating func sinkFirst() {
         var parent = 0
         while true {
             var least = parent
-            for child in [2 * parent + 1, 2 * parent + 2]
+            for child in (2 * parent + 1)...(2 * parent + 2)
             where child < heap.count && heap[child].isBefore(heap[least]) { least = child }
             if least == parent { return }
             heap.swapAt(parent, least)

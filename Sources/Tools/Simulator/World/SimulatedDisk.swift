@@ -68,8 +68,8 @@ package final class SimulatedDisk: Store {
 
     package func chunk(of slot: Slot, after key: [UInt8]?, bytesMax: Int) -> StoreChunk {
         let rest = (live.tables[slot] ?? [:])
-            .filter { item in key.map { $0.lexicographicallyPrecedes(item.key) } ?? true }
-            .sorted { $0.key.lexicographicallyPrecedes($1.key) }
+            .filter { item in key.map { precedes($0, item.key) } ?? true }
+            .sorted { precedes($0.key, $1.key) }
         var taken: [(key: [UInt8], entry: Entry)] = []
         var bytes = 0
         for item in rest {
@@ -84,7 +84,12 @@ package final class SimulatedDisk: Store {
     package func randomKey(in slot: Slot, count: Int, _ draw: (Int) -> Int) -> [UInt8]? {
         let index: Int = draw(max(count, 1))
         guard let table = live.tables[slot], !table.isEmpty else { return nil }
-        return table.keys.sorted { $0.lexicographicallyPrecedes($1) }[index % table.count]
+        return table.keys.sorted(by: precedes)[index % table.count]
+    }
+
+    /// Several times quicker than `lexicographicallyPrecedes` on keys with a common prefix.
+    private func precedes(_ one: [UInt8], _ other: [UInt8]) -> Bool {
+        one.withUnsafeBytes { one in other.withUnsafeBytes { one.compared(to: $0) < 0 } }
     }
 
     // Reads ahead take as long as the syncs under way, or a stall.
