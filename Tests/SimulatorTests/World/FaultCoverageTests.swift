@@ -31,25 +31,13 @@ final class FaultCoverageTests: XCTestCase {
     }
 
     private func effectiveFaults(_ request: PlanRequest) -> Set<String> {
-        let plan = Plan.made(by: request)
-        let faults = Dictionary(plan.steps.map { ("\($0.fault)", $0.fault) }) { first, _ in first }
         var effective: Set<String> = []
-        weak var world: World?
-        /// What had no effect yet when it was announced.
-        var announced: (fault: Fault, effect: Int, event: Int)?
-        let made = World(plan) { line in
-            guard let world else { return }
-            if let (fault, effect, event) = announced, event < world.counters.events {
-                if self.effect(of: fault, in: world) != effect { effective.insert(fault.name) }
-                announced = nil
-            }
-            guard let mark = line.range(of: "  fault: "), let fault = faults[String(line[mark.upperBound...])]
-            else { return }
-            // Lines of the same event were written before it was over.
-            announced = (fault, self.effect(of: fault, in: world), world.counters.events)
+        let world = World(.made(by: request))
+        world.beforeFault = { [unowned world] fault in
+            let before = self.effect(of: fault, in: world)
+            return { if self.effect(of: fault, in: world) != before { effective.insert(fault.name) } }
         }
-        world = made
-        made.run()
+        world.run()
         return effective
     }
 

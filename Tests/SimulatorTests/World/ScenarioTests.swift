@@ -40,6 +40,7 @@ final class ScenarioTests: XCTestCase {
                 $0.unheardBreakPermille = 0
             }
             let world = World(plan, print: answers.read)
+            world.onMessage = nil
             XCTAssertNil(world.run())
             let primaries = world.slots.flatMap { slot in
                 world.checks.model(of: slot)?.configurations.values.map(\.primary.node.text) ?? []

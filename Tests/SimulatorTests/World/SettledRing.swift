@@ -1,4 +1,5 @@
 import TorcBase
+import TorcModel
 import TorcWire
 import XCTest
 
@@ -7,12 +8,14 @@ import XCTest
 /// A ring that has settled, and what its nodes hear; nothing happens to it but what a test does.
 final class SettledRing {
     private(set) var world: World!
-    /// Gets each line of the trace, with the time.
-    private(set) var lines: [(at: Instant, text: String)] = []
+    private static let firstSaid: UInt64 = 1_000_000
+    private var arrivals: [(at: Instant, from: NodeID, to: Int, number: UInt64)] = []
 
     init(_ plan: Plan) {
-        world = World(plan) { [unowned self] line in
-            if let world { lines.append((world.now, line)) }
+        world = World(plan)
+        world.onMessage = { [unowned self] message, from, node in
+            guard case .response(let response) = message, response.number >= Self.firstSaid else { return }
+            arrivals.append((world.now, from, node.number, response.number - Self.firstSaid))
         }
         world.nodes[0].start(founding: world.slots)
         world.run(for: .milliseconds(100))
@@ -20,7 +23,7 @@ final class SettledRing {
         let isSettled = world.run(upTo: .seconds(60)) { world.checks.unsettled(in: world) == nil }
         XCTAssertTrue(isSettled, "\(String(describing: world.checks.unsettled(in: world)))")
         XCTAssertNil(world.failure)
-        lines = []
+        arrivals = []
     }
 
     subscript(number: Int) -> SimulatedNode { world.nodes[number] }
@@ -34,18 +37,12 @@ final class SettledRing {
 
     /// Says something that has a number and that no node does anything with.
     func say(_ number: UInt64, from: Int, to: Int) {
-        let words = ForwardedResponse(number: 1_000_000 + number, result: .again)
+        let words = ForwardedResponse(number: Self.firstSaid + number, result: .again)
         self[from].send(.response(words), to: self[to].name)
     }
 
     /// What was said by `say` and has arrived, in the order in which it did.
     func heard(from: Int, to: Int) -> [(at: Instant, number: UInt64)] {
-        lines.compactMap { line in
-            guard line.text.contains("\(self[from].name) to \(self[to].name): response("),
-                let start = line.text.range(of: "number: 1000")
-            else { return nil }
-            let digits = line.text[start.upperBound...].prefix { $0.isNumber }
-            return UInt64(digits).map { (line.at, $0) }
-        }
+        arrivals.filter { $0.from == self[from].name && $0.to == to && $0.number < 1_000 }.map { ($0.at, $0.number) }
     }
 }

@@ -35,6 +35,7 @@ final class SlowMemberTests: XCTestCase {
             $0.slots = 6
         }
         let world = World(plan, print: answers.read)
+        world.onMessage = nil
         XCTAssertNil(world.run(), "seed \(seed)")
         let begin = Int(Self.begin.wholeMilliseconds)
         let counted = answers.all.filter { answer in

@@ -7,14 +7,13 @@ struct Trace {
     /// Gets every line; nil: nobody reads.
     var print: ((String) -> Void)?
 
-    var isRead: Bool { print != nil }
-
     mutating func add(_ words: UInt64...) {
         for word in words { hash = (hash ^ word) &* 0x100_0000_01B3 }
     }
 
     /// Reflection names a private type by the address of its context, which differs from process to process.
     static func withoutAddresses(_ line: String) -> String {
+        guard line.utf8.contains(UInt8(ascii: "$")) else { return line }
         var line = line
         while let start = line.firstRange(of: "(unknown context at $"), let end = line[start.upperBound...].firstRange(of: ").") {
             line.removeSubrange(start.lowerBound..<end.upperBound)

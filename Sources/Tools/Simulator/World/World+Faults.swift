@@ -5,6 +5,8 @@ extension World {
     func perform(_ fault: Fault) {
         if isCloneRunning, !fault.isRecovery { return }
         note("fault: \(fault)", node: 0)
+        let afterwards: (() -> Void)? = beforeFault?(fault)
+        defer { afterwards?() }
         countFault()
         switch fault {
         // Who could tell a node that its disk is old must live to say so.

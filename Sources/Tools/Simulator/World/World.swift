@@ -57,6 +57,10 @@ package final class World {
     var promptSince = Instant.zero
     private var nextSampleAt = Instant.zero
     private var lastCounted = Instant.zero
+    /// Called before each fault. The closure that it returns is called after the fault.
+    var beforeFault: ((Fault) -> () -> Void)?
+    /// Called with each message that arrives. By default it prints a line of the trace, which is slow.
+    var onMessage: ((PeerMessage, _ from: NodeID, _ to: SimulatedNode) -> Void)?
     private(set) var trace = Trace()
     package private(set) var failure: Failure?
     package private(set) var counters = WorldCounters()
@@ -69,6 +73,10 @@ package final class World {
         for _ in 0..<plan.nodes { addNode() }
         for _ in 0..<plan.settings.gateways { addNode(isGateway: true) }
         targets.fail = { [unowned self] in fail(.targets, $0) }
+        guard print != nil else { return }
+        onMessage = { [unowned self] message, from, node in
+            if message.isTelling { trace.print?("\(elapsed.wholeMilliseconds) ms      \(from) to \(node): \(message)") }
+        }
     }
 
     /// A process keeps the node that it answers through, and is kept by it.
@@ -221,9 +229,7 @@ package final class World {
 
     func trace(_ message: PeerMessage, from: NodeID, to node: SimulatedNode) {
         counters.messages += 1
-        if trace.isRead, message.isTelling {
-            trace.print?("\(elapsed.wholeMilliseconds) ms      \(from) to \(node): \(message)")
-        }
+        onMessage?(message, from, node)
     }
 
     func traceBytes(_ bytes: [UInt8], to node: SimulatedNode) {
