@@ -37,7 +37,11 @@ extension TorcSlot {
     /// Of ranges: the first and the last, then those of the next.
     static func all(in ranges: JSONValue?) -> [TorcSlot] {
         let ends = ranges?.elements.compactMap { TorcSlot($0)?.number } ?? []
-        return stride(from: 0, to: ends.count - 1, by: 2).filter { ends[$0] <= ends[$0 + 1] }
-            .flatMap { (ends[$0]...ends[$0 + 1]).compactMap { TorcSlot($0) } }
+        var slots: [TorcSlot] = []
+        for index in stride(from: 0, to: ends.count - 1, by: 2) {
+            let (first, last): (Int, Int) = (ends[index], ends[index + 1])
+            if first <= last { slots.append(contentsOf: (first...last).compactMap { TorcSlot($0) }) }
+        }
+        return slots
     }
 }

@@ -41,7 +41,7 @@ final class ProcedureTests: XCTestCase {
             Script(sha: Array(repeating: $0, count: 40), text: Array(repeating: $0, count: 23_000), isReadOnly: false)
         }
         var procedure = Procedure(Array(repeating: command, count: calls), in: .zero, .two, isWrite: true)
-        procedure.scripts = (0..<calls).map { $0 % 7 == 3 ? nil : scripts[$0 % 2] }
+        procedure.scripts = (0..<calls).map { (call: Int) -> Script? in call % 7 == 3 ? nil : scripts[call % 2] }
         return procedure
     }
 

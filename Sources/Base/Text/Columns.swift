@@ -2,8 +2,9 @@
 package enum Columns {
     /// - Parameter firstNumber: the first of the columns that hold numbers, which are right-aligned.
     package static func lines(_ rows: [[String]], firstNumber: Int) -> [String] {
-        let widths: [Int] = (0..<(rows.map(\.count).max() ?? 0)).map { column in
-            rows.map { column < $0.count ? $0[column].count : 0 }.max() ?? 0
+        var widths: [Int] = Array(repeating: 0, count: rows.map(\.count).max() ?? 0)
+        for row in rows {
+            for (column, cell) in row.enumerated() { widths[column] = max(widths[column], cell.count) }
         }
         return rows.map { row in
             let cells = row.indices.map { column in

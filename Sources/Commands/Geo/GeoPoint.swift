@@ -16,7 +16,8 @@ struct GeoPoint {
     var geohash: [UInt8] {
         let letters = Array("0123456789bcdefghjkmnpqrstuvwxyz".utf8)
         let bits = GeoCell(of: self, latitudeMax: 90).bits
-        return (1...10).map { letters[Int(bits >> (52 - 5 * $0) & 31)] } + [letters[0]]
+        let text: [UInt8] = stride(from: 47, through: 2, by: -5).map { (shift: Int) in letters[Int(bits >> shift) & 31] }
+        return text + [letters[0]]
     }
 
     /// By the haversine formula.

@@ -34,6 +34,8 @@ package struct CommandPage: Sendable {
     /// Those of its group are left out.
     private let ownCategories: String?
 
+    /// Inlining this into each row of the tables would take the compiler minutes.
+    @inline(never)
     init(
         _ name: String, _ arity: Int, _ since: String, flags: String = "", categories: String? = nil, keys: [KeyPositions] = [],
         tips: String = "", cost: String = "O(1)", deprecated: (String, String)? = nil, takes words: String = "",

@@ -39,6 +39,7 @@ package struct KeyPositions: Sendable {
         KeyPositions(flags, first, 0, 1, .behind(keyword))
     }
 
+    @inline(never)
     private init(_ flags: String, _ first: Int, _ last: Int, _ step: Int, _ search: Search = .fixed) {
         self.search = search
         self.flags = flags.split(separator: " ").map(String.init)

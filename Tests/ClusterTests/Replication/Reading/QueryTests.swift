@@ -170,8 +170,10 @@ final class QueryTests: XCTestCase {
         let host = try XCTUnwrap(primary)
         let led = try XCTUnwrap(host.node).replicator.configurations.led.shards(of: try XCTUnwrap(host.node).replicator.me)
         let tags = TestNodes.keys.filter { led.contains(Slot(key: $0).shard) }
-        let names = tags.enumerated().flatMap { index, tag in
-            (0..<20 * (index + 1)).map { [UInt8(ascii: "{")] + tag + Array("}\($0)".utf8) }
+        var names: [[UInt8]] = []
+        for (index, tag) in tags.enumerated() {
+            let prefix: [UInt8] = [UInt8(ascii: "{")] + tag
+            for number in 0..<20 * (index + 1) { names.append(prefix + "}\(number)".utf8) }
         }
         for name in names { _ = try set(name, [1]) }
         _ = try set(tagged("expired"), [1], ttl: 1)
