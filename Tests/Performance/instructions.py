@@ -6,6 +6,7 @@ stopped (still_clock.c): under callgrind everything takes some fifty times as lo
 requests.
 """
 import argparse
+import dataclasses
 import json
 import os
 import re
@@ -34,6 +35,8 @@ SLACK = 0.05
 # The loads of the reference ring, on one connection. Which messages share a turn is a matter of chance, hence the wider slack.
 REFERENCE = loads.Shape(connections=1, pipeline=16, count=640, keys=1_000)
 REFERENCE_SLACK = 0.15
+# Across shards an MSET takes twenty times the instructions of any other request, so fewer give as steady a count.
+COSTLY = {'db 0: MSET of 10': dataclasses.replace(REFERENCE, count=96)}
 
 
 class CountedNode(processes.Node):
@@ -41,14 +44,14 @@ class CountedNode(processes.Node):
 
     dumps = 0
 
-    def start(self, seed=None):
+    def start(self, *seeds):
         ring = self.ring
         self.launch(['env', f'LD_PRELOAD={ring.library}', f'TORC_STILL_CLOCK={ring.control}', 'SWIFT_DETERMINISTIC_HASHING=1',
                      # The node's own, which it would begin anew for: callgrind does not go along.
                      'GLIBC_TUNABLES=glibc.malloc.tcache_count=4096',
                      'valgrind', '--tool=callgrind', '--instr-atstart=no', '--callgrind-out-file=counts', ring.program,
                      '-id', self.name, '-addr', f'{HOST}:{self.port}', '-data', 'data', '-storage', 'memory',
-                     *(['-join', f'{HOST}:{seed.port}'] if seed else []), *ring.flags], self.folder)
+                     *(['-join', ','.join(f'{HOST}:{seed.port}' for seed in seeds)] if seeds else []), *ring.flags], self.folder)
         return self
 
     def control(self, *words):
@@ -76,9 +79,9 @@ class CountedRing(processes.Ring):
         # Without its debugging information, which Debian's valgrind cannot read.
         self.program = os.path.join(self.folder, 'torc-node')
         subprocess.run(['strip', '-g', '-o', self.program, os.path.join(settings.binaries, 'torc-node')], check=True)
-        for number, port in enumerate(processes.free_ports(count)):
-            node = CountedNode(self, number, port)
-            self.nodes.append(node.start(self.nodes[0] if self.nodes else None).await_ready(300))
+        self.nodes = [CountedNode(self, number, port) for number, port in enumerate(processes.free_ports(count))]
+        for node in self.nodes: node.start(*(self.nodes if count > 1 else []))
+        for node in self.nodes: node.await_ready(300)
         self.await_settled(300)
 
     def load(self, verb, wire, requests, load='no', **flags):
@@ -117,7 +120,8 @@ def measure_reference(ring: CountedRing, entry: CountedNode, names: dict[int, st
     """
     generator, counts = loads.Generator(), {}
     for database, prefix in names.items():
-        def send(load: loads.Load, database: int = database) -> int: return generator.run(load, REFERENCE, [entry], database)[1]
+        def send(load: loads.Load, database: int = database, prefix: str = prefix) -> int:
+            return generator.run(load, COSTLY.get(f'{prefix}: {load.name}', REFERENCE), [entry], database)[1]
         for load in reference_loads.ALL: send(load)
         ring.count()
         for load in reference_loads.ALL * 2:
