@@ -88,10 +88,12 @@ def free_ports(count):
 
 def until(condition, seconds, what):
     """Polls; what is said of a condition that does not come true goes into the error."""
-    end = time.monotonic() + seconds
+    began = time.monotonic()
+    end = began + seconds
     while not (value := condition()):
         if time.monotonic() > end: raise TimeoutError(f'{what() if callable(what) else what}: not within {seconds} s')
-        time.sleep(0.02)
+        # A poll can cost the nodes more than the work that it waits for, so a long wait polls less often.
+        time.sleep(min(max(0.02, (time.monotonic() - began) / 50), 0.5))
     if (left := end - time.monotonic()) < seconds / 2:
         caller = sys._getframe(1)
         print(f'close call: {seconds - left:.1f} of {seconds} s at {os.path.basename(caller.f_code.co_filename)}:{caller.f_lineno}', flush=True)
