@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 import threading
 import time
+from collections.abc import Sequence
 
 from outcome import CLOSE_CALL, Outcome
 
@@ -44,17 +45,18 @@ class Runner:
         self.running: set[subprocess.Popen] = set()
         self.lock = threading.Lock()
 
-    def start(self, jobs: list[Job], workers: int, when_idle: bool = False, after: threading.Thread | None = None) -> threading.Thread:
-        """Has more workers take these jobs in order, once the worker `after` has ended. Returns the last of them."""
+    def start(self, jobs: list[Job], workers: int, when_idle: bool = False, after: Sequence[threading.Thread] = ()) -> list[threading.Thread]:
+        """Has more workers take these jobs in order, and returns them. Worker n first waits for the end of `after[n]`, if there is one."""
         queue = collections.deque(jobs)
 
-        def work(number: int) -> None:
-            if after: after.join()
+        def work(number: int, awaited: Sequence[threading.Thread]) -> None:
+            for worker in awaited: worker.join()
             self.work(queue, number, when_idle)
-        for _ in range(min(workers, WORKERS_MAX - len(self.workers))):
-            self.workers.append(threading.Thread(target=work, args=(len(self.workers),), daemon=True))
+        first = len(self.workers)
+        for index in range(min(workers, WORKERS_MAX - first)):
+            self.workers.append(threading.Thread(target=work, args=(first + index, after[index:index + 1]), daemon=True))
             self.workers[-1].start()
-        return self.workers[-1]
+        return self.workers[first:]
 
     def run_alone(self, jobs: list[Job]) -> None:
         """Runs these one after the other, before any worker is started."""

@@ -3,6 +3,7 @@
     main.py units DEBUG_FOLDER     the unit tests
     main.py quick DEBUG_FOLDER     most of those, a ring of real nodes, and a few seeds of the simulator
     main.py all RELEASE_FOLDER     all but the unit tests, on the programs as they are shipped
+    main.py modules                prints the test modules that `all` needs
 """
 import glob
 import os
@@ -14,8 +15,10 @@ import sys
 from jobs import Job, Runner
 
 # Each class runs once: these on optimized programs, without which they are too slow, and all others in the debug build.
-OPTIMIZED = re.compile(r'(SimulatorTests|Integration)\.|.*\.(KeyHistory(Scale|Property)|DiskStoreCrash|StoreModel|ShardLog|RESPReader)Tests'
-                       r'|ClusterTests\.(Spreading|RingNode|LargeSlot|Order)Tests')
+OPTIMIZED_CLASSES = {'SimulatorTests': '.*', 'Integration': '.*', 'HistoryTests': 'KeyHistory(Scale|Property)Tests',
+                     'StorageTests': '(DiskStoreCrash|StoreModel)Tests', 'ReplicationTests': 'ShardLogTests',
+                     'ProtocolTests': 'RESPReaderTests', 'ClusterTests': '(Spreading|RingNode|LargeSlot|Order)Tests'}
+OPTIMIZED = re.compile('|'.join(rf'{module}\.{classes}' for module, classes in OPTIMIZED_CLASSES.items()))
 # The quick run leaves these unit tests to the full one, which makes up for the time that its real nodes take.
 SLOW = re.compile(r'ClusterTests\.(Cut|LongCommand|Settings)Tests|ServerTests\.(ClientsLimits|Links|RedisJobs)Tests'
                   r'|StorageTests\.(TableModel|MergingBehind|StoreConformance)Tests|CLITests\.BackupChainTests'
@@ -86,14 +89,18 @@ def start_all(runner: Runner, folder: str) -> None:
     instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder], is_one_test=True)
     model = Job('the model of splits and merges', [sys.executable, '-B', 'Tests/Models/shapes.py'], is_one_test=True)
     # Tests in real time have timeouts, so few run at once. The suite sends one command at a time, and mostly waits for syncs.
-    runner.start([suite], workers=1)
+    serial = runner.start([suite], workers=1)
     busy = runner.start([job for job in real if BUSY.match(job.name)], workers=1)
-    runner.start([*(job for job in real if not BUSY.match(job.name)), instructions], workers=2, after=busy)
+    # Two workers follow the busy tests, and a third the suite. Short jobs come last, so that all workers end together.
+    runner.start([instructions, *(job for job in real if not BUSY.match(job.name))], workers=3, after=[*busy, *busy, *serial])
     runner.start(longest_first([*virtual, model]), workers=min(CORES, 4), when_idle=True)
 
 
 def main() -> int:
     starts = {'units': start_units, 'quick': start_quick, 'all': start_all}
+    if sys.argv[1:] == ['modules']:
+        print(*OPTIMIZED_CLASSES)
+        return 0
     if len(sys.argv) != 3 or sys.argv[1] not in starts: sys.exit(__doc__)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     runner = Runner()
