@@ -35,7 +35,7 @@ SLACK = 0.05
 # The loads of the reference ring, on one connection. Which messages share a turn is a matter of chance, hence the wider slack.
 REFERENCE = loads.Shape(connections=1, pipeline=16, count=640, keys=1_000)
 REFERENCE_SLACK = 0.15
-# Across shards an MSET takes twenty times the instructions of any other request, so fewer give as steady a count.
+# Across shards an MSET takes fifteen times the instructions of any other request, so a shorter run gives the same count.
 COSTLY = {'db 0: MSET of 10': dataclasses.replace(REFERENCE, count=96)}
 
 

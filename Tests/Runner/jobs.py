@@ -45,8 +45,9 @@ class Runner:
         self.running: set[subprocess.Popen] = set()
         self.lock = threading.Lock()
 
-    def start(self, jobs: list[Job], workers: int, when_idle: bool = False, after: Sequence[threading.Thread] = ()) -> list[threading.Thread]:
-        """Has more workers take these jobs in order, and returns them. Worker n first waits for the end of `after[n]`, if there is one."""
+    def start(self, jobs: list[Job], workers: int, when_idle: bool = False,
+              after: Sequence[list[threading.Thread]] = ()) -> list[threading.Thread]:
+        """Starts workers that take these jobs in order, and returns them. Worker n first waits for those in `after[n]`, if given."""
         queue = collections.deque(jobs)
 
         def work(number: int, awaited: Sequence[threading.Thread]) -> None:
@@ -54,7 +55,7 @@ class Runner:
             self.work(queue, number, when_idle)
         first = len(self.workers)
         for index in range(min(workers, WORKERS_MAX - first)):
-            self.workers.append(threading.Thread(target=work, args=(first + index, after[index:index + 1]), daemon=True))
+            self.workers.append(threading.Thread(target=work, args=(first + index, after[index] if after else []), daemon=True))
             self.workers[-1].start()
         return self.workers[first:]
 

@@ -91,8 +91,8 @@ def start_all(runner: Runner, folder: str) -> None:
     # Tests in real time have timeouts, so few run at once. The suite sends one command at a time, and mostly waits for syncs.
     serial = runner.start([suite], workers=1)
     busy = runner.start([job for job in real if BUSY.match(job.name)], workers=1)
-    # Two workers follow the busy tests, and a third the suite. Short jobs come last, so that all workers end together.
-    runner.start([instructions, *(job for job in real if not BUSY.match(job.name))], workers=3, after=[*busy, *busy, *serial])
+    # Two workers start after the busy tests, and a third once the suite has ended too. The longest job goes first.
+    runner.start([instructions, *(job for job in real if not BUSY.match(job.name))], workers=3, after=[busy, busy, busy + serial])
     runner.start(longest_first([*virtual, model]), workers=min(CORES, 4), when_idle=True)
 
 
