@@ -102,6 +102,7 @@ let package = Package(
         .systemLibrary(name: "CTorcCommit", path: "Sources/System/CCommit"),
         .target(name: "CTorcStamp", path: "Sources/System/CStamp", cxxSettings: linkedGitFiles()),
         face("CTorcGNU"),
+        face("CTorcAIO"),
         // Debian's libtomlplusplus-dev: headers alone, nothing of it is linked.
         face("CTorcTOML"),
         face("CTorcDecimal"),
@@ -136,7 +137,7 @@ let package = Package(
             ]),
         layer(
             "TorcStorage",
-            on: ["TorcStore", "TorcModel", "TorcBase", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
+            on: ["TorcStore", "TorcModel", "TorcBase", "CTorcAIO", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcCrypto", on: ["CTorcOpenSSL"]),
         layer("TorcUV", on: ["TorcCrypto", "CTorcUV"]),
         layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),

@@ -10,7 +10,8 @@ extension FileSystem {
     static func openAgain(_ path: String) throws(Failure) -> Int32 { try open(path, flags: O_WRONLY) }
 
     /// Zeros at the beginning of a file, which is made where there is none; on the disk when this returns.
-    static func writeZeros(_ count: Int, to path: String) throws(Failure) {
+    /// - Parameter uncached: drop the whole file from the page cache afterwards.
+    static func writeZeros(_ count: Int, to path: String, uncached: Bool) throws(Failure) {
         let file: Int32 = try open(path, flags: O_WRONLY | O_CREAT)
         defer { close(file) }
         // Larger writes create larger page cache folios, and every later append and sync walks all blocks of its folio.
@@ -21,7 +22,37 @@ extension FileSystem {
             rest -= min(rest, zeros.count)
         }
         try sync(file)
+        if uncached { posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED) }
     }
+
+    /// Writes the outputs one after another, in as few calls as it can. A call that ends inside an uncached block makes the kernel
+    /// read that block first.
+    static func write(_ outputs: [Output], to file: Int32, at offset: Int) throws(Failure) {
+        var pieces: [iovec] = []
+        for output in outputs {
+            output.forEachPiece { pieces.append(iovec(iov_base: .init(mutating: $0.baseAddress), iov_len: $0.count)) }
+        }
+        // The pieces point into arrays, whose storage stays in place while they live.
+        defer { withExtendedLifetime(outputs) {} }
+        var (first, offset): (Int, Int) = (0, offset)
+        while first < pieces.count {
+            var done: Int = pieces[first...].withUnsafeBufferPointer {
+                pwritev(file, $0.baseAddress, Int32(min($0.count, piecesPerWriteMax)), offset)
+            }
+            if done < 0, errno == EINTR { continue }
+            if done < 0 { throw .last }
+            offset += done
+            while first < pieces.count, done >= pieces[first].iov_len {
+                done -= pieces[first].iov_len
+                first += 1
+            }
+            guard done > 0 else { continue }
+            pieces[first] = iovec(iov_base: pieces[first].iov_base + done, iov_len: pieces[first].iov_len - done)
+        }
+    }
+
+    /// Linux's `IOV_MAX`.
+    private static let piecesPerWriteMax: Int = 1_024
 
     /// Nil: there is none.
     static func size(of path: String) -> Int? {
@@ -71,6 +102,8 @@ extension FileSystem {
         var status = stat()
         guard fstat(file, &status) == 0 else { throw .last }
         let size = min(max(Int(status.st_size) - offset, 0), bytesMax)
+        // Reading ahead would cache the blocks that direct writes are about to fill.
+        if offset + size < status.st_size { posix_fadvise(file, 0, 0, POSIX_FADV_RANDOM) }
         var code: Int32 = 0
         bytes.removeAll(keepingCapacity: size <= bytes.capacity)
         bytes.append(upTo: size) { start in

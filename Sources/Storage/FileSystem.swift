@@ -84,19 +84,13 @@ enum FileSystem {
         guard fsync(file) == 0 else { throw .last }
     }
 
-    static func writeAll(_ bytes: [UInt8], to file: Int32) throws(Failure) { try writeAll(Output(bytes), to: file) }
-
-    static func writeAll(_ output: Output, to file: Int32) throws(Failure) {
-        var failure: Failure?
-        output.forEachPiece { piece in
-            var done: Int = 0
-            while done < piece.count, failure == nil {
-                let count: Int = Glibc.write(file, piece.baseAddress.map { $0 + done }, piece.count - done)
-                if count < 0, errno != EINTR { failure = .last }
-                done += max(count, 0)
-            }
+    static func writeAll(_ bytes: [UInt8], to file: Int32) throws(Failure) {
+        var done: Int = 0
+        while done < bytes.count {
+            let count: Int = bytes[done...].withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
+            if count < 0, errno != EINTR { throw .last }
+            done += max(count, 0)
         }
-        if let failure { throw failure }
     }
 
     static func syncFolder(_ path: String) throws(Failure) {

@@ -32,6 +32,7 @@ extension DiskStore: MeasuredStore {
         text.add("torc_disk_expiring_entries", .gauge, "Entries with a ttl that are on disk only.", expiries.count)
         text.add(
             "torc_log_sync_duration_seconds", "Syncs of the log, each for all writes that waited.", [([], syncTimes)])
+        text.add("torc_log_direct_syncs_total", .counter, "Those that needed no thread.", directSync?.count ?? 0)
         text.add("torc_log_written_bytes_total", .counter, "Bytes that have come to the log.", logBytes)
         text.add("torc_log_behind_bytes", .gauge, "Those that RocksDB has not got yet.", writeBack.behindBytes)
         if let space = FileSystem.space(path) {

@@ -30,9 +30,9 @@ LONG = re.compile(r'.*(Swift Testing|Defect|TargetsProperty|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.
 BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|queues|sentinel_clients|applications|shards)'
                   r'|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
-# Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page, and
-# BullMQ's patience with a long script.
-ALONE = ('Integration.PauseTests', 'clients.test_board', 'clients.test_long_commands')
+# Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page,
+# BullMQ's patience with a long script, and the 2 ms after which a commit notice needs a message of its own.
+ALONE = ('Integration.PauseTests', 'clients.test_board', 'clients.test_long_commands', 'clients.test_wakeups')
 # A ring of three is one shard. These run again with a shard for each slot, as an upgraded ring has.
 PER_SLOT = ('backup', 'caches', 'collections', 'cross_slot', 'databases', 'differential', 'introspection', 'large_scripts', 'plan', 'pubsub',
             'redis_72', 'relocation', 'retries', 'scripts', 'tracking', 'transactions', 'waiting', 'whole_ring')

@@ -69,8 +69,13 @@ final class CrashingWriter: XCTestCase {
         let report = try FileHandle(forUpdating: URL(fileURLWithPath: "\(folder)/report"))
         try report.seekToEnd()
         FaultyDisk.reportSyncs(to: report)
-        let store = try DiskStore(
-            path: "\(folder)/db", policy: policy, tuning: Self.tuning(environment[Self.stepVariable]), wake: {})
+        var tuning = Self.tuning(environment[Self.stepVariable])
+        tuning.allowsDirectWrites = true
+        tuning.onDirectWrite = { file, range, outcome in
+            if outcome == .durable { FaultyDisk.noteDirectWrite(file, endingAt: range.upperBound) }
+            return outcome
+        }
+        let store = try DiskStore(path: "\(folder)/db", policy: policy, tuning: tuning, wake: {})
         let before = try Self.lastBatch(in: store)
         var reported: Ticket = 0
         var awaited: Ticket = 0
@@ -78,6 +83,13 @@ final class CrashingWriter: XCTestCase {
             Self.batch(number).forEach { store.apply($0) }
             let mustSync = number % 10 == 0
             let ticket = store.commit(mustSync: mustSync)
+            // Groups of a few batches are small enough for direct writes.
+            if let sync = store.directSync {
+                repeat {
+                    sync.finish()
+                    sync.start()
+                } while number % 3 == 0 && store.durable < ticket && store.failure == nil && usleep(50) == 0
+            }
             // Where the policy lets a batch go unsynced, a power cut may take it: only what must be synced counts.
             if !onlySynced || policy == .always || mustSync { awaited = ticket }
             // Now and then there is a moment at which all that counts is durable.

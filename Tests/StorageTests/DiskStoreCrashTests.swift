@@ -23,7 +23,8 @@ final class DiskStoreCrashTests: XCTestCase {
     /// Between any two of append, sync, write-back, flush and removal of segments; then it goes on from there.
     func test_killAtEachStep_leavesAPrefixWithAllThatWasDurable() throws {
         for step in StorageStep.allCases {
-            for (policy, count) in [(SyncPolicy.always, 1), (.never, 2), (.everysec, 7)] {
+            for (policy, count) in [(SyncPolicy.always, 1), (.never, 2), (.everysec, 7)]
+            where step != .writtenDirectly || policy == .always {
                 let folder = try TemporaryFolder()
                 let report = folder.file("report")
                 XCTAssertTrue(FileManager.default.createFile(atPath: report, contents: nil))

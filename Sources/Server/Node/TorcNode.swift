@@ -28,6 +28,7 @@ final class TorcNode {
     let address: NodeAddress
     let sockets: NodeSockets
     let store: any Store
+    let directSync: DirectSync?
     let descriptors: Descriptors
     let trust: Trust
     let book: AddressBook
@@ -79,6 +80,7 @@ final class TorcNode {
         self.address = address
         self.sockets = sockets
         self.store = store
+        directSync = (store as? DiskStore)?.directSync
         memory = MemoryBound(memoryBytes: (store as? any MeasuredStore)?.memoryBytesMax ?? .max)
         self.descriptors = descriptors
         self.trust = trust
@@ -219,7 +221,11 @@ final class TorcNode {
         log.info("makes a new ring")
         ringNode.foundSlots()
         let ticket = store.commit(mustSync: true)
-        while store.durable < ticket, store.failure == nil { usleep(1_000) }
+        while store.durable < ticket, store.failure == nil {
+            directSync?.start()
+            usleep(1_000)
+            directSync?.finish()
+        }
         guard store.failure == nil else { return }
         ringNode.begin(RingID(rawValue: .random(in: 1 ... .max)))
     }
@@ -235,6 +241,7 @@ final class TorcNode {
         node.endTurn()
         guard node.phase != .over else { return }
         links.flush()
+        directSync?.start()
         clients.flush()
         if let next = node.nextTurnAt, next != turnerDueAt || !turner.isStarted {
             turnerDueAt = next
@@ -259,7 +266,7 @@ final class TorcNode {
         log.warning("one turn of the loop took \(span.wholeMicroseconds / 1_000) ms")
     }
 
-    /// The storage thread has made more durable.
+    /// More may have become durable.
     func onDurable() {
         _ = now
         ringNode.onDurable()

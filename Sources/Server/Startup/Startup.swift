@@ -83,6 +83,12 @@ struct Startup {
         defer { (store as? DiskStore)?.close() }
         try Startup.make { () throws(IOError) in
             wakeup.set(try Wakeup(loop) { [unowned node] in node.onDurable() })
+            if let sync = node.directSync {
+                _ = try EventWatcher(loop, descriptor: sync.completions) { [unowned node] in
+                    sync.finish()
+                    node.onDurable()
+                }
+            }
             try node.listenToSignals()
         }
         try node.usePasswordFile()
@@ -234,7 +240,7 @@ struct Startup {
         return try Startup.make { () throws(StoreError) in
             try DiskStore(
                 in: folder, policy: options.fsync, memoryBytesMax: memoryBytes,
-                openTablesMax: descriptors.tablesMax, wake: { wakeup.wake() })
+                openTablesMax: descriptors.tablesMax, syncsDirectly: true, wake: { wakeup.wake() })
         }
     }
 

@@ -19,8 +19,8 @@ package final class DiskStore: Store {
     /// Of the database: what this version writes. Format 3 had no log beside it, format 4 no digests of large values, format 5 no names
     /// longer than keys, format 6 no spaces and no replies of procedures, format 7 no locks and no users,
     /// format 8 a record for each remembered request (`FormatUpgrade`), format 9 no keys above 4 KiB or values above 16 MiB,
-    /// format 11 no patches and no references to log entries.
-    static let format: UInt32 = 13
+    /// format 11 no patches and no references to log entries, format 13 no paged strings and no padding in the log.
+    static let format: UInt32 = 14
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 
@@ -62,6 +62,8 @@ package final class DiskStore: Store {
     private let log: Log
     private let thread: SyncThread
     private let times: SyncTimes
+    /// Nil if every sync needs the thread.
+    package let directSync: DirectSync?
     let writeBack: WriteBack
     private let tidier: Tidier
     private let room: DiskRoom
@@ -83,14 +85,16 @@ package final class DiskStore: Store {
     /// - Parameters:
     ///   - memoryBytesMax: what the table may take; 0: no limit.
     ///   - openTablesMax: files of RocksDB that may be open at a time.
+    ///   - syncsDirectly: true if the caller will drive `directSync`.
     ///   - wake: called when `durable` has grown later than in `commit`, when something was fetched, and when `failure`
     ///     is set; mostly on another thread, and never after `close`.
     package convenience init(
-        in folder: DataFolder, policy: SyncPolicy, memoryBytesMax: Int = 0, openTablesMax: Int = 256,
+        in folder: DataFolder, policy: SyncPolicy, memoryBytesMax: Int = 0, openTablesMax: Int = 256, syncsDirectly: Bool = false,
         wake: @escaping @Sendable () -> Void
     ) throws(StoreError) {
         var tuning = DiskTuning(diskBytes: FileSystem.space(folder.path)?.total ?? .max)
         if memoryBytesMax > 0 { tuning.limitMemory(to: memoryBytesMax) }
+        tuning.allowsDirectWrites = syncsDirectly
         tuning.rocks.openFilesMax = Int32(clamping: openTablesMax)
         try self.init(path: folder.path, mustExist: folder.ring != nil, policy: policy, tuning: tuning, wake: wake)
     }
@@ -107,7 +111,8 @@ package final class DiskStore: Store {
         let (database, log) = (opening.database, opening.log)
         let times = SyncTimes()
         let thread = SyncThread(
-            policy: policy, room: tuning.behindBytesMax, sync: { times.measure { Self.sync(log) } }, wake: wake)
+            policy: policy, room: tuning.behindBytesMax, sync: { times.measure { Self.sync(log) } },
+            canWriteDirectly: { log.canWriteDirectly }, wake: wake)
         let room = DiskRoom(path: path)
         let tidier = Tidier(tuning.rocks.tidying) { removals in
             // A merge that fills the disk would end the node.
@@ -121,6 +126,7 @@ package final class DiskStore: Store {
         self.log = log
         self.thread = thread
         self.times = times
+        directSync = DirectSync(log, thread, times)
         self.tidier = tidier
         self.room = room
         self.writeBack = writeBack
@@ -211,6 +217,7 @@ package final class DiskStore: Store {
             _ = takeFetched()
             makeRoom(bucketsMax: Self.bucketsMax)
             expiries.onTick()
+            if case let padding = log.takePaddingBytes(), padding > 0 { notedBytes = writeBack.note(bytes: padding) }
             if let error = expiries.failure, thread.fail(error) { wake() }
         }
         stretches.onTick()
@@ -237,7 +244,7 @@ package final class DiskStore: Store {
                 try log.append(&batch)
                 sequence += 1
                 if log.isSegmentFull { segmentEntries = SegmentEntries() }
-                notedBytes = writeBack.note(bytes: bytes)
+                notedBytes = writeBack.note(bytes: bytes + log.takePaddingBytes())
             } catch {
                 batch.removeAll()
                 if thread.fail(error.error(log: log.folder, database: database.path)) { wake() }

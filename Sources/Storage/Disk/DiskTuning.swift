@@ -6,6 +6,8 @@ struct DiskTuning: Sendable {
     /// So many bytes may wait to be written by the next sync. Beyond, whoever appends writes them: a disk that stands still is
     /// not to fill the memory.
     var waitingBytesMax = 64 << 20
+    /// Whether the store's owner drives `DiskStore.directSync`, so that small syncs need no thread.
+    var allowsDirectWrites: Bool = false
     /// The write-back reads the log whenever it has grown by this much.
     var writeBackBytes = 4 << 20
     /// How often it checks whether the log is quiet: then it writes a checkpoint.
@@ -36,6 +38,8 @@ struct DiskTuning: Sendable {
     var memoryBytesMax = Int.max
     /// Told on any thread.
     var onStep: (@Sendable (StorageStep) -> Void)?
+    /// Is shown each direct write that has ended, and may replace its outcome.
+    var onDirectWrite: DirectWriter.Observer?
     /// Told on a thread that is about to read what the loop will need: tests hold it there.
     var onReadAhead: (@Sendable () -> Void)?
 }

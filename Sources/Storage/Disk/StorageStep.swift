@@ -4,6 +4,7 @@ enum StorageStep: String, CaseIterable, Sendable {
     case begunSegment
     case appended
     case synced
+    case writtenDirectly
     case writtenBack
     case flushed
     case removedSegment

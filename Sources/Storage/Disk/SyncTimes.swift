@@ -1,7 +1,7 @@
 import Synchronization
 import TorcBase
 
-/// How long syncs took. Noted by the thread that syncs, read by the loop's.
+/// How long syncs took. Any thread may note and read them.
 final class SyncTimes: Sendable {
     private let histogram = Mutex(DurationHistogram())
 
@@ -9,9 +9,12 @@ final class SyncTimes: Sendable {
 
     func measure<Result>(_ sync: () -> Result) -> Result {
         let begin: SuspendingClock.Instant = .now
-        let result = sync()
+        defer { note(since: begin) }
+        return sync()
+    }
+
+    func note(since begin: SuspendingClock.Instant) {
         let nanoseconds: Double = (.now - begin) / .nanoseconds(1)
         histogram.withLock { $0.note(nanoseconds: UInt64(max(nanoseconds, 0))) }
-        return result
     }
 }

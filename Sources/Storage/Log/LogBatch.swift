@@ -29,7 +29,15 @@ struct LogBatch {
     }
 
     /// Whether it is not too large for a frame.
-    var isFrame: Bool { UInt32(exactly: count - LogFrame.headBytes) != nil }
+    var isFrame: Bool { UInt32(exactly: count - LogFrame.headBytes + DirectWriter.blockBytes) != nil }
+
+    /// No change may follow.
+    mutating func pad(by count: Int) {
+        output.bytes.append(upTo: count) { start in
+            start.update(repeating: LogChange.Tag.padding.rawValue, count: count)
+            return count
+        }
+    }
 
     /// Makes it a frame, which it must be able to be.
     mutating func seal(sequence: UInt64, synced: UInt64, salt: UInt64) {

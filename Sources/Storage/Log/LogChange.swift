@@ -17,6 +17,8 @@ enum LogChange {
 
     /// On disk: do not change.
     enum Tag: UInt8 {
+        /// The rest of the frame has no changes.
+        case padding = 0
         case put = 1
         case delete = 2
         case putAll = 3
@@ -33,7 +35,7 @@ enum LogChange {
         try bytes.withUnsafeBufferPointer { buffer throws(StorageFailure) in
             let buffer = UnsafeRawBufferPointer(buffer)
             var place = Place(buffer: buffer, bytes: bytes, offset: range.lowerBound, end: min(range.upperBound, buffer.count))
-            while place.offset < place.end {
+            while place.offset < place.end, buffer[place.offset] != Tag.padding.rawValue {
                 let change: LogChange
                 do throws(DecodeError) { change = try place.next() } catch { throw .undecodable(error) }
                 try body(change)
@@ -83,7 +85,7 @@ enum LogChange {
             case .clear: return try read { reader throws(DecodeError) in .clear(try reader.read()) }
             case .apply: return .apply(try readShard(), Version(rawValue: try readNumber()))
             case .applyEntry: return .applyEntry(try readShard(), try readBytes())
-            case nil: throw .invalid("change \(byte)")
+            case .padding, nil: throw .invalid("change \(byte)")
             }
         }
 

@@ -1,60 +1,76 @@
-/// Files of the log's folder that wait to become segments: ones that have done their service, or have been made ahead.
+import Synchronization
+
+/// Files in the log's folder that wait to become segments: used ones, and ones that were made ahead. Any thread may use it.
 ///
-/// To write over what a file has, where its blocks are, changes nothing in the file system, so a sync has nothing to write
-/// but the batches: to append makes it commit its journal each time, for which all who sync on that disk wait.
+/// Overwriting blocks that a file already has changes nothing in the file system, so a sync writes only the batches. Appending makes
+/// the file system commit its journal at each sync, which delays everything that syncs on that disk.
 ///
-/// Invariant: each begins with zeros where a segment has its head, durably, and is nobody's. What lies behind has the salt
-/// of another segment, or none: it is no frame of the one that the file will be.
-struct SpareSegments {
-    /// About as many as one checkpoint lets go; more are removed.
+/// Invariant: each file durably begins with zeros where a segment has its head, and nobody else uses it. The rest has the salt of
+/// another segment, or none, so it holds no frame of the segment that the file will become.
+final class SpareSegments: Sendable {
+    private static let suffix: String = ".spare"
+
+    /// About as many as one checkpoint frees; more are removed.
     private let countMax: Int
+    private let segmentBytes: Int
     private let folder: String
-    private var paths: [String] = []
-    private var number = 0
+    private let state: Mutex<(paths: [String], lastNumber: Int)> = Mutex(([], 0))
 
     /// Takes over what an earlier process has left.
-    init(folder: String, tuning: DiskTuning) {
-        self.folder = folder
-        let segmentBytes: Int = tuning.segmentBytes
+    /// - Parameter uncached: drop the files from the page cache, since the kernel declines direct writes to cached pages.
+    init(folder: String, tuning: DiskTuning, uncached: Bool) {
+        (self.folder, segmentBytes) = (folder, tuning.segmentBytes)
         countMax = max(4, tuning.checkpointLogBytes / segmentBytes)
         for name in FileSystem.names(in: folder) where name.hasSuffix(Self.suffix) {
             // Other files are nobody's business.
             guard let number = UInt32(name.dropLast(Self.suffix.count)) else { continue }
-            self.number = max(self.number, Int(number))
-            let path = "\(folder)/\(name)"
-            if !Self.prepare(path, segmentBytes: segmentBytes) || !add(path) { FileSystem.remove(path) }
+            state.withLock { $0.lastNumber = max($0.lastNumber, Int(number)) }
+            adopt("\(folder)/\(name)", uncached: uncached)
         }
     }
 
-    private static let suffix = ".spare"
+    var isEmpty: Bool { state.withLock { $0.paths.isEmpty } }
 
-    var isEmpty: Bool { paths.isEmpty }
+    func take() -> String? { state.withLock { $0.paths.popLast() } }
 
-    /// The path for another one.
-    mutating func nextPath() -> String {
-        number += 1
-        return "\(folder)/\(number)\(Self.suffix)"
+    func removeAll() { while let path = take() { FileSystem.remove(path) } }
+
+    /// Makes a file of zeros. If that fails, segments grow as they are written, which is as safe but slower.
+    func makeOne(uncached: Bool) { add(nextPath(), zeroing: segmentBytes, uncached: uncached) }
+
+    /// Keeps the file of a segment that is no longer needed, or removes it.
+    func recycle(_ path: String, uncached: Bool) {
+        let spare: String = nextPath()
+        do throws(FileSystem.Failure) { try FileSystem.move(path, to: spare) } catch { return FileSystem.remove(path) }
+        adopt(spare, uncached: uncached)
     }
 
-    mutating func take() -> String? { paths.popLast() }
-
-    /// Adds a file that is prepared.
-    /// - Returns: whether it is wanted; else nobody knows of it.
-    mutating func add(_ path: String) -> Bool {
-        guard paths.count < countMax else { return false }
-        paths.append(path)
-        return true
+    private func nextPath() -> String {
+        state.withLock { state in
+            state.lastNumber += 1
+            return "\(folder)/\(state.lastNumber)\(Self.suffix)"
+        }
     }
 
-    /// Zeros its head, and syncs that.
-    /// - Returns: whether it may be added. A file whose last batch was large is of no use.
-    static func prepare(_ path: String, segmentBytes: Int) -> Bool {
-        guard let size = FileSystem.size(of: path), size >= segmentBytes, size <= 2 * segmentBytes else { return false }
+    /// A file whose last batch was large is of no use.
+    private func adopt(_ path: String, uncached: Bool) {
+        guard let size = FileSystem.size(of: path), size >= segmentBytes, size <= 2 * segmentBytes else {
+            return FileSystem.remove(path)
+        }
+        add(path, zeroing: LogSegment.headBytes, uncached: uncached)
+    }
+
+    private func add(_ path: String, zeroing count: Int, uncached: Bool) {
         do throws(FileSystem.Failure) {
-            try FileSystem.writeZeros(LogSegment.headBytes, to: path)
-            return true
+            try FileSystem.writeZeros(count, to: path, uncached: uncached)
         } catch {
-            return false
+            return FileSystem.remove(path)
         }
+        let isWanted: Bool = state.withLock { state in
+            guard state.paths.count < countMax else { return false }
+            state.paths.append(path)
+            return true
+        }
+        if !isWanted { FileSystem.remove(path) }
     }
 }

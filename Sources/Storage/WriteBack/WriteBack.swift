@@ -18,7 +18,7 @@ final class WriteBack: Sendable {
     private struct State {
         /// Bytes of log that have come since the thread last began to read.
         var bytes = 0
-        /// Bytes of log that have come, that were read again, and that RocksDB has.
+        /// Bytes of log that have come, that were read again, and that RocksDB has. Padding may be read before it is noted.
         var noted: Int = 0
         /// `noted` after the latest very large batch.
         var veryLargeEnd: Int = 0
@@ -81,7 +81,7 @@ final class WriteBack: Sendable {
     var stored: UInt64 { storedBatch.load(ordering: .acquiring) }
 
     /// Bytes of log that the database has not got yet.
-    var behindBytes: Int { state.withLock { $0.noted - $0.written } }
+    var behindBytes: Int { state.withLock { max(0, $0.noted - $0.written) } }
 
     /// Those of them that the thread has not even read.
     var unreadBytes: Int { state.withLock { $0.noted - $0.read } }
@@ -126,10 +126,8 @@ final class WriteBack: Sendable {
                 writer: DatabaseWriter(database, behind: last, replayTo: replayedTo, tuning: tuning, noteRemovals: noteRemovals))
             do throws(StorageFailure) {
                 while case let task = state.wait(nextTask), task != .end {
-                    if task != .look || work.isHurried() {
-                        if room.isAmple { log.prepareSpare() }
-                        try work.read(isCheckpointDue: task == .checkpoint)
-                    }
+                    if room.isAmple { log.prepareSpare() }
+                    if task != .look || work.isHurried() { try work.read(isCheckpointDue: task == .checkpoint) }
                     look(database)
                     guard room.isShort else { continue }
                     // The log gives its room back, and so do deletes.

@@ -16,6 +16,8 @@ enum FaultyDisk {
         var synced: [String: [Range<Int>]] = [:]
     }
     private static let rewrites = Mutex(Rewrites())
+    /// Where the last write of frames to each segment ended, by the file's path.
+    private static let segmentEnds = Mutex<[String: Int]>([:])
 
     /// How many syncs of files there were, failed ones too.
     static var syncCount: Int { syncs.load(ordering: .sequentiallyConsistent) }
@@ -91,12 +93,29 @@ enum FaultyDisk {
         return done
     }
 
+    fileprivate static func write(_ descriptor: Int32, pieces: UnsafePointer<iovec>?, _ count: Int32, _ offset: Int) -> Int {
+        typealias Function = @convention(c) (Int32, UnsafePointer<iovec>?, Int32, Int) -> Int
+        let done = unsafeBitCast(dlsym(UnsafeMutableRawPointer(bitPattern: -1), "pwritev"), to: Function.self)(
+            descriptor, pieces, count, offset)
+        if done > 0, report.withLock({ $0 != nil }), let path = path(descriptor) {
+            segmentEnds.withLock { $0[path] = offset + done }
+        }
+        return done
+    }
+
+    /// A direct write counts as a sync of its file up to its end, but only if the file is opened so.
+    static func noteDirectWrite(_ descriptor: Int32, endingAt end: Int) {
+        guard fcntl(descriptor, F_GETFL) & O_DSYNC != 0, let path = path(descriptor) else { return }
+        segmentEnds.withLock { $0[path] = end }
+        report.withLock { $0?.write(Data("synced \((path as NSString).lastPathComponent) \(end)\n".utf8)) }
+    }
+
     private static func syncedLine(_ descriptor: Int32) -> String? {
         var status = stat()
         guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
             let path = path(descriptor)
         else { return nil }
-        let written = path.hasSuffix(".seg") ? lseek(descriptor, 0, SEEK_CUR) : 0
+        let written = path.hasSuffix(".seg") ? segmentEnds.withLock { $0[path] } ?? lseek(descriptor, 0, SEEK_CUR) : 0
         return "synced \((path as NSString).lastPathComponent) \(written > 0 ? written : status.st_size)\n"
     }
 
@@ -116,4 +135,9 @@ public func tracedSync(_ descriptor: Int32) -> Int32 { FaultyDisk.sync(descripto
 @_cdecl("pwrite")
 public func tracedWrite(_ descriptor: Int32, _ buffer: UnsafeRawPointer?, _ count: Int, _ offset: Int) -> Int {
     FaultyDisk.write(descriptor, buffer, count, offset)
+}
+
+@_cdecl("pwritev")
+public func tracedGatheringWrite(_ descriptor: Int32, _ pieces: UnsafePointer<iovec>?, _ count: Int32, _ offset: Int) -> Int {
+    FaultyDisk.write(descriptor, pieces: pieces, count, offset)
 }
