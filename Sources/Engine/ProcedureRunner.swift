@@ -14,7 +14,8 @@ package protocol ProcedureRunner: AnyObject {
     /// A runner with an interpreter of its own, for the thread of one long command. It runs until the gate is abandoned.
     func makeRunner(behind gate: Gate) -> any ProcedureRunner
 
-    /// Changes a string as the command of the same meaning does, and keeps its expiry. Changes nothing if it throws.
+    /// Changes a string as the command of the same meaning does, and keeps its expiry. Changes nothing if it throws, unless the
+    /// string is paged and damaged.
     func edit(_ entry: DraftEntry, in draft: Draft, by action: Write.Action) throws(OperationFault) -> WriteResult
 
     /// Removes up to `countMax` expired fields of a hash, and the key with its last field.

@@ -130,9 +130,12 @@ extension HTTPConversation {
                 guard let head = part.head else { return end(outcome, nil) }
                 if case .until(let expiry) = head.write.lifetime, expiry <= now { return end(outcome, nil) }
                 // The reservation has ended, which is fine if an earlier attempt wrote the head.
-                ask(.get, key: head.key, request.slot) { outcome in
+                // A GET hides the head of a paged string, but without a reservation only a head keeps its first page.
+                let isString: Bool = part.isString && outcome == .notFound
+                let firstPage: [UInt8] = part.id.name(in: .pages, of: request.slot) + [0, 0, 0, 0]
+                ask(.get, key: isString ? firstPage : head.key, request.slot) { outcome in
                     switch outcome {
-                    case .found(let entry) where entry.content.head?.id == part.id: end(outcome, nil)
+                    case .found(let entry) where isString || entry.content.head?.id == part.id: end(outcome, nil)
                     case .found, .notFound:
                         end(outcome, HTTPFault(.conflict, "the id of a collection is not reserved, or no longer"))
                     default: end(outcome, HTTPFault(outcome))

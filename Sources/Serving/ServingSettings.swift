@@ -10,6 +10,8 @@ package struct ServingSettings: Sendable {
     package var alwaysUsesLevelSix: Bool = false
     /// A shorter value is logged whole.
     package var patchBytesMin: Int = 256
+    /// A longer string gets pages at its first partial write.
+    package var plainStringBytesMax: Int = Limits.largeValueBytes
     /// What the snapshots for running backups may take of memory.
     package var snapshotBytesMax: Int = 256 * 1024 * 1024
     /// Pages of one collection that one write removes.

@@ -27,7 +27,8 @@ final class BackupChainTests: XCTestCase {
 
     /// - Parameter isMixed: the pages of long slots stand behind their neighbours.
     private func write(
-        _ name: String, _ histories: inout [SlotHistory], since older: String? = nil, isMixed: Bool = false
+        _ name: String, _ histories: inout [SlotHistory], since older: String? = nil, isMixed: Bool = false,
+        format: UInt32 = BackupFormat.number
     ) throws -> String {
         let path = "\(folder)/\(name)"
         let link = try older.map { try OlderBackup($0, ring: "a ring") }
@@ -35,7 +36,7 @@ final class BackupChainTests: XCTestCase {
         let head = BackupHead(
             ring: "a ring", time: Timestamp(milliseconds: time), slots: UInt32(Slot.count), older: link?.link)
         var bytes: [UInt8] = []
-        var writer = try BackupWriter(head) { bytes += $0 }
+        var writer = try BackupWriter(head, format: format) { bytes += $0 }
         var late: [SlotPiece] = []
         for index in histories.indices {
             let pieces = histories[index].pieces(known: link?.versions[index], using: &random)
@@ -79,15 +80,12 @@ final class BackupChainTests: XCTestCase {
     }
 
     /// They differ from the present one by their number, and by what they cannot have.
-    func test_filesOfFormats1And2_areRead() throws {
+    func test_filesOfEarlierFormats_areRead() throws {
         var histories = histories()
-        let whole = try write("whole", &histories)
-        histories[3].write(using: &random)
-        let files = [whole, try write("newer", &histories, since: whole)]
-        for (file, number) in zip(files, [1, 2] as [UInt8]) {
-            var bytes = try Data(contentsOf: URL(fileURLWithPath: file))
-            bytes[8] = number
-            try bytes.write(to: URL(fileURLWithPath: file))
+        var files: [String] = []
+        for format: UInt32 in [1, 2, 4, 7] {
+            histories[3].write(using: &random)
+            files.append(try write("format\(format)", &histories, since: files.last, format: format))
         }
         try check(files, are: histories)
     }
@@ -133,7 +131,7 @@ final class BackupChainTests: XCTestCase {
                 try writer.add(slot == piece.slot ? piece : SlotPiece(slot: slot, kind: kind, isLast: true, version: .zero))
             }
             try writer.finish()
-            XCTAssertEqual(bytes[8], 4)
+            XCTAssertEqual(bytes[8], 8)
             let path = "\(folder)/made"
             try Data(bytes).write(to: URL(fileURLWithPath: path))
             return path

@@ -80,7 +80,7 @@ class UsersAndSettings(unittest.TestCase):
         before, bare, flags = self.configuration(self.target), self.file + '.bare', ['-no-users', '-no-settings']
         self.torc(self.source, 'backup', self.file)
         self.torc(self.source, 'backup', bare, '-since', self.file, *flags)
-        self.assertEqual([Path(file).read_bytes()[8] for file in (self.file, bare)], [7, 4])
+        self.assertEqual([Path(file).read_bytes()[8] for file in (self.file, bare)], [8, 8])
         restore = ['restore', self.file]
         for arguments in [*restore, '-prefix', 'k'], ['-database', '0', *restore], [*restore, *flags], [*restore, bare]:
             self.torc(self.target, *arguments)

@@ -57,9 +57,12 @@ class Costs(unittest.TestCase):
         self.assertLessEqual(self.logged(commands, pipeline), most, commands[0])
 
     def test_strings(self) -> None:
-        for size in (3_000, 1_250_000):
+        for size in (3_000, 1_250_000, 6_000_000):
             key = f"string{size}"
             self.client.set(key, self.random.randbytes(size))
+            self.assert_cheap([("EXPIRE", key, 2_000 + number) for number in range(20)])
+            # The first partial write of a long string logs it once more, as pages.
+            self.client.append(key, "x")
             self.assert_cheap([("SETBIT", key, self.random.randrange(8 * size), 1) for _ in range(100)])
             self.assert_cheap([("APPEND", key, f"line {number}") for number in range(100)])
             self.assert_cheap([("EXPIRE", key, 1_000 + number) for number in range(100)])

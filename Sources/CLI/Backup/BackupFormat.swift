@@ -5,10 +5,10 @@ enum BackupFormat {
     /// Raised with every change that an older `torc` cannot read.
     ///
     /// No checksum covers the number, so any two formats differ in at least two bits: 3, 5 and 6 do not exist.
-    static let number: UInt32 = 7
-    /// For a file without users and settings, which release 0.1.0 can read too.
+    static let number: UInt32 = 8
+    /// The last format without users and settings.
     static let keysOnlyNumber: UInt32 = 4
-    private static let readableNumbers: [UInt32] = [1, 2, keysOnlyNumber, number]
+    private static let readableNumbers: [UInt32] = [1, 2, keysOnlyNumber, 7, number]
     private static let magic = Array("TORCBKUP".utf8)
     static let bytes = magic.count + 4
 

@@ -16,15 +16,17 @@ struct BackupWriter {
     /// What has been written.
     private(set) var bytes: UInt64 = 0
 
-    /// - Parameter write: puts bytes behind the others.
+    /// - Parameters:
+    ///   - format: tests pass an earlier one.
+    ///   - write: puts bytes behind the others.
     init(
-        _ head: BackupHead, configuration: RingConfiguration = RingConfiguration(),
+        _ head: BackupHead, configuration: RingConfiguration = RingConfiguration(), format: UInt32 = BackupFormat.number,
         write: @escaping ([UInt8]) throws(CLIError) -> Void
     ) throws(CLIError) {
         self.write = write
-        try put(BackupFormat.start(of: configuration.isEmpty ? BackupFormat.keysOnlyNumber : BackupFormat.number))
+        try put(BackupFormat.start(of: format))
         try put(.head, head)
-        if !configuration.isEmpty { try put(.configuration, configuration) }
+        if format > BackupFormat.keysOnlyNumber { try put(.configuration, configuration) }
     }
 
     /// All slots are about to be written again.

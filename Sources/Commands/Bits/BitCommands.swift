@@ -7,7 +7,7 @@ enum BitCommands {
     static let table: [String: Handler] = [
         "getbit": { context throws(RedisFault) in
             let offset: Int = try offset(context)
-            context.reply(flag: isSet(offset, in: try context.string(1).bytes))
+            context.reply(flag: try byte(at: offset / 8, of: context.string(1), context) & mask(of: offset) != 0)
         },
         "setbit": setBit, "bitcount": countBits, "bitpos": findBit,
     ]
@@ -19,8 +19,11 @@ enum BitCommands {
         return Int(offset)
     }
 
-    static func isSet(_ offset: Int, in value: Bytes) -> Bool {
-        offset / 8 < value.count && value[offset / 8] & 0x80 >> UInt8(offset % 8) != 0
+    private static func mask(of offset: Int) -> UInt8 { 0x80 >> UInt8(offset % 8) }
+
+    /// Beyond its end a string is zeros.
+    private static func byte(at index: Int, of entry: DraftEntry, _ context: Context) throws(RedisFault) -> UInt8 {
+        index < entry.stringCount ? try context.withBytes(of: entry, in: index..<index + 1) { $0[0] } : 0
     }
 
     private static func setBit(_ context: Context) throws(RedisFault) {
@@ -29,16 +32,14 @@ enum BitCommands {
             throw RedisFault("ERR bit is not an integer or out of range")
         }
         let entry: DraftEntry = try context.string(1)
-        let wasSet: Bool = isSet(offset, in: entry.bytes)
-        let flips: Bool = wasSet != (bit == 1)
+        let old: UInt8 = try byte(at: offset / 8, of: entry, context)
+        let new: UInt8 = bit == 1 ? old | mask(of: offset) : old & ~mask(of: offset)
         // A bit that has the value already is no change.
-        if flips || offset / 8 >= entry.bytes.count {
-            let bytes: UnsafeMutableRawBufferPointer = try context.editString(entry, countMin: offset / 8 + 1)
-            if flips { bytes[offset / 8] ^= 0x80 >> UInt8(offset % 8) }
+        if new != old || offset / 8 >= entry.stringCount {
+            try context.overwrite(entry, at: offset / 8, with: context.joined(1, of: UInt64(new) << 56))
             context.draft.note(.setbit, of: entry)
         }
-        context.reply(flag: wasSet)
-        try context.spend(bytes: entry.bytes.count)
+        context.reply(flag: old & mask(of: offset) != 0)
     }
 
     // Redis checks the range of the following two only if the key exists.
@@ -46,8 +47,8 @@ enum BitCommands {
     private static func countBits(_ context: Context) throws(RedisFault) {
         let entry: DraftEntry = try context.string(1)
         guard entry.isThere else { return context.reply.integer(0) }
-        context.reply.integer(try BitRange(ofCount: context)?.countOnes(in: entry.bytes) ?? 0)
-        try context.spend(bytes: entry.bytes.count)
+        let count: Int = try BitRange(ofCount: context)?.countOnes(in: entry, context) ?? 0
+        context.reply.integer(count)
     }
 
     private static func findBit(_ context: Context) throws(RedisFault) {
@@ -55,7 +56,7 @@ enum BitCommands {
         guard bit == 0 || bit == 1 else { throw RedisFault("ERR The bit argument must be 1 or 0.") }
         let entry: DraftEntry = try context.string(1)
         guard entry.isThere else { return context.reply.integer(-bit) }
-        context.reply.integer(try BitRange(ofPosition: context).position(ofOne: bit == 1, in: entry.bytes))
-        try context.spend(bytes: entry.bytes.count)
+        let position: Int = try BitRange(ofPosition: context).position(ofOne: bit == 1, in: entry, context)
+        context.reply.integer(position)
     }
 }

@@ -26,21 +26,18 @@ struct BitField {
         bits = Int(number * unit)..<Int(number * unit + width)
     }
 
-    /// Of the shortest string that holds it.
-    var bytes: Int { (bits.upperBound + 7) / 8 }
+    /// The bytes that it lies in.
+    var bytes: Range<Int> { bits.lowerBound / 8..<(bits.upperBound + 7) / 8 }
 
-    /// Beyond its end a string is zeros.
-    func read(from string: Bytes) -> Int {
-        wrapped(
-            bits.reduce(0) { number, bit in
-                number << 1 | (bit >> 3 < string.count ? Int(string[bit >> 3] >> (7 - bit & 7)) & 1 : 0)
-            })
+    /// - Parameter window: those bytes.
+    func read(from window: Bytes) -> Int {
+        wrapped(bits.reduce(0) { number, bit in number << 1 | Int(window[bit >> 3 - bytes.lowerBound] >> (7 - bit & 7)) & 1 })
     }
 
-    func write(_ number: Int, to string: UnsafeMutableRawBufferPointer) {
+    func write(_ number: Int, to window: UnsafeMutableRawBufferPointer) {
         for bit in bits {
-            let mask = UInt8(0x80) >> (bit & 7)
-            if number >> (bits.upperBound - 1 - bit) & 1 == 1 { string[bit >> 3] |= mask } else { string[bit >> 3] &= ~mask }
+            let (index, mask): (Int, UInt8) = (bit >> 3 - bytes.lowerBound, 0x80 >> (bit & 7))
+            if number >> (bits.upperBound - 1 - bit) & 1 == 1 { window[index] |= mask } else { window[index] &= ~mask }
         }
     }
 

@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcRedis
 
 /// BITFIELD and BITFIELD_RO.
@@ -24,27 +25,39 @@ enum BitFieldCommands {
 
     private static func run(_ c: Context, mayWrite: Bool) throws(RedisFault) {
         let steps = try steps(c)
-        let needed = steps.reduce(0) { $1.action == .get ? $0 : max($0, $1.field.bytes) }
+        let needed = steps.reduce(0) { $1.action == .get ? $0 : max($0, $1.field.bytes.upperBound) }
         guard mayWrite || needed == 0 else { throw RedisFault("ERR BITFIELD_RO only supports the GET subcommand") }
         let key = try c.string(1)
-        let grows = needed > key.bytes.count
-        if grows { _ = try c.editString(key, countMin: needed) }
+        let grows = needed > key.stringCount
+        if grows { try c.overwrite(key, at: needed - 1, with: c.joined(1, of: 0)) }
         var hasChanged = false
         c.reply.array(steps.count)
         for step in steps {
             try c.spend(4)
-            let old = step.field.read(from: key.bytes)
+            let window: UnsafeMutableRawBufferPointer = try copy(step.field.bytes, of: key, c)
+            let old: Int = step.field.read(from: Bytes(window))
             if step.action == .get {
                 c.reply.integer(old)
             } else if let new = step.result(from: old) {
                 c.reply.integer(step.action == .set ? old : new)
-                if new != old { step.field.write(new, to: try c.editString(key, countMin: needed)) }
+                step.field.write(new, to: window)
+                if new != old { try c.overwrite(key, at: step.field.bytes.lowerBound, with: Bytes(window)) }
                 hasChanged = hasChanged || grows || new != old
             } else {
                 c.reply.null()
             }
         }
         if hasChanged { c.draft.note(.setbit, of: key) }
+    }
+
+    /// Beyond its end a string is zeros.
+    private static func copy(
+        _ range: Range<Int>, of key: DraftEntry, _ c: Context
+    ) throws(RedisFault) -> UnsafeMutableRawBufferPointer {
+        let window: UnsafeMutableRawBufferPointer = c.draft.scratch(range.count)
+        window.initializeMemory(as: UInt8.self, repeating: 0)
+        try c.withBytes(of: key, in: range.clamped(to: 0..<key.stringCount)) { window.copyMemory(from: $0) }
+        return window
     }
 
     private static func steps(_ c: Context) throws(RedisFault) -> [Step] {

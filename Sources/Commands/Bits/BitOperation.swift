@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcRedis
 
 /// BITOP.
@@ -18,7 +19,7 @@ enum BitOperation {
         var length = 0
         for index in 3..<c.count {
             try c.spend()
-            length = max(length, try c.string(index).bytes.count)
+            length = max(length, try c.string(index).stringCount)
         }
         let target = try c.key(2)
         c.reply.integer(length)
@@ -30,20 +31,23 @@ enum BitOperation {
         var result = [UInt8](repeating: operation == .and ? 0xFF : 0, count: length)
         for index in 3..<c.count {
             try c.spend(1 + length / 100)
-            let source = try c.string(index).bytes
-            result.withUnsafeMutableBytes { operation.apply(source, to: $0) }
+            let source: DraftEntry = try c.string(index)
+            try c.forEachPiece(of: source, in: 0..<source.stringCount) { piece, offset in
+                result.withUnsafeMutableBytes { operation.apply(piece, to: .init(rebasing: $0[offset...])) }
+                return true
+            }
+            // Beyond its end the source is zeros.
+            guard operation == .and else { continue }
+            result.withUnsafeMutableBytes { _ = $0[source.stringCount...].initializeMemory(as: UInt8.self, repeating: 0) }
         }
         result.withUnsafeBytes { c.setString(target, to: $0) }
         c.draft.setExpiry(nil, of: target)
         c.draft.note(.set, of: target)
     }
 
-    /// Beyond its end the source is zeros.
     private func apply(_ source: Bytes, to result: UnsafeMutableRawBufferPointer) {
         switch self {
-        case .and:
-            for index in 0..<source.count { result[index] &= source[index] }
-            result[source.count...].initializeMemory(as: UInt8.self, repeating: 0)
+        case .and: for index in 0..<source.count { result[index] &= source[index] }
         case .or: for index in 0..<source.count { result[index] |= source[index] }
         case .xor: for index in 0..<source.count { result[index] ^= source[index] }
         case .not: for index in 0..<source.count { result[index] = ~source[index] }

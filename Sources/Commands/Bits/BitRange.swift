@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcRedis
 
 /// The range of BITCOUNT or BITPOS. Both ends are included, and negative ones count from the end of the string.
@@ -30,27 +31,48 @@ struct BitRange {
         return word.count == 3
     }
 
-    func countOnes(in value: Bytes) -> Int {
-        guard let bits = bits(in: value) else { return 0 }
+    func countOnes(in string: DraftEntry, _ context: Context) throws(RedisFault) -> Int {
+        guard let bits = bits(among: string.stringCount) else { return 0 }
         var count: Int = 0
-        for index in (bits.lowerBound / 8)...(bits.upperBound / 8) {
-            count += (value[index] & Self.mask(index, bits)).nonzeroBitCount
+        try context.forEachPiece(of: string, in: Self.bytes(of: bits)) { piece, offset in
+            count += Self.countOnes(in: piece)
+            // Only the first and the last byte can have bits outside the range.
+            for index in stride(from: 0, to: piece.count, by: max(1, piece.count - 1)) {
+                count -= (piece[index] & ~Self.mask(offset + index, bits)).nonzeroBitCount
+            }
+            return true
         }
         return count
     }
 
-    /// - Returns: -1 if there is no such bit.
-    func position(ofOne isOne: Bool, in value: Bytes) -> Int {
-        guard let bits = bits(in: value) else { return -1 }
-        for index in (bits.lowerBound / 8)...(bits.upperBound / 8) {
-            let found: UInt8 = (isOne ? value[index] : ~value[index]) & Self.mask(index, bits)
-            if found != 0 { return index * 8 + found.leadingZeroBitCount }
+    private static func countOnes(in piece: Bytes) -> Int {
+        var count: Int = 0
+        for index in stride(from: 0, to: piece.count & ~7, by: 8) {
+            count += piece.loadUnaligned(fromByteOffset: index, as: UInt64.self).nonzeroBitCount
         }
-        return isOne || last != nil ? -1 : value.count * 8
+        return piece[(piece.count & ~7)...].reduce(count) { $0 + $1.nonzeroBitCount }
     }
 
-    private func bits(in value: Bytes) -> ClosedRange<Int>? {
-        let count: Int = isInBits ? value.count * 8 : value.count
+    /// - Returns: -1 if there is no such bit.
+    func position(ofOne isOne: Bool, in string: DraftEntry, _ context: Context) throws(RedisFault) -> Int {
+        guard let bits = bits(among: string.stringCount) else { return -1 }
+        let skipped: UInt8 = isOne ? 0 : 0xFF
+        var position: Int?
+        try context.forEachPiece(of: string, in: Self.bytes(of: bits)) { piece, offset in
+            for index in piece.indices where piece[index] != skipped {
+                guard case let found = (piece[index] ^ skipped) & Self.mask(offset + index, bits), found != 0 else { continue }
+                position = (offset + index) * 8 + found.leadingZeroBitCount
+                return false
+            }
+            return true
+        }
+        return position ?? (isOne || last != nil ? -1 : string.stringCount * 8)
+    }
+
+    private static func bytes(of bits: ClosedRange<Int>) -> Range<Int> { bits.lowerBound / 8..<bits.upperBound / 8 + 1 }
+
+    private func bits(among byteCount: Int) -> ClosedRange<Int>? {
+        let count: Int = isInBits ? byteCount * 8 : byteCount
         let range: Range<Int> = Range(first: first, last: max(last ?? -1, -count), among: count)
         guard !range.isEmpty else { return nil }
         return isInBits ? ClosedRange(range) : (range.lowerBound * 8)...(range.upperBound * 8 - 1)

@@ -13,7 +13,7 @@ enum CommonSubsequence {
 
     private static func run(_ c: Context) throws(RedisFault) {
         let (left, right) = (try c.key(1), try c.key(2))
-        guard left.kind != .collection, right.kind != .collection else {
+        guard !left.isOfOtherType, !right.isOfOtherType else {
             throw RedisFault("ERR The specified keys must contain string values")
         }
         var (wantsLength, wantsPlaces, withCounts, countMin, index) = (false, false, false, 0, 3)
@@ -35,10 +35,11 @@ enum CommonSubsequence {
         guard !wantsLength || !wantsPlaces else {
             throw RedisFault("ERR If you want both the length and indexes, please just use IDX.")
         }
-        let matches = try matches(left.bytes, right.bytes, c)
+        let (leftBytes, rightBytes): (Bytes, Bytes) = (try c.bytes(of: left), try c.bytes(of: right))
+        let matches = try matches(leftBytes, rightBytes, c)
         let length = matches.reduce(0) { $0 + $1.count }
         if wantsLength { return c.reply.integer(length) }
-        guard wantsPlaces else { return c.reply.bulk(matches.reversed().flatMap { left.bytes[$0.left..<$0.left + $0.count] }) }
+        guard wantsPlaces else { return c.reply.bulk(matches.reversed().flatMap { leftBytes[$0.left..<$0.left + $0.count] }) }
         c.reply.map(2)
         c.reply.bulk("matches")
         c.reply.array(matches.count { $0.count >= countMin })

@@ -57,7 +57,7 @@ package final class Context {
     package var yield: () -> Void = {}
     /// Steps between two looks at the clock.
     package var stepsPerLook: Int = 1_024 { didSet { stepsLeft = stepsPerLook } }
-    private var stepsLeft: Int = 1_024
+    private(set) var stepsLeft: Int = 1_024
 
     package init(on draft: Draft, of view: (any SlotView)? = nil) {
         self.draft = draft

@@ -45,6 +45,7 @@ enum ObjectCommands {
     /// A listpack holds 8 KiB, with 7 bytes of its own and a length before and after each element.
     private static func fitsListpack(_ list: List) throws(RedisFault) -> Bool {
         var room: Int = (8 << 10) - 7
+        guard try 2 * list.count <= room else { return false }
         try list.walk { item in
             room -= item.valueCount + (item.valueCount < 64 ? 2 : item.valueCount < 126 ? 3 : 4)
             return room >= 0

@@ -14,6 +14,7 @@ extension Context {
             case .hash: try Hash(storedAt: entry, in: self).map(load(hash:))
             case .zset: try SortedSet(at: entry, in: self).map(load(sortedSet:))
             case .stream: try Stream(at: entry, in: self).map { stream throws(RedisFault) in .stream(try stream.load()) }
+            case .string: .string(try copy(of: entry, in: 0..<entry.stringCount))
             case nil: nil
             }
         guard let value else { throw .damaged }

@@ -28,7 +28,7 @@ enum SortPattern {
             guard before.count + element.count + after.count <= Limits.keyBytesMax else { return nil }
             let entry = try c.key(c.joined(c.joined(before, element), after))
             try c.spend(8 + (entry.bytes.count + (field?.count ?? 0)) / 100)
-            guard let field else { return entry.kind == .plain ? entry.bytes : nil }
+            guard let field else { return entry.isThere && !entry.isOfOtherType ? try c.bytes(of: entry) : nil }
             return entry.head?.kind == .hash ? try Hash(at: entry, in: c)?.value(of: field) : nil
         }
     }

@@ -9,7 +9,7 @@ enum ComparingCommands {
         guard context.count == 2 || context.count == 4 else { throw .arity("delex") }
         let entry: DraftEntry = try context.key(1)
         guard entry.isThere, context.count == 4 else { return delete(entry, if: entry.isThere, context) }
-        guard entry.kind != .collection else { throw RedisFault("ERR Key should be of string type if conditions are specified") }
+        guard !entry.isOfOtherType else { throw RedisFault("ERR Key should be of string type if conditions are specified") }
         guard let comparison = Comparison(option: context[2], operand: 3) else {
             throw RedisFault("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE")
         }
@@ -28,6 +28,6 @@ enum ComparingCommands {
 
     private static func digest(_ context: Context) throws(RedisFault) {
         let entry: DraftEntry = try context.string(1)
-        context.reply(element: entry.isThere ? try Comparison.digest(of: entry.bytes, in: context) : nil)
+        context.reply(element: entry.isThere ? try Comparison.digest(of: entry, in: context) : nil)
     }
 }

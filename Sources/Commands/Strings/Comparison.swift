@@ -23,23 +23,24 @@ struct Comparison: Equatable {
     /// A missing key differs from every value.
     func holds(for entry: DraftEntry, in context: Context) throws(RedisFault) -> Bool {
         guard entry.isThere else { return !wantsEqual }
-        guard entry.kind != .collection else { throw .wrongType }
+        guard !entry.isOfOtherType else { throw .wrongType }
         let operand: Bytes = context[index]
         guard usesDigest else {
-            try context.expect(copyOf: min(entry.bytes.count, operand.count))
+            guard entry.stringCount == operand.count else { return !wantsEqual }
+            try context.expect(copyOf: operand.count)
             try context.spend(bytes: operand.count)
-            return (entry.bytes.count == operand.count && entry.bytes.order(to: operand) == 0) == wantsEqual
+            return try context.withBytes(of: entry, in: 0..<operand.count) { $0.order(to: operand) == 0 } == wantsEqual
         }
         guard operand.count == Self.digestLength else { throw RedisFault("ERR must be exactly 16 hexadecimal characters") }
-        let digest: Bytes = try Self.digest(of: entry.bytes, in: context)
+        let digest: Bytes = try Self.digest(of: entry, in: context)
         return digest.elementsEqual(operand) { $0 == $1 || $0 >= UInt8(ascii: "a") && $0 == $1 | 0x20 } == wantsEqual
     }
 
     /// XXH3 with 64 bits, in lowercase hexadecimal.
-    static func digest(of value: Bytes, in context: Context) throws(RedisFault) -> Bytes {
-        try context.expect(copyOf: value.count)
-        try context.spend(bytes: value.count)
-        let hash: UInt64 = XXH3_64bits(value.baseAddress, value.count)
+    static func digest(of entry: DraftEntry, in context: Context) throws(RedisFault) -> Bytes {
+        try context.expect(copyOf: entry.stringCount)
+        try context.spend(bytes: entry.stringCount)
+        let hash: UInt64 = try context.withBytes(of: entry, in: 0..<entry.stringCount) { XXH3_64bits($0.baseAddress, $0.count) }
         let text: UnsafeMutableRawBufferPointer = UnsafeMutableRawBufferPointer(
             start: context.room(digestLength), count: digestLength)
         for index in text.indices { text[index] = Hex.digits[Int(hash >> (60 - 4 * index) & 0xF)] }

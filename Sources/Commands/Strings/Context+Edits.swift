@@ -28,10 +28,9 @@ extension Context {
     /// - Returns: the string's new length.
     func write(_ piece: Bytes, into entry: DraftEntry, at offset: Int, event: KeyEvent.Kind) throws(RedisFault) -> Int {
         guard offset <= Limits.valueBytesMax else { throw .tooLong }
-        let bytes: UnsafeMutableRawBufferPointer = try editString(entry, countMin: offset + piece.count)
-        UnsafeMutableRawBufferPointer(rebasing: bytes[offset...]).copyMemory(from: piece)
+        try overwrite(entry, at: offset, with: piece)
         draft.note(event, of: entry)
-        return bytes.count
+        return entry.stringCount
     }
 
     /// Applies the rule that an operation names.
@@ -41,7 +40,7 @@ extension Context {
             case .add(let amount): return .number(Int64(try add(Int(amount), to: entry)))
             case .addDecimal(let amount): return .value(Array(try add(decimal: copy(amount), to: entry)))
             case .append(let piece):
-                return .number(Int64(try write(copy(piece), into: entry, at: entry.bytes.count, event: .append)))
+                return .number(Int64(try write(copy(piece), into: entry, at: entry.stringCount, event: .append)))
             case .overwrite(let offset, let piece):
                 return .number(Int64(try write(copy(piece), into: entry, at: Int(clamping: offset), event: .setrange)))
             case .set, .delete, .keep, .read: return .none

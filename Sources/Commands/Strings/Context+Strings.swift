@@ -5,21 +5,12 @@ import TorcRedis
 
 extension Context {
     /// The string under the key in argument `index`. It may be missing.
+    ///
+    /// The `bytes` of a paged string are its head, which is neither a number nor a HyperLogLog. Read any other value with `withBytes`.
     func string(_ index: Int) throws(RedisFault) -> DraftEntry {
         let entry: DraftEntry = try key(index)
-        guard entry.kind != .collection else { throw .wrongType }
+        guard !entry.isOfOtherType else { throw .wrongType }
         return entry
-    }
-
-    /// Pads a string with zeros to at least `countMin` bytes.
-    func editString(_ entry: DraftEntry, countMin: Int) throws(RedisFault) -> UnsafeMutableRawBufferPointer {
-        try admit(stringOf: countMin)
-        try expect(copyOf: max(entry.bytes.count, countMin))
-        if !entry.isThere { draft.note(.new, of: entry) }
-        let before: Int = entry.bytes.count
-        let bytes: UnsafeMutableRawBufferPointer = draft.edit(entry, as: .plain, count: max(before, countMin))
-        bytes[before...].initializeMemory(as: UInt8.self, repeating: 0)
-        return bytes
     }
 
     /// Replaces a string's bytes and keeps its expiry.
@@ -49,6 +40,7 @@ extension Context {
 
     /// Replies with a string, or with null if it is missing.
     func reply(string entry: DraftEntry) throws(RedisFault) {
+        guard !entry.isPagedString else { return reply.bulk(try copy(of: entry, in: 0..<entry.stringCount)) }
         try expect(copyOf: entry.bytes.count)
         reply(element: entry.isThere ? entry.bytes : nil)
     }

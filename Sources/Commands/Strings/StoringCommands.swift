@@ -29,7 +29,7 @@ enum StoringCommands {
         let expiry: Timestamp? = try options.expiry(in: context)
         let entry: DraftEntry = try options.readsOld ? context.key(1) : context.keyToReplace(1)
         if options.returnsOld {
-            guard entry.kind != .collection else { throw .wrongType }
+            guard !entry.isOfOtherType else { throw .wrongType }
             try context.reply(oldString: entry)
         }
         let applies: Bool = try options.permits(replacing: entry, in: context)

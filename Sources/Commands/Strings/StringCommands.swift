@@ -7,7 +7,7 @@ import TorcRedis
 enum StringCommands {
     static let table: [String: Handler] = [
         "get": { context throws(RedisFault) in try context.reply(string: context.string(1)) },
-        "strlen": { context throws(RedisFault) in context.reply.integer(try context.string(1).bytes.count) },
+        "strlen": { context throws(RedisFault) in context.reply.integer(try context.string(1).stringCount) },
         "getdel": getAndDelete, "mget": getMany, "append": append, "setrange": overwrite, "getrange": getRange,
         "substr": getRange,
     ]
@@ -23,25 +23,24 @@ enum StringCommands {
         var total: Int = 0
         for index in 1..<context.count {
             let entry: DraftEntry = try context.key(index)
-            let value: Bytes? = entry.kind == .plain ? entry.bytes : nil
-            total += value?.count ?? 0
+            let count: Int = entry.isOfOtherType ? 0 : entry.stringCount
+            total += count
             guard total <= Limits.replyBytesMax else { throw RedisFault(.procedureTooLarge) }
-            try context.expect(copyOf: value?.count ?? 0)
-            context.reply(element: value)
-            try context.spend(bytes: value?.count ?? 0)
+            if entry.isOfOtherType { context.reply(element: nil) } else { try context.reply(string: entry) }
+            try context.spend(bytes: count)
         }
     }
 
     private static func append(_ context: Context) throws(RedisFault) {
         let entry: DraftEntry = try context.string(1)
-        try write(context[2], into: entry, at: entry.bytes.count, event: .append, context)
+        try write(context[2], into: entry, at: entry.stringCount, event: .append, context)
     }
 
     private static func overwrite(_ context: Context) throws(RedisFault) {
         let offset: Int = try context.integer(2)
         guard offset >= 0 else { throw RedisFault("ERR offset is out of range") }
         let entry: DraftEntry = try context.string(1)
-        guard !context[3].isEmpty else { return context.reply.integer(entry.bytes.count) }
+        guard !context[3].isEmpty else { return context.reply.integer(entry.stringCount) }
         try write(context[3], into: entry, at: offset, event: .setrange, context)
     }
 
@@ -50,17 +49,16 @@ enum StringCommands {
     ) throws(RedisFault) {
         let length: Int = try context.write(piece, into: entry, at: offset, event: event)
         context.reply.integer(length)
-        try context.spend(bytes: length)
     }
 
     /// Unlike in a list, an end before the first byte stands for the first byte.
     private static func getRange(_ context: Context) throws(RedisFault) {
         let (first, last): (Int, Int) = try (context.integer(2), context.integer(3))
-        let value: Bytes = try context.string(1).bytes
+        let entry: DraftEntry = try context.string(1)
         guard first >= 0 || last >= 0 || first <= last else { return context.reply.bulk(Bytes.empty) }
-        let range: Range<Int> = Range(first: first, last: max(last, -value.count), among: value.count)
+        let range: Range<Int> = Range(first: first, last: max(last, -entry.stringCount), among: entry.stringCount)
         try context.expect(copyOf: range.count)
-        context.reply.bulk(Bytes(rebasing: value[range]))
+        try context.withBytes(of: entry, in: range) { context.reply.bulk($0) }
         try context.spend(bytes: range.count)
     }
 }

@@ -130,7 +130,7 @@ final class RequestInFlight {
     var isInOrder: Bool { consistency != .one || isWrite }
 
     /// Whether it is a read at `one` that the copy has left to the leader.
-    func isDeclined(by outcome: Outcome) -> Bool { !isInOrder && isProcedure && outcome == .refused(.interrupted) }
+    func isDeclined(by outcome: Outcome) -> Bool { !isInOrder && outcome == .refused(.interrupted) }
 
     /// Whether the answer is older than what the client has seen.
     func isBehind(_ outcome: Outcome) -> Bool {

@@ -60,6 +60,8 @@ package final class Draft {
     package var patchBytesMin: Int = .max
     /// True once it has read such a value.
     var hasBases: Bool = false
+    /// A longer string becomes a `PagedString` at its first partial write. Set it right after `begin`.
+    package var plainStringBytesMax: Int = .max
     package var scope: Scope = .slot
     /// True once an entry has read as missing only because it has not been fetched (`CrossSlotView`).
     package var isGuess: Bool = false
@@ -73,7 +75,7 @@ package final class Draft {
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
         (idVersion, isWide, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, false, .slot, false, false)
-        (patchBytesMin, hasBases) = (.max, false)
+        (patchBytesMin, hasBases, plainStringBytesMax) = (.max, false, .max)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }

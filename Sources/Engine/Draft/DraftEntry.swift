@@ -65,6 +65,14 @@ package struct DraftEntry: Equatable {
 
     @inlinable package var head: CollectionHead? { kind == .collection ? CollectionHead(bytes) : nil }
 
+    @inlinable package var isPagedString: Bool { kind == .collection && CollectionHead.isString(bytes) }
+
+    /// True for a collection other than a paged string.
+    @inlinable package var isOfOtherType: Bool { kind == .collection && !CollectionHead.isString(bytes) }
+
+    /// The length of a string, paged or not.
+    @inlinable package var stringCount: Int { isPagedString ? Int(min(head?.pageBytes ?? 0, 1 << 40)) : bytes.count }
+
     /// When the first field of a hash expires; nil if none does.
     @inlinable package var fieldExpiry: Timestamp? { kind == .collection ? CollectionHead.fieldExpiry(in: bytes) : nil }
 

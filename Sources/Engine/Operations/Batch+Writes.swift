@@ -7,13 +7,15 @@ extension Batch {
             write.needsPresent || draft.events != nil ? draft.entry($0) : draft.unread($0)
         }
         if let answer = write.rejection(by: entry, in: draft) { return answer }
-        let old: WriteResult? = write.answersOld || write.action == .read ? .old(Present(draft.copy(of: entry))) : nil
+        let changedBefore: Int = draft.changedBytes
+        var old: WriteResult?
         let expiry: Timestamp? = write.expiry(of: entry, at: draft.now)
         var result: WriteResult = .none
         do throws(OperationFault) {
+            if write.answersOld || write.action == .read { old = .old(Present(try draft.joinedCopy(of: entry))) }
             switch write.action {
             case .read: return .written(old ?? .none)
-            case .overwrite(_, []): return .written(old ?? .number(Int64(entry.bytes.count)))
+            case .overwrite(_, []): return .written(old ?? .number(Int64(entry.stringCount)))
             case .delete: draft.delete(entry)
             case .keep:
                 guard entry.isThere else { return .conflict(.nothing) }
@@ -32,15 +34,19 @@ extension Batch {
         }
         guard entry.cell.pointee.state.isChanged else { return .written(old ?? result) }
         if expiry != nil, entry.isThere, write.lifetime != .kept, write.action != .keep { draft.note(.expire, of: entry) }
-        bytes += key.count + entry.bytes.count
+        bytes += entry.isPagedString ? max(0, draft.changedBytes - changedBefore) : key.count + entry.bytes.count
         return .written(old ?? result)
     }
 
     private func edit(_ entry: DraftEntry, by write: Write, until expiry: Timestamp?) throws(OperationFault) -> WriteResult {
         guard let runner else { throw .interrupted }
-        let start: Draft.Mark? = draft.hasPassed(expiry) ? draft.mark() : nil
-        let result: WriteResult = try runner.edit(entry, in: draft, by: write.action)
-        if let start {
+        let start: Draft.Mark? = draft.hasPassed(expiry) || entry.isPagedString ? draft.mark() : nil
+        let result: WriteResult
+        do { result = try runner.edit(entry, in: draft, by: write.action) } catch {
+            if let start { draft.undo(to: start) }
+            throw error
+        }
+        if let start, draft.hasPassed(expiry) {
             draft.undo(to: start)
             draft.delete(draft.entry(entry.name, in: entry.slot))
         } else if write.lifetime != .kept {

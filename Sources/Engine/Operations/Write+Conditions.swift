@@ -13,7 +13,7 @@ extension Write {
 
     /// Other writes replace or remove an entry of any type, or change its expiry.
     private var needsString: Bool {
-        if case .value = condition { return true }
+        if condition.comparesValue { return true }
         switch action {
         case .read: return false
         case .set, .delete, .keep: return answersOld
@@ -23,9 +23,12 @@ extension Write {
 
     /// - Returns: the answer if the write cannot take effect on `entry`.
     func rejection(by entry: DraftEntry, in draft: Draft) -> WriteAnswer? {
-        if entry.kind == .collection, needsString { return .refused(.wrongType) }
+        if entry.isOfOtherType, needsString { return .refused(.wrongType) }
         if case .any = condition { return nil }
-        let present: Entry? = draft.copy(of: entry)
+        // Only a comparison of values and a conflict need the pages of a string.
+        if entry.isPagedString, !condition.comparesValue, condition.isMet(by: draft.copy(of: entry)) { return nil }
+        let present: Entry?
+        do { present = try draft.joinedCopy(of: entry) } catch { return .refused(error) }
         return condition.isMet(by: present) ? nil : .conflict(Present(present))
     }
 
@@ -43,6 +46,8 @@ extension Write {
 }
 
 extension Expectation {
+    fileprivate var comparesValue: Bool { if case .value = self { true } else { false } }
+
     /// - Parameter present: nil if the key is missing or has expired.
     fileprivate func isMet(by present: Entry?) -> Bool {
         switch self {

@@ -13,6 +13,8 @@ package struct CollectionHead: Equatable, Sendable {
     package enum Kind: UInt8, Sendable, CaseIterable {
         case list = 1
         case set, zset, hash, stream
+        /// A long string in pages.
+        case string
     }
 
     /// What Redis would have chosen, for OBJECT ENCODING.
@@ -26,6 +28,11 @@ package struct CollectionHead: Equatable, Sendable {
     package var hasExpiringFields: Bool = false
 
     @inlinable package static var expiringFieldsBit: UInt8 { 0x20 }
+
+    /// - Parameter value: the whole entry of a collection.
+    @inlinable package static func isString(_ value: UnsafeRawBufferPointer) -> Bool {
+        value.first.map { $0 & 7 == Kind.string.rawValue } ?? false
+    }
 
     /// When the first field of a hash expires; nil if none does.
     /// - Parameter value: the whole entry of a collection.
@@ -65,12 +72,13 @@ package struct CollectionHead: Equatable, Sendable {
     }
 
     /// As TYPE says it.
-    package var typeName: String { ["list", "set", "zset", "hash", "stream"][Int(kind.rawValue) - 1] }
+    package var typeName: String { ["list", "set", "zset", "hash", "stream", "string"][Int(kind.rawValue) - 1] }
 
     package var encodingName: String {
         switch (kind, encoding) {
         case (.list, _): "quicklist"
         case (.stream, _): "stream"
+        case (.string, _): "raw"
         case (.set, .small): "intset"
         case (.hash, .small), (.zset, .small): "listpack"
         case (.set, .large), (.hash, .large): "hashtable"

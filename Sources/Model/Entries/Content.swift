@@ -4,7 +4,7 @@ import TorcBase
 package enum Content: Sendable {
     case plain([UInt8])
     case digested(DigestedValue)
-    /// The head of one (`CollectionHead`), which nobody is to take for a string.
+    /// The head of one, or of a paged string (`CollectionHead`). Its bytes are not the key's value.
     case collection([UInt8])
 
     package init(_ bytes: [UInt8], digest: ContentDigest?) {

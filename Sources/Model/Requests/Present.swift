@@ -26,7 +26,9 @@ package enum Present: Equatable, Sendable {
     /// With the value, where that is still there.
     /// - Parameter entry: what is under the key now.
     package func completed(by entry: Entry?) -> Present {
-        guard case .replaced(let version) = self, let entry, entry.version == version else { return self }
+        guard case .replaced(let version) = self, let entry, entry.version == version, entry.content.head?.kind != .string else {
+            return self
+        }
         return .entry(entry)
     }
 }

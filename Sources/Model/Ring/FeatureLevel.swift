@@ -14,8 +14,8 @@ package struct FeatureLevel: RawRepresentable, Comparable, Sendable {
     /// Large keys, values and commands, staged effects, flush markers, expiry of hash fields, the parameters of a database, and
     /// cross-slot transactions.
     package static let five: FeatureLevel = FeatureLevel(rawValue: 5)
-    /// 0.3.0: shards of several slots, patches, provisional responses, `cluster-commands`, and stored settings for SLOWLOG, LATENCY,
-    /// ACL LOG and tracking.
+    /// 0.3.0: shards of several slots, patches, paged strings, provisional responses, `cluster-commands`, and stored settings for
+    /// SLOWLOG, LATENCY, ACL LOG and tracking.
     package static let six: FeatureLevel = FeatureLevel(rawValue: 6)
 
     /// 0.2.0. A node below it gets no link; stored settings may still record a lower level.

@@ -30,8 +30,7 @@ package struct HTTPCollectionPage: Equatable, Sendable {
     /// - Parameter outcome: of a GET of its key.
     package static func kind(by outcome: Outcome) throws(HTTPFault) -> CollectionHead.Kind {
         guard case .found(let entry) = outcome else { throw outcome == .notFound ? .noSuchKey : HTTPFault(outcome) }
-        guard let head = entry.content.head else { throw HTTPFault(.conflict, "the key holds a string: GET /kv/KEY reads it") }
-        return head.kind
+        return entry.content.head?.kind ?? .string
     }
 
     /// Reads the length, then the elements.
@@ -43,6 +42,7 @@ package struct HTTPCollectionPage: Equatable, Sendable {
             case .list: [["LLEN"], ["LRANGE", "\(try start())", "\(try start() + limit - 1)"]]
             case .zset: [["ZCARD"], ["ZRANGE", "\(try start())", "\(try start() + limit - 1)", "WITHSCORES"]]
             case .stream: [["XLEN"], ["XRANGE", cursor.map { "(" + $0 } ?? "-", "+", "COUNT", "\(limit)"]]
+            case .string: throw HTTPFault(.conflict, "the key holds a string: GET /kv/KEY reads it")
             }
         let words = commands.map { RESPCommand([Array($0[0].utf8), key] + $0.dropFirst().map { Array($0.utf8) }) }
         return Procedure(words, in: database, .three, isWrite: false)
@@ -87,6 +87,7 @@ package struct HTTPCollectionPage: Equatable, Sendable {
             guard count == limit else { return (reply, nil) }
             for _ in 1..<count { _ = tokens.nextValue() }
             return (reply, tokens.next() == .array(2) ? tokens.nextText() : nil)
+        case .string: return (reply, nil)
         }
     }
 }

@@ -17,6 +17,8 @@ package struct HTTPPagesRequest: Equatable, Sendable {
         package let id: CollectionID
         package var pages: [KeyedWrite] = []
         package var head: KeyedWrite?
+        /// Whether that is the head of a paged string.
+        package var isString: Bool = false
     }
 
     package static let idsPath = "/cluster/ids"
@@ -61,7 +63,9 @@ package struct HTTPPagesRequest: Equatable, Sendable {
             switch Space(of: item.key, in: slot) {
             case .garbage: break
             case .pages: parts[place].pages.append(KeyedWrite(key: item.key, write: Write(.set(item.entry.value), for: .forever)))
-            default: parts[place].head = KeyedWrite(key: item.key, write: Write(.set(item.entry.content), for: lifetime))
+            default:
+                parts[place].head = KeyedWrite(key: item.key, write: Write(.set(item.entry.content), for: lifetime))
+                parts[place].isString = item.entry.content.head?.kind == .string
             }
         }
         return parts

@@ -155,7 +155,9 @@ final class TestHost: NodeHost, Replies {
     }
 
     /// SETs, and GETs where there is no value, one behind the other as a pipeline has them.
-    func take(_ pairs: [(key: [UInt8], value: [UInt8]?)], at consistency: Consistency = .quorum, token: UInt64) {
+    func take(
+        _ pairs: [(key: [UInt8], value: [UInt8]?)], in slot: Slot? = nil, at consistency: Consistency = .quorum, token: UInt64
+    ) {
         let bytes = pairs.flatMap { $0.key + ($0.value ?? []) }
         bytes.withUnsafeBytes { bytes in
             var end = 0
@@ -166,7 +168,7 @@ final class TestHost: NodeHost, Replies {
             let views = pairs.map { key, value in
                 let place = next(key.count)
                 let kind = value.map { RequestView.Kind.set(next($0.count)) } ?? .get
-                return RequestView(kind, slot: Slot(key: key), key: place, consistency: consistency)
+                return RequestView(kind, slot: slot ?? Slot(key: key), key: place, consistency: consistency)
             }
             var (first, index) = (UInt64?.none, token)
             let count = views.withUnsafeBufferPointer {

@@ -39,6 +39,10 @@ extension ChangeView {
     /// - Returns: nil if `old` is not its base, or the result is not the leader's.
     package func patched(_ old: Entry?, by entry: LogEntry) -> Entry? {
         guard let old, let patch = patch(of: entry.version), old.version == patch.base else { return nil }
+        // A large value keeps its digest, by which the scrub would still find it corrupt.
+        if patch.digest != nil, patch.digest == old.digest, old.value.withUnsafeBytes(patch.keeps) {
+            return Entry(old.content, version: entry.version, timestamp: entry.timestamp, expiry: expiry)
+        }
         let value: [UInt8]? = old.value.withUnsafeBytes { patch.keeps($0) ? old.value : patch.result(of: $0) }
         return value.flatMap { record(with: $0, by: entry) }
     }

@@ -61,7 +61,7 @@ package struct PatchWriter {
     }
 
     private mutating func writeRuns(count: Int) -> Bool {
-        let prefix: Int = equalBytes(from: 0, to: count, shift: 0)
+        let prefix: Int = base == value ? min(count, baseCount) : equalBytes(from: 0, to: count, shift: 0)
         let lastShift: Int = baseCount - count
         let end: Int = count - equalBytes(before: count, downTo: prefix, shift: lastShift)
         guard write(Match(count: prefix), at: 0) else { return false }

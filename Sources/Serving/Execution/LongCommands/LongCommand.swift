@@ -25,6 +25,9 @@ final class LongCommand {
     let request: ForwardedRequest
     let origin: Origin
     let procedure: Procedure
+    /// If this is set, it runs instead of the procedure, and `outcome` is its result.
+    var joinedRead: JoinedRead?
+    var outcome: Outcome?
     /// Where it has its locks: the home slot of its own database, then those of others that it has entered.
     var homes: [Slot]
     /// Nil if it holds its databases whole.
@@ -71,7 +74,7 @@ final class LongCommand {
     }
 
     /// Drops its result and runs it again, with its databases held whole.
-    func restartExclusively() { (heldKeys, phase, effects, pages, pagesWrittenAt) = (nil, .queued, [], [], nil) }
+    func restartExclusively() { (heldKeys, phase, effects, pages, pagesWrittenAt, outcome) = (nil, .queued, [], [], nil, nil) }
 
     func countTime(until now: Instant) {
         runTime += min(now.since(steppedAt), .seconds(1))

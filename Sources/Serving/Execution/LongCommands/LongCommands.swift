@@ -31,8 +31,11 @@ package final class LongCommands: ServingPart {
         return procedure.mayRunLong
     }
 
-    func begin(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
-        guard case .procedure(let procedure) = request.operation else { return }
+    /// - Parameter joined: nil if the request is a procedure.
+    func begin(_ request: ForwardedRequest, joining joined: JoinedRead? = nil, from origin: Origin, _ replica: Replica) {
+        var given: Procedure? = joined?.procedure
+        if case .procedure(let procedure) = request.operation { given = procedure }
+        guard let procedure = given else { return }
         if let claim = keyLocks.conflict(ofAllKeysFor: request.slot, isWrite: procedure.isWrite, replica) {
             executor.clearOverrun()
             return executor.noteAwaited(.keys(claim))
@@ -44,7 +47,8 @@ package final class LongCommands: ServingPart {
         }
         replicator.check(!lockTable.isLocked(at: home, replica), "a long command begins only in a free database")
         let command: LongCommand = LongCommand(procedure, for: request, from: origin, at: home, now: now)
-        if replica.spansRing, !writeSets.view.hasScanned { command.heldKeys = HeldKeys(for: procedure) }
+        command.joinedRead = joined
+        if replica.spansRing, joined != nil || !writeSets.view.hasScanned { command.heldKeys = HeldKeys(for: procedure) }
         lockTable.set(longCommand: command, at: home, replica)
         pauses[home, default: UpkeepPause()].onCommandQueued(at: now)
         executor.clearOverrun()
@@ -110,9 +114,9 @@ package final class LongCommands: ServingPart {
             if command.runTime > scriptTimeLimit { return command.phase = .computed(.refused(.procedureTooSlow)) }
             if command.isRunning { advance(command) } else { start(command, replica) }
         case .computed(let answer) where !command.procedure.isWrite:
+            let outcome: Outcome = command.outcome ?? executor.outcome(ofRead: answer, replica)
             end(command, replica) {
-                readPath.awaitConfirmation(
-                    of: command.request, from: command.origin, replica, outcome: executor.outcome(ofRead: answer, replica))
+                readPath.awaitConfirmation(of: command.request, from: command.origin, replica, outcome: outcome)
             }
         case .computed where !command.pages.isEmpty: if leadership.phase == .open { writePages(of: command, replica) }
         case .computed(let answer): if leadership.phase == .open { appendEffects(of: command, answer, replica, leadership) }
@@ -156,10 +160,11 @@ package final class LongCommands: ServingPart {
         if replica.isWide { own.draft.idVersion = reservations.issueTicket(in: replica) }
         if !procedure.isWrite { own.verifiesEntries = false }
         let (slot, request): (GatedView, RequestID) = (GatedView(own, behind: gate), command.request.request)
-        let holdsKeys: Bool = command.heldKeys != nil
+        let (holdsKeys, joined): (Bool, JoinedRead?) = (command.heldKeys != nil, command.joinedRead)
         // This node may be gone before the thread ends, but not while the gate is open.
         let node: Unmanaged<LongCommands> = Unmanaged.passUnretained(self)
         let run: SlicedRun<LongResult>? = SlicedRun(behind: gate) {
+            if let joined { return LongResult(joined: joined.outcome(in: slot.draft)) }
             let reply: [UInt8]
             do throws(OperationFault) { reply = try runner.run(procedure, on: slot) } catch { return LongResult(.refused(error)) }
             guard procedure.isWrite else { return LongResult(.written(.reply(reply))) }
@@ -204,6 +209,7 @@ package final class LongCommands: ServingPart {
         case .finished(let result):
             (command.phase, command.effects, command.events) = (.computed(result.answer), result.effects, result.events[...])
             (command.pages, command.capacityNeeded, command.dueAt) = (result.pages, result.capacityNeeded, now)
+            command.outcome = result.outcome
         }
     }
 

@@ -11,8 +11,12 @@ struct LongResult {
     private(set) var pages: [[LogEntry.KeyedChange]] = []
     private(set) var events: [NameEvent] = []
     private(set) var capacityNeeded: Write?
+    /// Of a `JoinedRead`.
+    private(set) var outcome: Outcome?
 
     init(_ answer: WriteAnswer) { self.answer = answer }
+
+    init(joined outcome: Outcome) { (answer, self.outcome) = (.written(), outcome) }
 
     /// - Parameter countMax: the changes in one piece; nil if all must go into one.
     init(_ answer: WriteAnswer, changesOf view: GatedView, countMax: Int?) {

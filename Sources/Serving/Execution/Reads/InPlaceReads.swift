@@ -75,7 +75,7 @@ package final class InPlaceReads: ServingPart {
         return showCommitted(request, see)
     }
 
-    /// Shows what the table has for a GET, unless that is large or on disk only.
+    /// Shows what the table has for a GET, unless that is large, paged or on disk only.
     @inline(__always)
     func showCommitted(_ request: RequestView, bytesMax: Int = valueBytesMax, _ see: (EntryView?) -> Void) -> Bool {
         if keyspace.mayBeFlushing(request.slot), keyspace.isFlushed(request.key, in: request.slot) {
@@ -87,6 +87,7 @@ package final class InPlaceReads: ServingPart {
         _ = store.look(in: request.slot, at: request.key) { view in
             let view = view.flatMap { $0.expiry.map { $0 <= wallTime } == true ? nil : $0 }
             guard view?.value.count ?? 0 <= bytesMax else { return }
+            if let view, view.isCollection, CollectionHead.isString(view.value) { return }
             memory.noteRead(request.key, in: request.slot, found: view)
             see(view)
             isShown = true

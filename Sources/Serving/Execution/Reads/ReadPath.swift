@@ -24,16 +24,40 @@ package final class ReadPath: ServingPart {
     /// Answers a read at `one` from the committed writes of this node's copy.
     func readCopy(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
         let outcome: Outcome? = cold.attempt(if: isAttempt) {
-            guard case .procedure(let procedure) = request.operation else { return read(request, of: replica) }
+            guard case .procedure(let procedure) = request.operation else {
+                let outcome: Outcome = read(request, of: replica)
+                return JoinedRead(request, outcome: outcome).map { join($0, onCopy: replica, in: request.slot) } ?? outcome
+            }
             return executor.readCopy(procedure, in: request.slot, of: replica)
         }
         if let outcome { responder.respond(.outcome(outcome), to: request.number, at: origin) }
     }
 
+    /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the leader.
+    private func join(_ read: JoinedRead, onCopy replica: Replica, in slot: Slot) -> Outcome {
+        guard !read.isLong else { return .refused(.interrupted) }
+        let draft: Draft = writeSets.begin(replica.log.commit, in: slot, of: replica, isOfCopy: true).draft
+        defer { draft.end() }
+        let outcome: Outcome = read.outcome(in: draft)
+        guard failure == nil else { return .unavailable(responder.failureReason) }
+        // A table that was just copied or repaired may be ahead of the log in parts.
+        return draft.latestVersion > replica.log.commit || outcome == .refused(.damaged) ? .refused(.interrupted) : outcome
+    }
+
+    /// Joins paged strings as they are after all writes in the log.
+    private func join(_ read: JoinedRead, in slot: Slot, of replica: Replica) -> Outcome {
+        let view: ProcedureView = writeSets.begin(replica.log.position, in: slot, of: replica)
+        defer { view.draft.end() }
+        view.verifiesEntries = false
+        let outcome: Outcome = read.outcome(in: view.draft)
+        return failure == nil ? outcome : .unavailable(responder.failureReason)
+    }
+
     /// Answers a GET of this node's own client at once, so that it counts towards no limit on waiting reads.
-    /// - Returns: nil if it has to wait for a member, a write or the disk.
+    /// - Returns: nil if it has to wait for a member, a write or the disk, or if the string is paged.
     package func readLocally(_ key: [UInt8], in slot: Slot, at consistency: Consistency) -> Outcome? {
-        admission.mayReadLocally(replica(slot), in: slot, at: consistency) ? cold.attempt { readEntry(key, in: slot) } : nil
+        guard admission.mayReadLocally(replica(slot), in: slot, at: consistency) else { return nil }
+        return cold.attempt { readEntry(key, in: slot) }.flatMap { $0.pagedStringBytes == 0 ? $0 : nil }
     }
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
@@ -171,8 +195,15 @@ package final class ReadPath: ServingPart {
         guard reads.bytes < Limits.heldReadBytesMax else {
             return responder.respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
         }
-        guard let outcome = cold.attempt(if: isAttempt, { snapshot(for: request, of: replica) }) else { return }
-        guard !executor.isAwaiting else { return }
+        var joined: JoinedRead?
+        let attempt: Outcome?? = cold.attempt(if: isAttempt) {
+            let outcome: Outcome? = snapshot(for: request, of: replica)
+            joined = outcome.flatMap { JoinedRead(request, outcome: $0) }
+            guard let joined, !joined.isLong else { return outcome }
+            return join(joined, in: request.slot, of: replica)
+        }
+        guard let outcome = attempt, !executor.isAwaiting else { return }
+        if let joined, joined.isLong { return longCommands.begin(request, joining: joined, from: origin, replica) }
         if case .refused = outcome, longCommands.hasOverrun(request) { return longCommands.begin(request, from: origin, replica) }
         if isEarly, let outcome, !isProcedureOfSeveralDatabases(request) {
             return responder.respond(.outcome(outcome), to: request.number, at: origin)
@@ -220,7 +251,9 @@ package final class ReadPath: ServingPart {
                 confirmations.isConfirmed(read.round, replica, leadership)
             else { return false }
             guard let outcome = read.snapshot ?? outcome(of: read) else { return false }
-            responder.respond(.outcome(outcome), to: read.request.number, at: read.origin)
+            // After a repair the pages of a string are joined by a new attempt.
+            responder.respond(
+                outcome.pagedStringBytes == 0 ? .outcome(outcome) : .again, to: read.request.number, at: read.origin)
             return true
         }
     }

@@ -22,6 +22,7 @@ package final class WriteSets: ServingPart {
         if let wide = replica.wide { view.draft.widen(to: wide.slots, spansRing: replica.spansRing) }
         (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged, view.hasEnteredOthers) = (0, isOfCopy, false, false)
         view.draft.notesAccesses = memory.notesAccesses
+        if service.usesLevelSix { view.draft.plainStringBytesMax = service.settings.plainStringBytesMax }
         (view.snapshot, view.hasScanned) = (nil, false)
         view.verifiesEntries = !isOfCopy && integrity.verifiesData(of: replica)
         if keyspace.mayBeFlushing(slot) {

@@ -44,11 +44,12 @@ final class PatchReplicationTests: XCTestCase {
     }
 
     func test_smallEdits_sendLittle_andLeaveEqualCopies() {
-        for size in [5_000, 300_000] {
-            let ring = makeRing()
+        // A paged string has a patch for each page that changes, and its head.
+        for (size, isPaged, bytesMax) in [(5_000, false, 200), (300_000, false, 200), (300_000, true, 300)] {
+            let ring = makeRing { if !isPaged { $0.serving.plainStringBytesMax = .max } }
             ring.run("setrange k \(size) x")
             for commands in ["setbit k 77 1", "append k tail", "expire k 1000", "persist k", "setrange k 9 ab; append k c"] {
-                XCTAssertLessThan(sentBytes(for: commands, in: ring), 200, commands)
+                XCTAssertLessThan(sentBytes(for: commands, in: ring), bytesMax, commands)
             }
             assertEqualCopies(ring)
             XCTAssertEqual(ring.nodes.hosts.flatMap(\.notices).filter { $0.contains("patch") }, [])
