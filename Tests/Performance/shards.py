@@ -29,6 +29,8 @@ LOADS = [
     Load("GET and SET", lines("GET key:0000????????", "SET key:0000???????? VALUE"), writes=True),
 ]
 SHAPES = {"50 connections": (50, 1, 1_000), "pipeline 16": (50, 16, 1_000)}
+# A pipeline of MSETs takes 50 ms for one round on all connections, so a shorter run has too few of them.
+DATABASE_MILLISECONDS = {"50 connections": 400, "pipeline 16": 1_000}
 # A shard starts to delete request ids once it has 64. A ring with a shard for each slot is spared that work for its first million writes.
 WARM_UP_WRITES = 1_500_000
 # Two rings of the same programs can differ by a tenth for as long as they live, so each pair of rings gets only these rounds.
@@ -72,7 +74,7 @@ def databases() -> list[Row]:
     followers = {store: [node for node in store.nodes if node is not store.ring.leader("db1")] for store in (today, released)}
 
     def run(load: Load, shape: str, store: Torc, database: int) -> float:
-        result = generator.run(load, reference.shape(*SHAPES[shape][:2], 300), followers[store], database)[0]
+        result = generator.run(load, reference.shape(*SHAPES[shape][:2], DATABASE_MILLISECONDS[shape]), followers[store], database)[0]
         reference_loads.clear(store, database)
         usage.await_background(today.pids + released.pids, lambda: True)
         return result
