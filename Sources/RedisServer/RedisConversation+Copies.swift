@@ -49,9 +49,19 @@ extension RedisConversation {
 
     /// Notes what the answer to a GET shows.
     /// - Returns: the outcome of the GET itself.
-    func noteSeen(_ outcome: Outcome, _ slot: Slot) -> Outcome {
+    func noteSeen(_ outcome: Outcome, _ slot: Slot, servedBy server: NodeID) -> Outcome {
+        noteUnversioned(outcome, servedBy: server)
         guard case .answer(.entriesAt(let entries, _)) = outcome else { return outcome }
         return seen?.take(outcome, in: slot) ?? entries.first?.map { .found($0) } ?? .notFound
+    }
+
+    /// A GET for the local copy asks for no version. If that copy has left it to the leader, it may be behind the answer.
+    func noteUnversioned(_ outcome: Outcome, servedBy server: NodeID) {
+        guard seen != nil, server != clients.node else { return }
+        switch outcome {
+        case .found, .notFound: seen?.seeUnknown()
+        default: break
+        }
     }
 
     /// Notes what the replies of a procedure that only reads show.

@@ -122,7 +122,7 @@ extension RedisConversation {
 
     func complete(_ sequence: UInt64, part: Int, of open: OpenSplit, with outcome: Outcome, servedBy server: NodeID) {
         let slot: Slot = open.reply.split.parts[part].slot
-        let outcome: Outcome = noteSeen(outcome, slot)
+        let outcome: Outcome = noteSeen(outcome, slot, servedBy: server)
         switch outcome {
         case .found, .notFound: noteLookUp(outcome)
         case .answer: noteRead(outcome, in: slot, servedBy: server)

@@ -219,10 +219,11 @@ final class RedisConversation: Conversation {
         if outcome.isTransientFailure, retries.fail(open, sequence, with: outcome) { return }
         switch open {
         case .get(let slot, let version):
-            let outcome: Outcome = noteSeen(outcome, slot)
+            let outcome: Outcome = noteSeen(outcome, slot, servedBy: server)
             noteLookUp(outcome)
             answer(sequence, version) { $0.replyToGet(outcome) }
         case .plainGet(let version):
+            noteUnversioned(outcome, servedBy: server)
             notePlain(outcome)
             answer(sequence, version) { $0.replyToGet(outcome) }
         case .plainSet(let slot, let version):

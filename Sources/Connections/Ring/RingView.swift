@@ -76,6 +76,8 @@ package protocol RingView: AnyObject {
     func killLongScripts() -> Int
     /// Why the database takes no more data, as far as this node has heard.
     func memoryRefusal(in database: Database) -> String?
+    /// Names the nodes to upgrade before data of that level may be stored. If there are none, the ring records the level.
+    func obstacle(toUsing level: FeatureLevel) -> String?
     /// Changes the ring's settings, and calls `take` with the result.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)
 }

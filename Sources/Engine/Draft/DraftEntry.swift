@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// What is under a name in a `Draft`, as it is at each moment. Valid until that begins anew.
@@ -70,8 +71,10 @@ package struct DraftEntry: Equatable {
     /// True for a collection other than a paged string.
     @inlinable package var isOfOtherType: Bool { kind == .collection && !CollectionHead.isString(bytes) }
 
-    /// The length of a string, paged or not.
-    @inlinable package var stringCount: Int { isPagedString ? Int(min(head?.pageBytes ?? 0, 1 << 40)) : bytes.count }
+    /// The length of a string, paged or not. For a damaged head it is at most one above the limit.
+    @inlinable package var stringCount: Int { isPagedString ? pagedCount : bytes.count }
+
+    @usableFromInline var pagedCount: Int { Int(min(head?.pageBytes ?? 0, UInt64(Limits.valueBytesMax + 1))) }
 
     /// When the first field of a hash expires; nil if none does.
     @inlinable package var fieldExpiry: Timestamp? { kind == .collection ? CollectionHead.fieldExpiry(in: bytes) : nil }

@@ -42,7 +42,7 @@ package struct Batch {
     /// - Parameter isExcused: is asked about each one that is not met.
     package func unmet(_ expectations: [KeyedWrite], isExcused: (KeyedWrite) -> Bool = { _ in false }) -> WriteAnswer? {
         for (index, item) in expectations.enumerated() {
-            if let answer = item.write.rejection(by: draft.entry(item.key), in: draft), !isExcused(item) {
+            if let answer = item.write.rejection(by: draft.entry(item.key), in: draft, showsValue: false), !isExcused(item) {
                 return .aborted(at: UInt32(index), answer)
             }
         }

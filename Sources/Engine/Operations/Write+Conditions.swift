@@ -21,12 +21,15 @@ extension Write {
         }
     }
 
+    /// - Parameter showsValue: false if a conflict need not carry the value of a paged string.
     /// - Returns: the answer if the write cannot take effect on `entry`.
-    func rejection(by entry: DraftEntry, in draft: Draft) -> WriteAnswer? {
+    func rejection(by entry: DraftEntry, in draft: Draft, showsValue: Bool = true) -> WriteAnswer? {
         if entry.isOfOtherType, needsString { return .refused(.wrongType) }
         if case .any = condition { return nil }
-        // Only a comparison of values and a conflict need the pages of a string.
-        if entry.isPagedString, !condition.comparesValue, condition.isMet(by: draft.copy(of: entry)) { return nil }
+        if entry.isPagedString, !condition.comparesValue, let head = draft.copy(of: entry) {
+            if condition.isMet(by: head) { return nil }
+            if !showsValue { return .conflict(.replaced(head.version)) }
+        }
         let present: Entry?
         do { present = try draft.joinedCopy(of: entry) } catch { return .refused(error) }
         return condition.isMet(by: present) ? nil : .conflict(Present(present))

@@ -22,6 +22,8 @@ extension TorcNode: RingView {
         }
     }
 
+    func obstacle(toUsing level: FeatureLevel) -> String? { options.role == .gateway ? nil : ringNode.service.obstacle(level) }
+
     func role(asReplica: Bool) -> ReplicationRole { topology.role(asReplica: asReplica) }
 
     func waiting(in slot: Slot) -> NodeStatus.Waiting? {

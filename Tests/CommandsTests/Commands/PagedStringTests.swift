@@ -84,4 +84,16 @@ final class PagedStringTests: XCTestCase {
         }
         XCTAssertEqual(slot.run("getrange k 30000 30000"), "$1 x")
     }
+
+    func test_headWithAnImpossibleLength_isAnError() throws {
+        let slot = makeSlot()
+        slot.run("setrange k 30000 x")
+        let name = slot.database.name(of: Array("k".utf8))
+        let old = try XCTUnwrap(slot.entries[name])
+        let bytes = Array(old.value.prefix(13)) + [UInt8](repeating: 0x7F, count: 8)
+        slot.entries[name] = Entry(.collection(bytes), version: old.version, timestamp: old.timestamp, expiry: nil)
+        for line in ["get k", "getrange k 0 -1", "digest k", "bitcount k", "append k x"] {
+            XCTAssertTrue(slot.run(line).hasPrefix("-"), line)
+        }
+    }
 }

@@ -402,6 +402,18 @@ final class RedisConversationTests: RedisTestCase {
             log.map(\.consistency), [.one, .one, .one, .quorum, .quorum, .one], "a read behind a write keeps its order")
     }
 
+    /// A copy leaves a long paged string to the leader, whose answer to a bare GET names no position.
+    func test_readOfACopy_thatAnotherNodeAnswered_sendsTheNextToTheLeader() throws {
+        let client = try connect()
+        client.send("READONLY\r\n" + array("GET", "k"))
+        run { !self.sink.pending.isEmpty }
+        sink.answerAll()
+        client.send(array("STRLEN", "k"))
+        run { !self.sink.pending.isEmpty }
+        guard case .procedure(let procedure)? = sink.pending.first?.operation else { return XCTFail("no procedure") }
+        XCTAssertGreaterThanOrEqual(procedure.floor, SeenVersions.unknown)
+    }
+
     func test_plainSet_thatFails_saysWhy() throws {
         let client = try connect()
         client.send(array("SET", "k", "v"))

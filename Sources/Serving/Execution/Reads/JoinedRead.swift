@@ -6,8 +6,9 @@ import TorcWire
 /// A GET, or a query for entries, that has met a `PagedString`. It is read again through a write set, which joins the pages. So no
 /// such head ever reaches a coordinator.
 struct JoinedRead: Sendable {
-    /// Joining more than this takes a long command.
+    /// Joining more than this takes a long command. The second bound holds once the turn has become long.
     private static let bytesAtOnceMax: Int = 4 << 20
+    private static let bytesInLongTurnMax: Int = 256 << 10
 
     private let operation: Operation
     private let keys: [[UInt8]]
@@ -16,13 +17,14 @@ struct JoinedRead: Sendable {
 
     /// - Parameter outcome: what the table and the log have for the request.
     /// - Returns: nil if that has no paged string.
-    init?(_ request: ForwardedRequest, outcome: Outcome) {
+    init?(_ request: ForwardedRequest, outcome: Outcome, isTurnLong: @autoclosure () -> Bool) {
         guard case let bytes = outcome.pagedStringBytes, bytes > 0 else { return nil }
         switch request.operation {
         case .query(.entries(let names)), .query(.entriesSince(let names, _)): keys = names
         default: keys = [request.key]
         }
-        (operation, slot, isLong) = (request.operation, request.slot, bytes > Self.bytesAtOnceMax)
+        (operation, slot) = (request.operation, request.slot)
+        isLong = bytes > (isTurnLong() ? Self.bytesInLongTurnMax : Self.bytesAtOnceMax)
     }
 
     /// Stands for the read among long commands.

@@ -26,7 +26,8 @@ package final class ReadPath: ServingPart {
         let outcome: Outcome? = cold.attempt(if: isAttempt) {
             guard case .procedure(let procedure) = request.operation else {
                 let outcome: Outcome = read(request, of: replica)
-                return JoinedRead(request, outcome: outcome).map { join($0, onCopy: replica, in: request.slot) } ?? outcome
+                guard let joined = JoinedRead(request, outcome: outcome, isTurnLong: false) else { return outcome }
+                return join(joined, onCopy: replica, in: request.slot)
             }
             return executor.readCopy(procedure, in: request.slot, of: replica)
         }
@@ -35,7 +36,7 @@ package final class ReadPath: ServingPart {
 
     /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the leader.
     private func join(_ read: JoinedRead, onCopy replica: Replica, in slot: Slot) -> Outcome {
-        guard !read.isLong else { return .refused(.interrupted) }
+        guard !read.isLong, !executor.isTurnLong() else { return .refused(.interrupted) }
         let draft: Draft = writeSets.begin(replica.log.commit, in: slot, of: replica, isOfCopy: true).draft
         defer { draft.end() }
         let outcome: Outcome = read.outcome(in: draft)
@@ -198,14 +199,15 @@ package final class ReadPath: ServingPart {
         var joined: JoinedRead?
         let attempt: Outcome?? = cold.attempt(if: isAttempt) {
             let outcome: Outcome? = snapshot(for: request, of: replica)
-            joined = outcome.flatMap { JoinedRead(request, outcome: $0) }
+            joined = outcome.flatMap { JoinedRead(request, outcome: $0, isTurnLong: executor.isTurnLong()) }
             guard let joined, !joined.isLong else { return outcome }
             return join(joined, in: request.slot, of: replica)
         }
         guard let outcome = attempt, !executor.isAwaiting else { return }
         if let joined, joined.isLong { return longCommands.begin(request, joining: joined, from: origin, replica) }
         if case .refused = outcome, longCommands.hasOverrun(request) { return longCommands.begin(request, from: origin, replica) }
-        if isEarly, let outcome, !isProcedureOfSeveralDatabases(request) {
+        // A joined value has memory of its own, and only waiting reads count towards a limit.
+        if isEarly, joined == nil, let outcome, !isProcedureOfSeveralDatabases(request) {
             return responder.respond(.outcome(outcome), to: request.number, at: origin)
         }
         awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
