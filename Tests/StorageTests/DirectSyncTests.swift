@@ -22,29 +22,22 @@ final class DirectSyncTests: XCTestCase {
 
     /// The first segment is a spare, and only the thread can write its first batch.
     override func setUpWithError() throws {
+        try XCTSkipUnless(FaultyDisk.hasDirectWrites, "this machine has no asynchronous direct writes")
         folder = try TemporaryFolder()
         var tuning = DiskTuning(rocks: .tiny, segmentBytes: 1 << 20, allowsDirectWrites: true, writeBackSeconds: 1_000)
-        tuning.onDirectWrite = { [disk] _, range, outcome in
+        tuning.onDirectWrite = { [disk] file, range, outcome in
+            XCTAssertNotEqual(fcntl(file, F_GETFL) & O_DSYNC, 0, "the write does not sync")
             disk.writes.withLock { $0.append(range) }
             return disk.fault.withLock { $0 } ?? outcome
         }
         try FileSystem.makeFolder(folder.file("db/log"))
         try FileSystem.writeZeros(tuning.segmentBytes, to: folder.file("db/log/1.spare"), uncached: false)
-        try XCTSkipUnless(canWriteDirectly(to: folder.file("db/log/1.spare")), "no asynchronous direct writes on this machine")
         store = try DiskStore(path: folder.file("db"), policy: .always, tuning: tuning, wake: {})
         direct = try XCTUnwrap(store.directSync)
         sync(upTo: commit())
     }
 
     override func tearDown() { store?.close() }
-
-    private func canWriteDirectly(to path: String) -> Bool {
-        guard let writer = DirectWriter(observer: nil), let file = DirectWriter.open(path) else { return false }
-        defer { FileSystem.close(file) }
-        var zeros = LogBatch()
-        zeros.pad(by: DirectWriter.blockBytes - zeros.count)
-        return (writer.start([zeros], to: file, at: 0) ?? writer.finish()) != .unsupported
-    }
 
     private func commit(bytes: Int = 100) -> Ticket {
         count += 1

@@ -24,7 +24,7 @@ final class DiskStoreCrashTests: XCTestCase {
     func test_killAtEachStep_leavesAPrefixWithAllThatWasDurable() throws {
         for step in StorageStep.allCases {
             for (policy, count) in [(SyncPolicy.always, 1), (.never, 2), (.everysec, 7)]
-            where step != .writtenDirectly || policy == .always {
+            where step != .writtenDirectly || policy == .always && FaultyDisk.hasDirectWrites {
                 let folder = try TemporaryFolder()
                 let report = folder.file("report")
                 XCTAssertTrue(FileManager.default.createFile(atPath: report, contents: nil))

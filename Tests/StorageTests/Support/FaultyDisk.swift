@@ -1,6 +1,8 @@
 import Foundation
 import Synchronization
 
+@testable import TorcStorage
+
 /// Stands between the store, RocksDB too, and the operating system where files are synced: lets a test make syncs fail or
 /// wait, and tells it how much of each file is synced, and what was written over in place before. The linker prefers the
 /// functions below to the C library's.
@@ -18,6 +20,18 @@ enum FaultyDisk {
     private static let rewrites = Mutex(Rewrites())
     /// Where the last write of frames to each segment ended, by the file's path.
     private static let segmentEnds = Mutex<[String: Int]>([:])
+
+    /// Whether the kernel and the temporary folder's file system support them.
+    static let hasDirectWrites: Bool = {
+        guard let folder = try? TemporaryFolder(), let writer = DirectWriter(observer: nil) else { return false }
+        defer { withExtendedLifetime(folder) {} }
+        try? FileSystem.writeZeros(DirectWriter.blockBytes, to: folder.file("block"), uncached: true)
+        guard let file = DirectWriter.open(folder.file("block")) else { return false }
+        defer { FileSystem.close(file) }
+        var zeros = LogBatch()
+        zeros.pad(by: DirectWriter.blockBytes - zeros.count)
+        return (writer.start([zeros], to: file, at: 0) ?? writer.finish()) != .unsupported
+    }()
 
     /// How many syncs of files there were, failed ones too.
     static var syncCount: Int { syncs.load(ordering: .sequentiallyConsistent) }
