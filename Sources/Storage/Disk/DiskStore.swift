@@ -6,9 +6,9 @@ import TorcStore
 /// durable, and RocksDB is where the data lives.
 ///
 /// A change goes into the table at once and into the open batch. `commit` appends the batch to the log on the loop
-/// thread, without a sync; the sync thread syncs once for all batches that wait (with `always` it writes them, too), and
-/// calls `wake`; the write-back thread brings the log to RocksDB. At a start the table gets what RocksDB has, and the rest of
-/// the log.
+/// thread, without a sync. One sync covers all batches that wait, and with `always` it also writes them. It is either a direct write
+/// (`DirectSync`), or done by the sync thread, which then calls `wake`. The write-back thread brings the log to RocksDB. At a start the
+/// table gets what RocksDB has, and the rest of the log.
 ///
 /// Where the table has all of a slot no read asks the disk, for what is not there either. Beyond `memoryBytesMax` entries leave
 /// the table that are in the database and were not looked at lately; a look-up of one asks the database: on another thread

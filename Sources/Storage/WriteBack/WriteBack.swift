@@ -12,8 +12,8 @@ import TorcStore
 ///
 /// A patch counts for the log's size as the record that it makes, since that is the work and the memory that it takes.
 ///
-/// Reading the log again costs a copy from the page cache; for that the loop thread hands nothing over, nothing waits in
-/// memory when RocksDB is slow, and replay is what runs all the time.
+/// Reading the log again costs a copy from the page cache, or a read from the disk after a direct write. In return the loop hands
+/// nothing over, nothing waits in memory when RocksDB is slow, and replay is what runs all the time.
 final class WriteBack: Sendable {
     private struct State {
         /// Bytes of log that have come since the thread last began to read.
