@@ -40,7 +40,7 @@ extension Replica {
     /// The requests to send with a copy of the table at `version`.
     func requestTail(through version: Version) -> CopyTail {
         var tail: CopyTail = requests?.tail(through: version) ?? CopyTail(requests: [], forgotten: .zero, unmarked: nil)
-        tail.inherited = inheritedRequests?.bytes ?? []
+        tail.inherited = inheritedRequests?.copied ?? []
         return tail
     }
 }

@@ -172,6 +172,12 @@ package final class RequestTable {
         var highest: [UInt64: (number: UInt64, index: Int)] = [:]
         for index in 0..<start {
             let id: RequestID = requests.name(at: index).request
+            // Ids come in rising runs from one origin. Only the last of a run can be the highest.
+            if index + 1 < start, case let next = requests.name(at: index + 1).request, next.origin == id.origin,
+                next.number >= id.number
+            {
+                continue
+            }
             if id.number >= highest[id.origin]?.number ?? 0 { highest[id.origin] = (id.number, index) }
         }
         return CopyTail(

@@ -19,19 +19,20 @@ struct Cover {
         for (index, configuration) in news.enumerated() {
             for slot in configuration.slots ?? SlotSet() { indices[slot.index] = index }
         }
-        var (covers, seen): ([Cover], Set<Int>) = ([], [])
-        for start in news.indices where seen.insert(start).inserted {
+        var (covers, isSeen): ([Cover], [Bool]) = ([], Array(repeating: false, count: news.count))
+        for start in news.indices where !exchange(&isSeen[start], with: true) {
             var (cover, isAhead, seenOld, next): (Cover, Bool, ShardSet, [Int]) = (Cover(), true, ShardSet(), [start])
             while let configuration = next.popLast().map({ news[$0] }) {
                 cover.new.append(configuration)
-                for case let old? in (configuration.slots ?? SlotSet()).map(replica) {
+                for slot in configuration.slots ?? SlotSet() {
+                    guard let old = replica(slot) else { continue }
                     if old.epoch >= configuration.epoch { isAhead = false }
                     guard !seenOld.contains(old.shard) else { continue }
                     seenOld.insert(old.shard)
                     cover.old.append(old)
                     old.forEachSlot { slot in
                         guard let index = indices[slot.index] else { return isAhead = false }
-                        if seen.insert(index).inserted { next.append(index) }
+                        if !exchange(&isSeen[index], with: true) { next.append(index) }
                     }
                 }
             }

@@ -5,18 +5,24 @@ import TorcStore
 /// Deletes the stored request ids of shards that have split or merged, a few at a time.
 struct FormerRequests: ~Copyable {
     private static let deletionsPerTickMax: Int = 8_192
+    /// The new shards open first: writes wait for that.
+    private static let delay: Duration = .milliseconds(250)
 
     /// Each with the index of the next id to delete.
     private var stored: Deque<(shard: ShardID, table: RequestTable, next: Int)> = Deque()
+    private var dueAt: Instant = .zero
 
     /// Call this before a new shard of the same name stores its marks.
-    mutating func add(_ old: Replica, in store: any Store) {
+    mutating func add(_ old: Replica, in store: any Store, now: Instant) {
         guard let table = old.requests else { return }
+        dueAt = now + Self.delay
         for mark in table.marks { store.setMeta(.request(old.shard, mark.version), to: nil) }
         stored.append((old.shard, table, 0))
     }
 
-    mutating func onTick(at replicator: Replicator) { delete(upTo: Self.deletionsPerTickMax, at: replicator) }
+    mutating func onTick(at replicator: Replicator) {
+        if replicator.now >= dueAt { delete(upTo: Self.deletionsPerTickMax, at: replicator) }
+    }
 
     /// Call this before a copy stores its ids. They may have the same shard name and versions, and must not be deleted later.
     mutating func deleteAll(of shard: ShardID, at replicator: Replicator) {

@@ -18,15 +18,16 @@ final class InheritedRequests {
         let hasOwnMarks: Bool
     }
 
-    /// The most ids that all shards of one split or merge store together, and the fewest for each source.
-    private static let storedMax: Int = 32_768
-    private static let storedPerSourceMin: Int = 64
+    /// The most ids that all shards of one split or merge store together. Writes wait for that batch, so it must be small.
+    private static let storedMax: Int = 4_096
+    /// The most that a copy carries.
+    private static let copiedMax: Int = 4_096
+    private static let perSourceMin: Int = 64
 
     private let sources: [Source]
     /// The position at which the new shard began. Once its table has forgotten a later id, its marks apply.
     let position: Version
-    /// What is stored and sent.
-    let bytes: [UInt8]
+    let stored: [UInt8]
     /// Set by the first step of a shard that has them.
     var expiresAt: Instant?
 
@@ -42,16 +43,8 @@ final class InheritedRequests {
             all += earlier?.sources.filter { seen.insert($0.id).inserted } ?? []
         }
         guard !all.isEmpty else { return nil }
-        let count: Int = max(Self.storedMax / (all.count * heirCount), Self.storedPerSourceMin)
-        var writer: ByteWriter = ByteWriter()
-        writer.write(position)
-        for source in all {
-            writer.write(source.id.slot)
-            writer.write(source.id.epoch)
-            writer.write(source.hasOwnMarks || source.table.count > count)
-            writer.write(source.table.tail(latest: count))
-        }
-        (sources, self.position, bytes) = (all, position, writer.bytes)
+        (sources, self.position) = (all, position)
+        stored = Self.encode(all, at: position, latest: Self.storedMax / heirCount)
     }
 
     init(_ bytes: [UInt8]) throws(DecodeError) {
@@ -62,7 +55,23 @@ final class InheritedRequests {
             let hasOwnMarks: Bool = try reader.readBool()
             all.append(Source(id: id, table: RequestTable(try reader.read(), now: .zero), hasOwnMarks: hasOwnMarks))
         }
-        (sources, self.bytes) = (all, bytes)
+        (sources, stored) = (all, bytes)
+    }
+
+    /// What a copy of the shard carries.
+    var copied: [UInt8] { Self.encode(sources, at: position, latest: Self.copiedMax) }
+
+    private static func encode(_ sources: [Source], at position: Version, latest total: Int) -> [UInt8] {
+        let count: Int = max(total / max(sources.count, 1), perSourceMin)
+        var writer: ByteWriter = ByteWriter()
+        writer.write(position)
+        for source in sources {
+            writer.write(source.id.slot)
+            writer.write(source.id.epoch)
+            writer.write(source.hasOwnMarks || source.table.count > count)
+            writer.write(source.table.tail(latest: count))
+        }
+        return writer.bytes
     }
 
     var sourceCount: Int { sources.count }

@@ -140,7 +140,7 @@ package final class Reshaper: ReplicationPart {
         old.log.trim(through: old.log.commit) { store.removeLogEntry($0, of: old.shard) }
         store.setMeta(.shard(old.shard), to: nil)
         store.setMeta(.progress(old.shard), to: nil)
-        formerRequests.add(old, in: store)
+        formerRequests.add(old, in: store, now: now)
         replicator.noteChange()
         // The new shards count for its data in the census.
         old.holding = .nothing

@@ -26,7 +26,7 @@ extension Replica {
         if configuration == nil {
             writer.write(wide.slots)
         } else if let inheritedRequests {
-            writer.write(inheritedRequests.bytes)
+            writer.write(inheritedRequests.stored)
         }
         return writer.bytes
     }
