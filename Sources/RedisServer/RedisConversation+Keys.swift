@@ -81,7 +81,7 @@ extension RedisConversation {
             let requests: [RequestView] = split.parts.map { part in
                 RequestView(
                     .set(arguments[part.keys[0] + 1]), slot: part.slot, key: arguments[part.keys[0]],
-                    consistency: session.consistency)
+                    consistency: session.consistency, showsVersion: false)
             }
             requests.withUnsafeBufferPointer { requests in
                 clients.prefetch(UnsafeBufferPointer(rebasing: requests.prefix(LookAhead.countMax)))

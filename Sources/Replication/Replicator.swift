@@ -17,7 +17,7 @@ package final class Replicator {
     package let me: Member
     package let settings: ReplicatorSettings
     package let store: any Store
-    let isPersistent: Bool
+    package let isPersistent: Bool
     let outbox: any Outbox
     package var random: Random
     /// Logs a message for the operator.

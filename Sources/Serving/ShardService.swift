@@ -25,13 +25,14 @@ package final class ShardService {
     let lockDrain: LockDrain
     package let parking: Parking
     let busyNotices: BusyNotices
-    let requestRuns: RequestRuns
+    package let requestRuns: RequestRuns
     package let responder: Responder
     package let provisional: ProvisionalResponder
     package let readPath: ReadPath
     package let inPlaceReads: InPlaceReads
     package let writePath: WritePath
     let writeSets: WriteSets
+    package let sharedWrites: SharedWrites
     package let earlyAnswers: EarlyAnswers
     package let executor: Executor
     package let longCommands: LongCommands
@@ -88,10 +89,11 @@ package final class ShardService {
         inPlaceReads = InPlaceReads(replicator, admission, keyspace, memory)
         readPath = ReadPath(replicator, inPlaceReads)
         writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, provisional, earlyAnswers)
-        requestRuns = RequestRuns(replicator, inPlaceReads, writePath, responder, parking, earlyAnswers)
+        sharedWrites = SharedWrites(replicator, admission, writeSets, executor, writePath)
+        requestRuns = RequestRuns(replicator, inPlaceReads, writePath, sharedWrites, responder, parking, earlyAnswers)
         let parts: [ServingPart] = [
             admission, keyLocks, heldKeyRules, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads,
-            provisional, writePath, writeSets, earlyAnswers, executor,
+            provisional, writePath, writeSets, sharedWrites, earlyAnswers, executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
             participant, backupCuts, expirer, collector, flushCollector, memory, evictor, accesses,
         ]

@@ -83,6 +83,9 @@ package protocol Store: AnyObject {
         in slot: Slot, after key: [UInt8]?, countMax: Int, _ body: (EntryView) -> Bool
     ) throws(StoreError) -> [UInt8]?
 
+    /// Counts and hashes all entries of the slot.
+    func tally(of slot: Slot) throws(StoreError) -> Tally
+
     /// A random one of the slot's `count` keys. The choice is uniform if all are in memory, and roughly so otherwise.
     /// - Parameter draw: returns a random number from 0 up to its argument.
     func randomKey(in slot: Slot, count: Int, _ draw: (Int) -> Int) throws(StoreError) -> [UInt8]?
@@ -207,6 +210,19 @@ extension Store {
     package var isBehind: Bool { false }
 
     package func latestVersion(in slot: Slot) -> Version? { nil }
+
+    package func tally(of slot: Slot) throws(StoreError) -> Tally { try tallyInKeyOrder(of: slot) }
+
+    package func tallyInKeyOrder(of slot: Slot) throws(StoreError) -> Tally {
+        var (tally, next): (Tally, [UInt8]?) = (Tally(of: slot), nil)
+        repeat {
+            next = try forEach(in: slot, after: next, countMax: .max) { view in
+                tally.add(view)
+                return true
+            }
+        } while next != nil
+        return tally
+    }
 
     package func prefetch(_ records: UnsafeBufferPointer<RecordName>) {}
 

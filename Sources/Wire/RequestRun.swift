@@ -35,8 +35,8 @@ package struct RequestRun: Equatable, Sendable {
     private static let headBytes = 24
     private static let commandHeadBytes: Int = 4
 
-    /// Only 0.1.0 sent 3: do not reuse it.
-    private enum Kind: UInt8 { case get = 1, set = 2, command = 4 }
+    /// Only 0.1.0 sent 3: do not reuse it. A `sharingSet` does not show its version, and needs feature level six.
+    private enum Kind: UInt8 { case get = 1, set = 2, command = 4, sharingSet = 5 }
 
     /// Names the coordinator in the ids of its requests.
     package let origin: UInt64
@@ -55,11 +55,11 @@ package struct RequestRun: Equatable, Sendable {
     }
 
     /// - Returns: its place, for `at`.
-    package mutating func append(_ request: RequestView, _ address: Address) -> Int {
+    package mutating func append(_ request: RequestView, _ address: Address, usesLevelSix: Bool = false) -> Int {
         let place = bytes.count
         switch request.kind {
         case .get: append(.get, request, address, value: UnsafeRawBufferPointer(start: nil, count: 0))
-        case .set(let value): append(.set, request, address, value: value)
+        case .set(let value): append(usesLevelSix && !request.showsVersion ? .sharingSet : .set, request, address, value: value)
         case .command(let command):
             let number: UInt16 = command.script.map { self.number(of: $0.takeUnretainedValue()) } ?? 0
             let head: UInt32 = UInt32(command.database.code) | UInt32(command.flags.rawValue) << 8 | UInt32(number) << 16
@@ -153,7 +153,7 @@ package struct RequestRun: Equatable, Sendable {
         case .get:
             guard valueCount == 0 else { return nil }
             asked = .get
-        case .set: asked = .set(value)
+        case .set, .sharingSet: asked = .set(value)
         case .command:
             guard valueCount > commandHeadBytes else { return nil }
             let number: Int = Int(value.littleEndian(at: 2) as UInt16)
@@ -168,7 +168,8 @@ package struct RequestRun: Equatable, Sendable {
         let address = Address(number: number, epoch: bytes.littleEndian(at: offset + 4), lane: lane)
         offset = key + keyCount + valueCount
         let view = RequestView(
-            asked, slot: slot, key: UnsafeRawBufferPointer(rebasing: bytes[key..<(key + keyCount)]), consistency: consistency)
+            asked, slot: slot, key: UnsafeRawBufferPointer(rebasing: bytes[key..<(key + keyCount)]), consistency: consistency,
+            showsVersion: kind != .sharingSet)
         return (view, address)
     }
 }

@@ -107,6 +107,21 @@ package struct RememberedRequest: Equatable, Sendable {
     }
 }
 
+extension RememberedRequest {
+    /// Its id, or those of all the requests that share its entry.
+    package func forEachID(_ body: (RequestID) -> Void) {
+        guard let shared = answer.shared else { return body(request) }
+        shared.forEachDistance { body(RequestID(origin: request.origin, number: request.number &- $0)) }
+    }
+
+    /// What it remembers of that request; nil if that is none of its ids.
+    package func part(for id: RequestID) -> RememberedRequest? {
+        guard let shared = answer.shared else { return id == request ? self : nil }
+        guard id.origin == request.origin, let answer = shared.answer(at: request.number &- id.number) else { return nil }
+        return RememberedRequest(request: id, version: version, timestamp: timestamp, answer: answer)
+    }
+}
+
 extension RememberedRequest: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(request)

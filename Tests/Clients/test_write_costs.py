@@ -15,8 +15,6 @@ from processes import HOST, Node, Ring, until
 
 # Beyond the command's arguments, on average and on each node.
 LOGGED_BYTES_MAX = 600
-# The first change of a page after a checkpoint logs the whole page, and few pages of a large set change twice in this test.
-LARGE_SET_BYTES_MAX = 4_000
 COUNT = 1_000
 
 
@@ -53,8 +51,8 @@ class Costs(unittest.TestCase):
         arguments = sum(len(str(word)) for command in commands for word in command)
         return (max(end - start for start, end in zip(before, after, strict=True)) - arguments) // len(commands)
 
-    def assert_cheap(self, commands: list[tuple], pipeline: int = 1, most: int = LOGGED_BYTES_MAX) -> None:
-        self.assertLessEqual(self.logged(commands, pipeline), most, commands[0])
+    def assert_cheap(self, commands: list[tuple], pipeline: int = 1) -> None:
+        self.assertLessEqual(self.logged(commands, pipeline), LOGGED_BYTES_MAX, commands[0])
 
     def test_strings(self) -> None:
         for size in (3_000, 1_250_000, 6_000_000):
@@ -76,11 +74,11 @@ class Costs(unittest.TestCase):
         self.assert_cheap([("HINCRBY", "hash", f"field{self.random.randrange(400)}", 7) for _ in range(COUNT)], pipeline=16)
 
     def test_sorted_sets(self) -> None:
-        for size, most in ((400, LOGGED_BYTES_MAX), (50_000, LARGE_SET_BYTES_MAX)):
+        for size in (400, 50_000):
             key = f"zset{size}"
             self.client.zadd(key, {f"member{number}": self.random.random() for number in range(size)})
             updates = [("ZADD", key, self.random.random(), f"member{self.random.randrange(size)}") for _ in range(COUNT)]
-            self.assert_cheap(updates, pipeline=16, most=most)
+            self.assert_cheap(updates, pipeline=16)
 
     def test_patched_values_survive_a_kill_of_all_nodes(self) -> None:
         bitmap, scores = bytearray(200_000), {f"member{number}".encode(): float(number) for number in range(2_000)}

@@ -52,10 +52,10 @@ package struct LookAhead {
     /// - Returns: how many were submitted.
     mutating func hand(
         to clients: Clients, from reader: some PlainCommandReader, gets: Consistency, writes: Consistency, token: UInt64,
-        _ hear: (RequestView, Reception) -> Bool
+        showsVersions: Bool = true, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
         var count = 0
-        withViews(in: reader, gets: gets, writes: writes) { requests in
+        withViews(in: reader, gets: gets, writes: writes, showsVersions: showsVersions) { requests in
             if isFresh, requests.count > 1 { clients.prefetch(requests) }
             count = clients.submitInPlace(requests, token: token, hear)
         }
@@ -72,7 +72,7 @@ package struct LookAhead {
 
     /// Shows the waiting commands in place.
     private func withViews(
-        in reader: some PlainCommandReader, gets: Consistency, writes: Consistency,
+        in reader: some PlainCommandReader, gets: Consistency, writes: Consistency, showsVersions: Bool = true,
         _ body: (UnsafeBufferPointer<RequestView>) -> Void
     ) {
         reader.withBytes { bytes in
@@ -88,7 +88,7 @@ package struct LookAhead {
                     let view = RequestView(
                         kind, slot: item.slot,
                         key: UnsafeRawBufferPointer(rebasing: bytes[item.command.key]),
-                        consistency: item.isWrite ? writes : gets)
+                        consistency: item.isWrite ? writes : gets, showsVersion: showsVersions)
                     views.initializeElement(at: index, to: view)
                 }
                 if database == .zero { body(UnsafeBufferPointer(views)) } else { Self.withNames(in: views, body) }
@@ -109,7 +109,8 @@ package struct LookAhead {
                     rebasing: names[start..<(start + Space.prefixBytes + view.key.count)])
                 Space.database.writeName(of: view.key, in: view.slot, to: name)
                 views[index] = RequestView(
-                    view.kind, slot: view.slot, key: UnsafeRawBufferPointer(name), consistency: view.consistency)
+                    view.kind, slot: view.slot, key: UnsafeRawBufferPointer(name), consistency: view.consistency,
+                    showsVersion: view.showsVersion)
                 start += name.count
             }
             body(UnsafeBufferPointer(views))
@@ -158,6 +159,6 @@ extension LookAhead {
         to clients: Clients, fromRESP reader: RESPReader, gets: Consistency, writes: Consistency, token: UInt64,
         _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
-        hand(to: clients, from: reader, gets: gets, writes: writes, token: token, hear)
+        hand(to: clients, from: reader, gets: gets, writes: writes, token: token, showsVersions: false, hear)
     }
 }

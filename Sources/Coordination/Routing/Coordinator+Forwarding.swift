@@ -30,12 +30,39 @@ extension Coordinator {
 
     private func gather(_ request: RequestView, token: UInt64, for peer: RequestBuffer, epoch: Epoch) -> Bool {
         let sent: SentRequests = peer.requests ?? begin(peer)
-        let lane: Lane = Lane(ofToken: token)
-        let place = sent.run.append(request, RequestRun.Address(number: inFlight.next, epoch: epoch, lane: lane))
-        inFlight.append(place, in: sent, token: token)
+        append(request, token: token, to: sent, epoch: epoch)
         if sent.run.size > Self.runBytesMax { sendGathered(to: peer) }
         return true
     }
+
+    @inline(__always)
+    private func append(_ request: RequestView, token: UInt64, to sent: SentRequests, epoch: Epoch) {
+        let address: RequestRun.Address = RequestRun.Address(number: inFlight.next, epoch: epoch, lane: Lane(ofToken: token))
+        inFlight.append(sent.run.append(request, address, usesLevelSix: service.usesLevelSix), in: sent, token: token)
+    }
+
+    /// Batches a write for a shard that this node leads, so that it can share a log entry. A lone node without a disk answers at once.
+    /// - Returns: false if nothing was done.
+    @inline(__always)
+    func gatherOwn(_ request: RequestView, token: UInt64, for replica: Replica) -> Bool {
+        guard request.mayShareEntry,
+            ownWrites != nil || (replica.memberCount > 1 || replicator.isPersistent) && service.sharedWrites.isEnabled
+        else { return false }
+        guard request.isShort else {
+            runOwnWrites()
+            return false
+        }
+        let sent: SentRequests =
+            ownWrites
+            ?? SentRequests(RequestRun(origin: origin, reserving: 1_000), to: replicator.me.node, deadline: nextDeadline)
+        if ownWrites == nil { ownWrites = sent }
+        append(request, token: token, to: sent, epoch: replica.epoch)
+        if sent.run.size > Self.runBytesMax { runOwnWrites() }
+        return true
+    }
+
+    @inline(__always)
+    func runOwnWrites() { if let sent = ownWrites.take() { service.requestRuns.onOwnWrites(sent.run) } }
 
     private func begin(_ peer: RequestBuffer) -> SentRequests {
         let new = SentRequests(RequestRun(origin: origin, reserving: peer.lastSize), to: peer.node, deadline: nextDeadline)
@@ -46,6 +73,7 @@ extension Coordinator {
 
     /// Call this at the end of a turn.
     package func sendGathered() {
+        runOwnWrites()
         ownCommands = nil
         guard !gathering.isEmpty else { return }
         for peer in gathering { sendGathered(to: peer) }

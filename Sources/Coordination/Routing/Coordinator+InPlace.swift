@@ -19,6 +19,10 @@ extension Coordinator {
         var count = 0
         while count < requests.count {
             let request = requests[count]
+            if ownWrites != nil, !request.mayShareEntry, !replicator.has(.readPastOwnWrites) {
+                runOwnWrites()
+                mayWait = isAnyWaiting
+            }
             let isBehind = mayWait && request.isInOrder && hasWaiting(in: request.slot, before: token)
             let takesMore: Bool
             if !isBehind, !routes.isEmpty, forward(request, token: token + UInt64(count)) {
@@ -50,6 +54,7 @@ extension Coordinator {
             return hear(request, .underWay)
         }
         if !isBehind, replica.leadership != nil {
+            if gatherOwn(request, token: token, for: replica) { return hear(request, .underWay) }
             if service.earlyAnswers.asyncDatabases.areAny, let takesMore = service.earlyAnswers.readEarly(request, hear) {
                 return takesMore
             }
@@ -91,6 +96,7 @@ extension Coordinator {
             // Its id is in the log, so no other request may get this number.
             inFlight.reserve()
             takesMore = hear(request, .answered(answer))
+            return true
         }
         guard let entry, takesMore == nil else { return takesMore }
         keep(request, enteredAs: entry, token: token)

@@ -32,6 +32,8 @@ package final class Coordinator: LocalCoordinator {
     var buffers: NodeTable<RequestBuffer> = NodeTable()
     /// The commands that this node has entered in its own logs in this turn, in case they have to be sent again.
     var ownCommands: SentRequests?
+    /// The writes of this turn for shards that this node leads. They run together, before any other request reaches those shards.
+    var ownWrites: SentRequests?
     var routes = Routes()
     /// Nil unless the node is cut off.
     package var isolation: Isolation?
@@ -104,6 +106,7 @@ package final class Coordinator: LocalCoordinator {
         _ operation: Operation, key: [UInt8], slot: Slot? = nil, consistency: Consistency, token: UInt64,
         request: ClientRequest? = nil
     ) {
+        runOwnWrites()
         let isInDoubt = request != nil && replicator.now < doubtsUntil
         let isRetry = operation.isWrite && (isInDoubt || request?.isRetry == true)
         guard request?.id.isOwn != true else {
@@ -242,6 +245,7 @@ package final class Coordinator: LocalCoordinator {
         request.openSends += 1
         request.sentEpoch = epoch
         if server == replicator.me.node {
+            runOwnWrites()
             service.admission.admit(message, from: .coordinator)
         } else {
             sendGathered(to: server)
@@ -428,7 +432,7 @@ package final class Coordinator: LocalCoordinator {
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
-        continuations.isAnyDue || serial.isAnyDue(isInFlight: inFlight.contains)
+        continuations.isAnyDue || ownWrites != nil || serial.isAnyDue(isInFlight: inFlight.contains)
             ? replicator.now : service.nextTurnAt.orEarlier(crossSlot.pollAt).map { max(replicator.now, $0) }
     }
 }

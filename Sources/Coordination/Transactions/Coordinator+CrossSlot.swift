@@ -25,11 +25,15 @@ extension Coordinator {
     /// Calls `submit` if its writes to these slots will be appended in one batch and commit together, as they do at a lone node.
     /// - Returns: whether it was called.
     package func submitTogether(in slots: some Sequence<Slot>, _ submit: () -> Void) -> Bool {
+        runOwnWrites()
         guard replicator.hasNoPeers, !replicator.isBeyondMemory, replicator.acceptsAllData, !service.memory.isAnyDatabaseFull,
             !service.executor.isTurnLong(), requestsInFlight + Limits.batchWritesMax <= Limits.requestsInFlightMax,
             slots.allSatisfy({ service.admission.appendsAlone(in: $0) && !hasWaiting(in: $0, before: 0) })
         else { return false }
-        service.executor.withoutTurnLimit(submit)
+        service.executor.withoutTurnLimit {
+            submit()
+            runOwnWrites()
+        }
         return true
     }
 }

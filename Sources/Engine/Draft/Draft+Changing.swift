@@ -37,9 +37,18 @@ extension Draft {
 
     /// With its expiry. The pages of a collection are removed later (`noteGarbage`).
     package func remove(_ entry: DraftEntry) {
+        if entry.cell.pointee.state.isChanged, entry.isThere { (entry.cell.pointee.wasOwnRemoved, hasRemovedOwn) = (true, true) }
         willChange(entry, toCount: 0)
         let cell = entry.cell
         (cell.pointee.state.count, cell.pointee.state.kind, cell.pointee.state.expiry) = (0, .nothing, nil)
+    }
+
+    /// Stores a string without a TTL, and reads nothing.
+    /// - Precondition: what the shard has under that name owns no pages and no timer.
+    package func overwrite(_ name: UnsafeRawBufferPointer, in slot: Slot, with value: UnsafeRawBufferPointer) {
+        let entry: DraftEntry = unread(name, in: slot)
+        edit(entry, as: .plain, count: value.count).copyMemory(from: value)
+        (entry.cell.pointee.state.expiry, entry.cell.pointee.wasRead) = (nil, true)
     }
 
     /// Makes a change that was computed elsewhere. Nothing is read.
@@ -121,6 +130,12 @@ extension Draft {
             if entry.cell.pointee.state.isChanged { body(entry) }
             next = entry.cell.pointee.next
         }
+    }
+
+    /// The keys that it has written and removed again. Its changes do not show that they were ever there.
+    package func forEachShortLivedKey(_ body: (DraftEntry) -> Void) {
+        guard hasRemovedOwn else { return }
+        forEachChanged { if $0.cell.pointee.wasOwnRemoved, !$0.isThere, $0.database != nil { body($0) } }
     }
 
     package func change(of entry: DraftEntry) -> LogEntry.KeyedChange {

@@ -36,7 +36,8 @@ package final class Draft {
     var shared: [Content] = []
     /// Open addressing; at least half of them are free.
     private var places = UnsafeMutableBufferPointer<DraftEntry?>(start: nil, count: 0)
-    private var count = 0
+    /// How many records it has looked at.
+    package private(set) var count = 0
     private var seed: UInt64 = 0
     private(set) var first: DraftEntry?
     private var last: DraftEntry?
@@ -67,6 +68,8 @@ package final class Draft {
     package var isGuess: Bool = false
     var isQuiet: Bool = false
     package internal(set) var mayHaveQuietChanges: Bool = false
+    /// True once it has removed a record that it had written.
+    var hasRemovedOwn: Bool = false
 
     package init(read: @escaping (DraftEntry, Draft) -> Void) { self.read = read }
 
@@ -75,13 +78,20 @@ package final class Draft {
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
         (idVersion, isWide, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, false, .slot, false, false)
-        (patchBytesMin, hasBases, plainStringBytesMax) = (.max, false, .max)
+        (patchBytesMin, hasBases, plainStringBytesMax, hasRemovedOwn) = (.max, false, .max, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }
 
     /// Call this right after `begin` in a wide shard.
     package func widen(to slots: SlotSet, spansRing: Bool) { (self.slots, isWide, self.spansRing) = (slots, true, spansRing) }
+
+    /// Another request goes on in the same draft.
+    /// - Parameter slot: its anchor, in the same shard.
+    package func reanchor(at slot: Slot) {
+        self.slot = slot
+        if newNames != nil { newNames = nil }
+    }
 
     /// For a long command, while other writes of the shard have been appended.
     package func advance(to version: Version) { self.version = max(self.version, version) }

@@ -45,6 +45,8 @@ package struct DraftEntry: Equatable {
         /// Also of what has expired.
         var pagesBefore: CollectionID?
         var wasRead = false
+        /// True once the draft has removed what it had written here.
+        var wasOwnRemoved: Bool = false
         /// True if the slot's entry has expired, and no event has said so yet.
         var owesExpiredEvent: Bool = false
         /// Also of what has expired: the time of its `FieldTimer` in milliseconds, or 0 if it has none.

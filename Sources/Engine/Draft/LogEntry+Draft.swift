@@ -11,7 +11,7 @@ extension LogEntry {
             packed
             ?? LogEntry(
                 version: draft.version, request: request, timestamp: draft.now, key: key, change: draft.change,
-                answer: answer.answer)
+                brief: answer)
         guard draft.hasBases, let patches = DraftPatches(draft, whole: self),
             let patched = LogEntry(
                 packing: patches, version: draft.version, request: request, timestamp: draft.now, key: key, answer: answer)

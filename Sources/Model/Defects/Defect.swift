@@ -34,6 +34,10 @@ package enum Defect: String, CaseIterable, Sendable {
     case releaseInLargeGroups = "release-in-large-groups"
     case releaseInLaterEpochs = "release-in-later-epochs"
 
+    // Shared entries
+    case forgetSharedRequestIDs = "forget-shared-request-ids"
+    case readPastOwnWrites = "read-past-own-writes"
+
     // Procedures
     case runOnTheTable = "run-on-the-table"
     case keepHalfAScript = "keep-half-a-script"

@@ -183,7 +183,7 @@ extension LogEntry: WireFormat {
         let change: Change = try reader.read()
         self.init(
             version: version, request: request, timestamp: timestamp,
-            key: reader.withBytes { Array($0[key]) }, change: change, answer: try reader.read())
+            key: reader.withBytes { Array($0[key]) }, change: change, brief: try reader.read())
     }
 }
 

@@ -1,6 +1,6 @@
 import TorcBase
 
-/// One write in a shard's log: what the primary computed, in the order it gave.
+/// One write in a shard's log, or several that share it (`SharedAnswers`): what the primary computed, in the order it gave.
 ///
 /// Logs, batches and messages hand it on many times and never change it: it is one reference, and unless it has large
 /// values all of it is one piece of memory (`PackedChanges`).
@@ -36,8 +36,11 @@ package struct LogEntry: Sendable {
         version: Version, request: RequestID, timestamp: Timestamp, key: [UInt8], change: Change,
         answer: WriteAnswer = .written()
     ) {
-        let stamp: LogEntryStorage.Stamp = .init(
-            version: version, request: request, timestamp: timestamp, answer: BriefAnswer(answer))
+        self.init(version: version, request: request, timestamp: timestamp, key: key, change: change, brief: BriefAnswer(answer))
+    }
+
+    package init(version: Version, request: RequestID, timestamp: Timestamp, key: [UInt8], change: Change, brief: BriefAnswer) {
+        let stamp: LogEntryStorage.Stamp = .init(version: version, request: request, timestamp: timestamp, answer: brief)
         let size: Int = change.size
         var packed: ByteWriter = ByteWriter()
         let isPacked: Bool = change.canBePacked

@@ -16,7 +16,7 @@ final class LogEntryStorage: ManagedBuffer<LogEntryStorage.Head, UInt8> {
         var patched: LogEntryStorage?
         var keyCount: Int32 = 0
         var packedCount: Int32 = 0
-        /// `LogEntry.Change.size`.
+        /// `LogEntry.Change.size`, and that of shared answers.
         var changeSize: Int = 0
         var hasPatches: Bool = false
     }
@@ -33,6 +33,7 @@ final class LogEntryStorage: ManagedBuffer<LogEntryStorage.Head, UInt8> {
     static func make(
         _ stamp: Stamp, key: UnsafeRawBufferPointer, packedCount: Int, changeSize: Int, pack: (UnsafeMutableRawPointer) -> Void
     ) -> LogEntryStorage {
+        let changeSize: Int = changeSize + stamp.answer.sharedBytes
         let new: ManagedBuffer<Head, UInt8> = create(minimumCapacity: key.count + packedCount) { _ in
             Head(stamp: stamp, keyCount: Int32(key.count), packedCount: Int32(packedCount), changeSize: changeSize)
         }

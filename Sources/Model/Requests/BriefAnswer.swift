@@ -5,14 +5,15 @@ import TorcBase
 package struct BriefAnswer: Sendable {
     private final class Other: Sendable {
         let answer: WriteAnswer
+        let shared: SharedAnswers?
 
-        init(_ answer: WriteAnswer) { self.answer = answer }
+        init(_ answer: WriteAnswer, shared: SharedAnswers? = nil) { (self.answer, self.shared) = (answer, shared) }
     }
 
     /// In the place of a number: the write took effect and has no result.
     private static let nothing: Int64 = .min
     private static let okText: StaticString = "+OK\r\n"
-    private static let ok: Other = Other(.written(.reply(okText.withUTF8Buffer { ProcedureReply(only: .init($0)).bytes })))
+    private static let okReply: Other = Other(.written(.reply(okText.withUTF8Buffer { ProcedureReply(only: .init($0)).bytes })))
     /// Marks `number` as an integer reply.
     private static let integerReply: Other = Other(.written(.reply([])))
 
@@ -38,8 +39,33 @@ package struct BriefAnswer: Sendable {
         (number, other) = Self.common(reply) ?? (Self.nothing, Other(.written(.reply(ProcedureReply(only: reply).bytes))))
     }
 
+    /// The answers of all the writes that share an entry.
+    package init(_ shared: SharedAnswers) { (number, other) = (Self.nothing, Other(.written(), shared: shared)) }
+
+    private init(number: Int64, other: Other) { (self.number, self.other) = (number, other) }
+
+    static var ok: BriefAnswer { BriefAnswer(number: nothing, other: okReply) }
+    init(integer: Int64) { self.init(number: integer, other: Self.integerReply) }
+    var isOK: Bool { other === Self.okReply }
+    var integer: Int64? { other === Self.integerReply ? number : nil }
+
+    package var shared: SharedAnswers? { other?.shared }
+
+    var sharedBytes: Int { other?.shared?.byteCount ?? 0 }
+
+    /// How many requests it answers.
+    package var requestCount: Int { other?.shared?.count ?? 1 }
+
+    /// Leaves out a reply that is too long to be remembered.
+    package var remembered: BriefAnswer {
+        guard case .written(.reply(let bytes?))? = other?.answer, bytes.count > Limits.rememberedReplyBytesMax else {
+            return self
+        }
+        return BriefAnswer(answer.remembered)
+    }
+
     private static func common(_ reply: UnsafeRawBufferPointer) -> (Int64, Other)? {
-        if okText.withUTF8Buffer({ reply.isSame(as: UnsafeRawBufferPointer($0)) }) { return (nothing, ok) }
+        if okText.withUTF8Buffer({ reply.isSame(as: UnsafeRawBufferPointer($0)) }) { return (nothing, okReply) }
         // Only what is written back with the same bytes: no sign, no leading zero, and too few digits to overflow.
         guard (4...21).contains(reply.count), reply[0] == UInt8(ascii: ":"), reply[reply.count - 2] == 0x0D,
             reply[reply.count - 1] == 0x0A, reply[1] != UInt8(ascii: "0") || reply.count == 4
@@ -92,19 +118,25 @@ package struct BriefAnswer: Sendable {
 
 extension BriefAnswer: Equatable {
     package static func == (left: BriefAnswer, right: BriefAnswer) -> Bool {
-        left.number == right.number && (left.other === right.other || left.other?.answer == right.other?.answer)
+        left.number == right.number
+            && (left.other === right.other || left.other?.answer == right.other?.answer && left.shared == right.shared)
     }
 }
 
-/// On the wire it is a `WriteAnswer`.
+/// On the wire it is a `WriteAnswer`, or `sharedOnWire` and `SharedAnswers`.
 extension BriefAnswer: WireFormat {
     /// The bytes of `.written(.none)`.
     static let nothingOnWire: UInt16 = 0x0001
     /// The first bytes of `.written(.reply(bytes))`.
     private static let replyOnWire: UInt16 = 0x0601
+    private static let sharedOnWire: UInt16 = 0x0006
 
     package func write(to writer: inout ByteWriter) {
         if isNothing { return writer.write(Self.nothingOnWire) }
+        if let shared {
+            writer.write(Self.sharedOnWire)
+            return writer.write(shared)
+        }
         guard other === Self.integerReply else { return answer.write(to: &writer) }
         withIntegerReply { reply in
             writer.writeRaw(count: 6 + ProcedureReply.headBytes + reply.count) { start in
@@ -125,6 +157,8 @@ extension BriefAnswer: WireFormat {
             let brief = ahead.withBytes({ ProcedureReply.onlyReply(in: .init(rebasing: $0[range])).map(Self.init(reply:)) })
         {
             self = brief
+        } else if kind == Self.sharedOnWire {
+            self.init(try ahead.read() as SharedAnswers)
         } else {
             self.init(try reader.read() as WriteAnswer)
             return

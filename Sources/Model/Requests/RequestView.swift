@@ -14,8 +14,11 @@ package struct RequestView {
     package let slot: Slot
     package let key: UnsafeRawBufferPointer
     package let consistency: Consistency
+    /// Whether the client of a SET is told its version, which no other write of the key may then have.
+    package let showsVersion: Bool
 
-    package init(_ kind: Kind, slot: Slot, key: UnsafeRawBufferPointer, consistency: Consistency) {
+    package init(_ kind: Kind, slot: Slot, key: UnsafeRawBufferPointer, consistency: Consistency, showsVersion: Bool = true) {
+        self.showsVersion = showsVersion
         self.kind = kind
         self.slot = slot
         self.key = key
@@ -48,6 +51,15 @@ extension RequestView {
     package var keyOfOperation: [UInt8] { isCommand ? [] : Array(key) }
 
     package var isCommand: Bool { if case .command = kind { true } else { false } }
+
+    /// Whether it is a write that may share its log entry with others.
+    package var mayShareEntry: Bool {
+        switch kind {
+        case .get, .other: false
+        case .set: !showsVersion
+        case .command(let command): command.isWrite
+        }
+    }
 
     /// Whether it has a place among the requests of its slot: any copy answers reads at `one`.
     package var isInOrder: Bool { consistency != .one || isWrite }

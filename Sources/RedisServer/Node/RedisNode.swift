@@ -35,6 +35,8 @@ package final class RedisNode {
     /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
     var spanningScripts: Set<[UInt8]> = []
     package var hasPeers: () -> Bool = { true }
+    /// Whether consecutive writes share a log entry by themselves (`SharedWrites`), as far as this node can tell.
+    package var sharesEntries: () -> Bool = { false }
     /// See `Coordinator.submitTogether`.
     package var submitTogether: (SplitCommand, _ submit: () -> Void) -> Bool = { _, _ in false }
     /// The commands that CLIENT PAUSE holds, or nil if there is no pause.

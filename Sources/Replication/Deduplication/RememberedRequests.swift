@@ -22,7 +22,11 @@ struct RememberedRequests: ~Copyable {
     /// The answers that are not inline, in the order of their items.
     private var others: Deque<(version: Version, answer: BriefAnswer)> = Deque()
 
+    /// How many ids there are beyond one for each item, since requests have shared entries.
+    private var sharingCount: Int = 0
+
     var count: Int { items.count }
+    var idCount: Int { items.count + sharingCount }
 
     subscript(index: Int) -> RememberedRequest {
         let item: Item = items[index]
@@ -51,6 +55,7 @@ struct RememberedRequests: ~Copyable {
         if request.answer.plain == nil || answer == Item.elsewhere {
             answer = Item.elsewhere
             others.append((request.version, request.answer))
+            sharingCount += request.answer.requestCount - 1
         }
         items.append(
             Item(request: request.request, version: request.version, timestamp: request.timestamp, answer: answer))
@@ -58,12 +63,28 @@ struct RememberedRequests: ~Copyable {
 
     mutating func removeFirst() -> RememberedRequest? {
         guard let item = items.popFirst() else { return nil }
-        return Self.whole(item, item.answer == Item.elsewhere ? others.popFirst()?.answer : nil)
+        return Self.whole(item, item.answer == Item.elsewhere ? discount(others.popFirst()?.answer) : nil)
     }
 
     mutating func removeLast() -> RememberedRequest? {
         guard let item = items.popLast() else { return nil }
-        return Self.whole(item, item.answer == Item.elsewhere ? others.popLast()?.answer : nil)
+        return Self.whole(item, item.answer == Item.elsewhere ? discount(others.popLast()?.answer) : nil)
+    }
+
+    private mutating func discount(_ answer: BriefAnswer?) -> BriefAnswer? {
+        sharingCount -= (answer?.requestCount ?? 1) - 1
+        return answer
+    }
+
+    /// The index of the first of the latest items that have at least `count` ids, or of all.
+    func start(ofLatest count: Int) -> Int {
+        guard sharingCount > 0 else { return max(items.count - count, 0) }
+        var (start, left): (Int, Int) = (items.count, count)
+        while start > 0, left > 0 {
+            start -= 1
+            left -= self[start].answer.requestCount
+        }
+        return start
     }
 
     /// Prefetches the oldest item and the memory for the next one.

@@ -62,7 +62,9 @@ package final class RequestTable {
     /// Oldest first.
     package var remembered: [RememberedRequest] { requests.all }
 
+    /// How many log entries it remembers. Requests that shared one are kept and forgotten together.
     package var count: Int { requests.count }
+    var idCount: Int { requests.idCount }
 
     package var markCount: Int { max(clients.count, coordinators.count) }
 
@@ -109,7 +111,7 @@ package final class RequestTable {
     }
 
     /// True if it has grown under load, and needs `prune` to shrink again when the writes stop.
-    var isLarge: Bool { requests.count > Limits.idleRequestIDsMax }
+    var isLarge: Bool { requests.idCount > Limits.idleRequestIDsMax }
 
     func prune(now: Instant, _ drop: (RememberedRequest) -> Void) {
         forget(upTo: Self.prunedMax, now: now, drop)
@@ -134,8 +136,8 @@ package final class RequestTable {
     /// Whether the oldest request must go before another is added.
     private var mustForget: Bool {
         guard requests.count >= Limits.requestIDsPerSlotMin else { return false }
-        let horizon: Version = requests.count >= Limits.idleRequestIDsMax ? unretried.passed : aged.passed
-        return requests.count >= countMax || requests.oldestVersion <= horizon
+        let horizon: Version = requests.idCount >= Limits.idleRequestIDsMax ? unretried.passed : aged.passed
+        return requests.idCount >= countMax || requests.oldestVersion <= horizon
     }
 
     private func mark(_ request: RememberedRequest, _ drop: (RememberedRequest) -> Void) {
@@ -168,7 +170,7 @@ package final class RequestTable {
 
     /// The table as it would be if it had forgotten all but its latest `count` ids.
     func tail(latest count: Int) -> CopyTail {
-        let start: Int = max(requests.count - count, 0)
+        let start: Int = requests.start(ofLatest: count)
         var highest: [UInt64: (number: UInt64, index: Int)] = [:]
         for index in 0..<start {
             let id: RequestID = requests.name(at: index).request

@@ -120,18 +120,12 @@ package final class Integrity: ReplicationPart {
     }
 
     private func count(_ slot: Slot) -> Tally {
-        var (tally, next): (Tally, [UInt8]?) = (Tally(of: slot), nil)
-        do throws(StoreError) {
-            repeat {
-                next = try store.forEach(in: slot, after: next, countMax: .max) { view in
-                    tally.add(view)
-                    return true
-                }
-            } while next != nil
+        do {
+            return try store.tally(of: slot)
         } catch {
             replicator.fail(error)
+            return Tally(of: slot)
         }
-        return tally
     }
 
     /// A patch does not fit the record of a whole copy, which therefore misses that write.

@@ -68,7 +68,7 @@ final class InheritedRequests {
         for source in sources {
             writer.write(source.id.slot)
             writer.write(source.id.epoch)
-            writer.write(source.hasOwnMarks || source.table.count > count)
+            writer.write(source.hasOwnMarks || source.table.idCount > count)
             writer.write(source.table.tail(latest: count))
         }
         return writer.bytes

@@ -25,6 +25,9 @@ extension TorcNode {
         let coordinator: Coordinator = ringNode.coordinator
         redis.submitTogether = { [unowned coordinator] in coordinator.submitTogether(in: $0.parts.lazy.map(\.slot), $1) }
         redis.hasPeers = { [unowned replicator = ringNode.replicator] in !replicator.hasNoPeers }
+        redis.sharesEntries = { [unowned service = ringNode.service] in
+            service.sharedWrites.isEnabled && (service.replicator.isPersistent || !service.replicator.hasNoPeers)
+        }
         coordinator.crossSlot.mayEscalate = { [unowned redis] in redis.mayEscalate($0) }
         redis.runner.log = { [log = log.unrecorded] line, level in
             let text = "a script says: " + line

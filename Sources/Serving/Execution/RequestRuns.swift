@@ -3,19 +3,21 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Serves the requests that another node has sent in one message. Each runs straight from that buffer if it can, and is copied and
-/// admitted otherwise.
+/// Serves the requests that a coordinator has gathered in one turn. Each runs straight from that buffer if it can, and is copied and
+/// admitted otherwise. Consecutive writes share a log entry.
 package final class RequestRuns: ServingPart {
     private let reader: InPlaceReads
     private let writePath: WritePath
+    private let shared: SharedWrites
     private let responder: Responder
     private let parking: Parking
     private let earlyAnswers: EarlyAnswers
 
     init(
-        _ replicator: Replicator, _ reader: InPlaceReads, _ writePath: WritePath, _ responder: Responder, _ parking: Parking,
-        _ earlyAnswers: EarlyAnswers
+        _ replicator: Replicator, _ reader: InPlaceReads, _ writePath: WritePath, _ shared: SharedWrites, _ responder: Responder,
+        _ parking: Parking, _ earlyAnswers: EarlyAnswers
     ) {
+        self.shared = shared
         self.reader = reader
         self.writePath = writePath
         self.responder = responder
@@ -29,42 +31,95 @@ package final class RequestRuns: ServingPart {
         let origin = Origin(session: peer.session)
         guard let buffer = responder.buffer(for: origin) else { return }
         var reads: ReadGroup?
-        run.forEach(upTo: Replicator.aheadMax) { requests, addresses in
-            if requests.count > 1 { replicator.prefetch(requests) }
-            for (request, address) in zip(requests, addresses) {
-                let id = RequestID(origin: run.origin, number: address.number)
-                if !begin(request, address, as: id, from: peer, origin, buffer, &reads) {
-                    admission.admit(ForwardedRequest(request, address, as: id), from: origin)
-                }
-            }
+        serve(run, from: origin) { request, number, replica in
+            read(request, number: number, of: replica, from: peer, origin, buffer, &reads)
         }
         if let reads { reader.awaitConfirmation(of: reads) }
     }
 
-    /// Reads it, or enters it in the log, where nothing else has to be awaited first.
+    /// Serves the writes of this node's own clients, whose keys have been prefetched.
+    package func onOwnWrites(_ run: RequestRun) { serve(run, from: .coordinator) { _, _, _ in false } }
+
+    /// - Parameter read: serves a read, or returns false.
     @inline(__always)
-    private func begin(
-        _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, from peer: PeerConnection, _ origin: Origin,
+    private func serve(_ run: RequestRun, from origin: Origin, read: (RequestView, _ number: UInt64, Replica) -> Bool) {
+        let mayShare: Bool = run.count > 1 && shared.isEnabled
+        run.forEach(upTo: Replicator.aheadMax) { requests, addresses in
+            if requests.count > 1, origin != .coordinator { replicator.prefetch(requests) }
+            for index in requests.indices {
+                let (request, address): (RequestView, RequestRun.Address) = (requests[index], addresses[index])
+                let id: RequestID = RequestID(origin: run.origin, number: address.number)
+                if mayShare, request.mayShareEntry, shared.isOpen || isFollowedByWrite(index, in: requests),
+                    share(request, address, as: id, of: run, from: origin)
+                {
+                    continue
+                }
+                if shared.isOpen { closeGroup(of: run, from: origin) }
+                let isServed: Bool? = ledReplica(for: request, address, as: id, from: origin).map { replica in
+                    request.isWrite
+                        ? writePath.enter(request, as: id, number: address.number, from: origin) != nil
+                        : read(request, address.number, replica)
+                }
+                if isServed != true { admission.admit(ForwardedRequest(request, address, as: id), from: origin) }
+            }
+        }
+        if shared.isOpen { closeGroup(of: run, from: origin) }
+    }
+
+    /// A write that nothing can join is cheaper without a group.
+    @inline(__always)
+    private func isFollowedByWrite(_ index: Int, in requests: UnsafeBufferPointer<RequestView>) -> Bool {
+        index + 1 < requests.count && requests[index + 1].mayShareEntry
+            && replicator.shard(of: requests[index + 1].slot) == replicator.shard(of: requests[index].slot)
+    }
+
+    /// - Returns: false if nothing was done.
+    private func share(
+        _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, of run: RequestRun, from origin: Origin
+    ) -> Bool {
+        if shared.isOpen, !shared.hasRoom(for: id, in: replicator.replicasBySlot[request.slot.index]) {
+            closeGroup(of: run, from: origin)
+        }
+        guard let replica = ledReplica(for: request, address, as: id, from: origin) else { return false }
+        return shared.add(request, as: id, from: origin, in: replica)
+    }
+
+    private func closeGroup(of run: RequestRun, from origin: Origin) {
+        guard let undone = shared.close() else { return }
+        run.forEach(upTo: Replicator.aheadMax) { requests, addresses in
+            for (request, address) in zip(requests, addresses) where undone.contains(address.number) {
+                let id: RequestID = RequestID(origin: run.origin, number: address.number)
+                admission.admit(ForwardedRequest(request, address, as: id), from: origin)
+            }
+        }
+    }
+
+    /// The request's shard, if this node leads it and nothing else has to be awaited first.
+    @inline(__always)
+    private func ledReplica(
+        for request: RequestView, _ address: RequestRun.Address, as id: RequestID, from origin: Origin
+    ) -> Replica? {
+        guard let replica = replicator.replicasBySlot[request.slot.index], replica.epoch == address.epoch,
+            replica.leadership != nil, !parking.isBehindParked(address.lane, of: origin, in: request.slot)
+        else { return nil }
+        // A write may have been sent again meanwhile, by another way.
+        return request.isWrite && replica.requests?.find(id) != nil ? nil : replica
+    }
+
+    @inline(__always)
+    private func read(
+        _ request: RequestView, number: UInt64, of replica: Replica, from peer: PeerConnection, _ origin: Origin,
         _ buffer: Responder.Buffer, _ reads: inout ReadGroup?
     ) -> Bool {
-        guard let replica = replicator.replicasBySlot[request.slot.index], replica.epoch == address.epoch,
-            replica.leadership != nil,
-            !parking.isBehindParked(address.lane, of: origin, in: request.slot)
-        else { return false }
-        guard !request.isWrite else {
-            // It may have been sent again meanwhile, by another way.
-            return replica.requests?.find(id) == nil
-                && writePath.enter(request, as: id, number: address.number, from: origin) != nil
-        }
         if earlyAnswers.allows(request, in: replica) {
             defer { responder.sendIfMany(responsesTo: buffer) }
-            return earlyAnswers.showEarly(request, of: replica) { responder.answer($0, number: address.number, to: buffer) }
+            return earlyAnswers.showEarly(request, of: replica) { responder.answer($0, number: number, to: buffer) }
         }
-        if isConfirmed(by: peer, replica) { return answer(request, number: address.number, of: replica, to: buffer) }
+        if isConfirmed(by: peer, replica) { return answer(request, number: number, of: replica, to: buffer) }
         guard !request.isCommand else { return false }
         let group = reads ?? reader.makeReadGroup(for: origin)
-        let isRead = reader.read(request, in: group, token: 0, number: address.number) { _, reception in
-            if case .unconfirmed(let answer) = reception { group.answers.append(answer, to: address.number) }
+        let isRead = reader.read(request, in: group, token: 0, number: number) { _, reception in
+            if case .unconfirmed(let answer) = reception { group.answers.append(answer, to: number) }
             return true
         }
         guard isRead != nil else { return false }

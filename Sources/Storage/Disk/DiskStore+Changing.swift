@@ -4,34 +4,17 @@ import TorcStore
 /// Each change goes into the table, and into the batch in the terms of the database. For the changes of a log entry, the batch gets only a
 /// reference to that entry.
 extension DiskStore {
-    /// What kind of log entry the current changes belong to.
-    enum Applying {
-        case nothing, wholeValues, patches
-    }
-
-    /// To look up a patch's base in RocksDB costs about as much as to log a longer record.
-    private static var loggedBaseBytesMax: Int { 2_048 }
-
     package func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void) {
-        let patched: Int = entry.patchedBytes
-        applying = patched > 0 ? .patches : .wholeValues
+        isApplying = true
         changes()
-        applying = .nothing
-        patchedBytes += patched
+        isApplying = false
+        patchedBytes += entry.patchedBytes
         batch.apply(entry, of: shard, isInSegment: segmentEntries.contains(entry.version, of: shard))
-    }
-
-    /// Whether the batch gets the record that is about to be put. A short record's first patch after a checkpoint is logged with its result,
-    /// so that the write-back need not read the base.
-    @inline(__always)
-    private func logsRecord(_ key: UnsafeRawBufferPointer, in slot: Slot, bytes: Int) -> Bool {
-        applying == .nothing
-            || applying == .patches && bytes < Self.loggedBaseBytesMax && table.isStored(key, in: slot, through: stored)
     }
 
     package func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
         unindex(key, in: slot)
-        if key.withUnsafeBytes({ logsRecord($0, in: slot, bytes: entry.value.count) }) { batch.put(entry, key: key, in: slot) }
+        if !isApplying { batch.put(entry, key: key, in: slot) }
         table.put(entry, key: key, in: slot, batch: sequence)
     }
 
@@ -40,10 +23,9 @@ extension DiskStore {
         before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool {
         if !table.isWhole(slot), case .absent = table.find(key, in: slot) { return false }
-        let isLogged: Bool = logsRecord(key, in: slot, bytes: entry.value.count)
         table.exchange(entry, key: key, in: slot, batch: sequence, before: before) { view, hash in
             after(view, hash)
-            if isLogged { batch.put(view, in: slot) }
+            if !isApplying { batch.put(view, in: slot) }
         }
         return true
     }
@@ -51,7 +33,7 @@ extension DiskStore {
     package func remove(key: [UInt8], in slot: Slot) {
         unindex(key, in: slot)
         table.remove(key: key, in: slot, batch: sequence)
-        if applying == .nothing { key.withUnsafeBytes { batch.deleteRecord(under: $0, in: slot) } }
+        if !isApplying { key.withUnsafeBytes { batch.deleteRecord(under: $0, in: slot) } }
     }
 
     /// Reads a cold entry that is about to be replaced, which removes its record from the expiry index. Only a repair has not

@@ -79,6 +79,11 @@ extension DiskStore {
         return walk.next
     }
 
+    package func tally(of slot: Slot) throws(StoreError) -> Tally {
+        try checkOpen()
+        return table.isWhole(slot) ? table.tally(of: slot) : try tallyInKeyOrder(of: slot)
+    }
+
     /// What one walk reads of RocksDB.
     private static let walkBytesMax = 1 << 20
 

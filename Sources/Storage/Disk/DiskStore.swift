@@ -19,8 +19,9 @@ package final class DiskStore: Store {
     /// Of the database: what this version writes. Format 3 had no log beside it, format 4 no digests of large values, format 5 no names
     /// longer than keys, format 6 no spaces and no replies of procedures, format 7 no locks and no users,
     /// format 8 a record for each remembered request (`FormatUpgrade`), format 9 no keys above 4 KiB or values above 16 MiB,
-    /// format 11 no patches and no references to log entries, format 13 no paged strings and no padding in the log.
-    static let format: UInt32 = 14
+    /// format 11 no patches and no references to log entries, format 13 no paged strings and no padding in the log,
+    /// format 14 no shared log entries.
+    static let format: UInt32 = 15
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 
@@ -39,7 +40,8 @@ package final class DiskStore: Store {
     let table: Table
     var batch = LogBatch()
     var segmentEntries: SegmentEntries = SegmentEntries()
-    var applying: Applying = .nothing
+    /// True while the changes are those of a log entry.
+    var isApplying: Bool = false
     /// `LogEntry.patchedBytes` of the entries that the open batch applies.
     var patchedBytes: Int = 0
     /// The number of the open batch.

@@ -167,7 +167,7 @@ struct SlotTable {
         return nil
     }
 
-    private func forEach(_ body: (TableEntry) -> Void) {
+    func forEach(_ body: (TableEntry) -> Void) {
         for index in 0..<current.capacity { if let entry = current[index] { body(entry) } }
         for index in min(moved, old.capacity)..<old.capacity { if let entry = old[index] { body(entry) } }
     }

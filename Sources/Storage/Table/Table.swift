@@ -86,11 +86,6 @@ final class Table {
         return .entry(entry.view)
     }
 
-    /// Whether the key has an entry here that has not changed after that batch.
-    func isStored(_ key: UnsafeRawBufferPointer, in slot: Slot, through batch: UInt64) -> Bool {
-        place(slot.index).pointee.find(key)?.isStored(batch) ?? false
-    }
-
     /// What is under the key, a removal too, stays when the search for what may leave comes by next.
     func noteUse(of key: UnsafeRawBufferPointer, in slot: Slot) { place(slot.index).pointee.find(key)?.isRecent = true }
 
@@ -125,6 +120,13 @@ final class Table {
 
     func forEachWithRemovals(in slot: Slot, after key: [UInt8]?, _ body: (TableEntry) -> Bool) {
         place(slot.index).pointee.forEach(after: key, body)
+    }
+
+    /// Of what is here. It hashes each entry anew, and sorts nothing.
+    func tally(of slot: Slot) -> Tally {
+        var tally: Tally = Tally(of: slot)
+        place(slot.index).pointee.forEach { if !$0.isRemoval { tally.add($0.view) } }
+        return tally
     }
 
     /// Some key of what is here of the slot, each as likely as any other; nil: there is none.

@@ -43,7 +43,7 @@ package final class BlockedClients: ServingPart {
     func areAny(in slot: Slot) -> Bool { slots.contains(slot) }
 
     /// False if none waits for a key that the draft may touch.
-    func areAny(in draft: Draft) -> Bool { draft.spansRing ? !slots.isEmpty : slots.contains(draft.slot) }
+    func areAny(in draft: Draft) -> Bool { draft.isWide ? !slots.isEmpty : slots.contains(draft.slot) }
 
     func count(in queue: Wait.Line, of slot: Slot) -> Int {
         names[slot]?[queue.name]?.all.first { $0.purpose == queue.purpose }?.waiters.count ?? 0

@@ -21,27 +21,39 @@ extension Executor {
     func makeEntry(
         running command: CommandView, in slot: Slot, as id: RequestID, isOfPrimary: Bool, _ version: Version, _ replica: Replica
     ) -> (entry: LogEntry, answer: BriefAnswer)? {
-        guard let runner = runner(for: command, in: slot), !admission.isStuck(replica), hasRoomForReplies(replica) else {
-            return nil
-        }
         let view: ProcedureView = writeSets.begin(version, in: slot, of: replica)
         writeSets.allowPatches()
         defer { view.draft.end() }
-        guard let result = runner.run(command, on: view) else { return nil }
-        var (id, answer, remembered): (RequestID, BriefAnswer, BriefAnswer) = (id, BriefAnswer(), BriefAnswer())
+        guard let (answer, isBrief) = compute(command, as: id, on: view, replica), finishIfSound(replica) else { return nil }
+        let entry: LogEntry = LogEntry(
+            view.draft, request: isOfPrimary && isBrief ? id.ofPrimary : id, key: [], answer: isBrief ? answer : answer.remembered
+        )
+        return (entry, answer)
+    }
+
+    /// Leaves the effects of a command that writes in the view's draft.
+    /// - Returns: its whole answer, and whether that is one short reply; nil if the effects must not count.
+    @inline(__always)
+    func compute(
+        _ command: CommandView, as id: RequestID, on view: ProcedureView, _ replica: Replica
+    ) -> (answer: BriefAnswer, isBrief: Bool)? {
+        guard let runner = runner(for: command, in: view.slot), !admission.isStuck(replica), hasRoomForReplies(replica),
+            let result = runner.run(command, on: view)
+        else { return nil }
         if result.withMessages == nil, ProcedureReply.headBytes + result.reply.count <= Limits.rememberedReplyBytesMax {
-            answer = BriefAnswer(reply: result.reply)
-            remembered = answer
-            if isOfPrimary { id = id.ofPrimary }
-        } else {
-            let whole: WriteAnswer = settle(result.withMessages ?? ProcedureReply(only: result.reply).bytes, ofWrite: id)
-            guard case .written = whole else { return nil }
-            (answer, remembered) = (BriefAnswer(whole), BriefAnswer(whole.remembered))
+            return (BriefAnswer(reply: result.reply), true)
         }
-        guard failure == nil, !integrity.hasCorruptEntry(replica) else { return nil }
+        let whole: WriteAnswer = settle(result.withMessages ?? ProcedureReply(only: result.reply).bytes, ofWrite: id)
+        guard case .written = whole else { return nil }
+        return (BriefAnswer(whole), false)
+    }
+
+    /// Completes the draft, unless it rests on a failed read or a corrupt record.
+    @inline(__always)
+    func finishIfSound(_ replica: Replica) -> Bool {
+        guard failure == nil, !integrity.hasCorruptEntry(replica) else { return false }
         writeSets.finish(of: replica)
-        guard failure == nil, !integrity.hasCorruptEntry(replica) else { return nil }
-        return (LogEntry(view.draft, request: id, key: [], answer: remembered), answer)
+        return failure == nil && !integrity.hasCorruptEntry(replica)
     }
 
     /// Runs a command that reads, if nothing in the slot is pending. The caller sees to the confirmation of the leadership.

@@ -2,7 +2,7 @@ import CTorcXXHash
 import TorcModel
 
 /// The last versions of recently removed keys, by which WATCH notices that a missing key was created and deleted again. Every
-/// member keeps them, so a failover loses none.
+/// member keeps them, so a failover loses only the keys that one entry has created and deleted.
 ///
 /// Invariant: it errs only by forgetting. A false abort would be worse: libraries take it to mean that the job exists, and drop it.
 struct RemovedKeys {

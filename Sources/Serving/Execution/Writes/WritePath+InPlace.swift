@@ -9,10 +9,11 @@ extension WritePath {
     /// copies.
     /// - Parameters:
     ///   - number: names the response, which the coordinator gets at the end of a turn.
-    ///   - see: gets the answer instead, if this node's coordinator may have it at once.
+    ///   - see: is offered the answer if this node's coordinator may have it at once, and returns whether it has taken it.
     /// - Returns: the log entry, or nil if nothing was done.
     package func enter(
-        _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin, _ see: (AnswerView) -> Void = { _ in }
+        _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin,
+        _ see: (AnswerView) -> Bool = { _ in false }
     ) -> LogEntry? {
         guard let replica = replicator.replicasBySlot[request.slot.index], admission.takesData(replica),
             !admission.mayMeetLock(in: request.slot, replica),
@@ -35,13 +36,19 @@ extension WritePath {
         } else {
             replicator.propose(entry, in: replica, leadership)
         }
+        var isSeen: Bool = false
         // A group of one without a disk has committed it already.
-        if !isEarly, replica.log.commit < version {
-            if !provisional.take(write, replica, leadership) { wait(write, replica, leadership) }
-        } else if origin != .coordinator || !write.showAnswer(see) {
-            responder.answer(write)
-        }
+        if origin == .coordinator, isEarly || replica.log.commit >= version { _ = write.showAnswer { isSeen = see($0) } }
+        guard !isSeen else { return entry }
+        if isEarly { responder.answer(write) } else { answerOnceCommitted(write, replica, leadership) }
         return entry
+    }
+
+    /// For a write that has just been appended.
+    @inline(__always)
+    func answerOnceCommitted(_ write: WaitingWrite, _ replica: Replica, _ leadership: Leadership) {
+        guard replica.log.commit < write.version else { return responder.answer(write) }
+        if !provisional.take(write, replica, leadership) { wait(write, replica, leadership) }
     }
 
     private func makeEntry(
@@ -52,10 +59,7 @@ extension WritePath {
         case .command(let command):
             return executor.makeEntry(running: command, in: request.slot, as: id, isOfPrimary: isOfPrimary, version, replica)
         case .set(let value):
-            guard value.count <= LogEntry.smallValueBytesMax,
-                writeSets.mayReplaceUnseen(request.key, in: request.slot, of: replica),
-                memory.admitsSet(of: request.key, in: request.slot)
-            else { return nil }
+            guard writeSets.mayReplaceUnseen(request.key, with: value, in: request.slot, of: replica) else { return nil }
             if keyEvents.notesEvents {
                 let events: [NameEvent] = keyEvents.eventsOfSet(request.key, in: request.slot)
                 guard failure == nil, cold.endAttempt() else { return nil }

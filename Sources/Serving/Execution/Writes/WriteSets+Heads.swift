@@ -11,6 +11,15 @@ extension WriteSets {
             || !watched.isEmpty && (replica.isWide || watched.contains(replica.firstSlot))
     }
 
+    /// Whether a plain SET may take its short route. If so, it counts as an access.
+    @inline(__always)
+    func mayReplaceUnseen(
+        _ key: UnsafeRawBufferPointer, with value: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica
+    ) -> Bool {
+        value.count <= LogEntry.smallValueBytesMax && mayReplaceUnseen(key, in: slot, of: replica)
+            && memory.admitsSet(of: key, in: slot)
+    }
+
     /// Whether no head with pages or waiters, and no flushed key, is under that key, as far as can be told without a disk.
     @inline(__always)
     func mayReplaceUnseen(_ key: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica) -> Bool {

@@ -31,6 +31,13 @@ package final class WriteSets: ServingPart {
         return view
     }
 
+    /// Prepares the view for the next of the requests that share its draft.
+    func advance(to slot: Slot) {
+        let view: ProcedureView = view
+        view.draft.reanchor(at: slot)
+        (view.batch.bytes, view.mayLeaveReplyUnlogged) = (0, false)
+    }
+
     /// For a draft that is appended in this turn, so that the records that it has read are still the latest.
     @inline(__always)
     func allowPatches() { view.draft.patchBytesMin = service.usesLevelSix ? service.settings.patchBytesMin : .max }
@@ -87,9 +94,10 @@ package final class WriteSets: ServingPart {
         if draft.mayHaveQuietChanges {
             watchHistory.noteQuietChanges(of: draft)
         }
+        draft.forEachShortLivedKey { watchHistory.noteRemoval(of: Array($0.name), draft.version, in: $0.slot) }
         if draft.makesPages {
             watched.insert(draft.slot)
-            if draft.spansRing { draft.forEachChanged { watched.insert($0.slot) } }
+            if draft.isWide { draft.forEachChanged { watched.insert($0.slot) } }
         }
         let changesMarker: Bool =
             draft.hasFlushes && draft.databasesUnderFlush.count { keyspace.updateFlushMarker(of: $0, in: draft, replica) } > 0

@@ -1,6 +1,8 @@
 import TorcBase
 import TorcModel
+import TorcReplication
 import TorcStore
+import TorcWire
 
 /// What is true of one slot, as nobody in the ring can know it: every configuration that was decided, every
 /// write that was ever given a version, every write that was committed, in their one order.
@@ -123,7 +125,7 @@ struct SlotModel {
             hasLost = true
             givenUp.insert(version)
             committed[version] = nil
-            requests[item.entry.request.general] = nil
+            item.entry.remembered.forEachID { requests[$0] = nil }
         }
         for key in states.keys { states[key]?.removeAll { $0.version > base } }
         (committedEnd, lastWrite) = (min(committedEnd, base), min(lastWrite, base))
@@ -201,9 +203,12 @@ struct SlotModel {
         if let next = configurations[version.epoch + 1], version > next.base {
             return (.base, "\(member) committed \(version) of slot \(slot), beyond the base of \(next.words)")
         }
-        if let first = requests.updateValue(version, forKey: entry.request.general) {
-            let twice = "at \(first) and at \(version) of slot \(slot)"
-            return (.once, "request \(entry.request.words) took effect \(twice)")
+        var repeated: (id: RequestID, first: Version)?
+        entry.remembered.forEachID { id in
+            if let first = requests.updateValue(version, forKey: id) { repeated = (id, first) }
+        }
+        if let (id, first) = repeated {
+            return (.once, "request \(id.words) took effect at \(first) and at \(version) of slot \(slot)")
         }
         if let problem = removalProblem(entry) { return problem }
         entry.forEachChange(of: ShardID(startingAt: slot)) { if Space(of: $0, in: $1) == .lock { locks[$1] = $2 } }
@@ -228,6 +233,11 @@ struct SlotModel {
         return (.pages, "after \(entry.words) slot \(slot) has \(problem)")
     }
 
+    /// The place of a committed write in the order of `key`. A shared entry is about several keys.
+    func index(of write: Committed, for key: [UInt8]) -> Int {
+        write.entry.answer.shared == nil ? write.keyIndex : states[key]?.count { $0.version <= write.entry.version } ?? 0
+    }
+
     /// The next committed entry as its leader made it. If the leader ended before that was seen, its patches are applied here.
     private func withWholeValues(_ entry: LogEntry) -> LogEntry {
         guard entry.hasPatches, case .several(var changes) = entry.change else { return entry }
@@ -241,7 +251,7 @@ struct SlotModel {
         }
         let whole: LogEntry = LogEntry(
             version: entry.version, request: entry.request, timestamp: entry.timestamp, key: entry.key, change: .several(changes),
-            answer: entry.answer.answer)
+            brief: entry.answer)
         whole.log(as: entry)
         return whole
     }

@@ -51,10 +51,11 @@ extension Workload {
         guard item.isUnnamed || place.entry.request == item.request else {
             return world.fail(.answer, "\(item.operation.words) was answered with \(place.entry.words)")
         }
-        guard place.keyIndex > item.floor else {
+        let keyIndex: Int = model.index(of: place, for: ledgers[item.ledger].key)
+        guard keyIndex > item.floor else {
             return world.fail(.stale, "\(item.operation.words) got a place in the order before what was answered")
         }
-        show(place.keyIndex, item)
+        show(keyIndex, item)
     }
 
     /// A script that changed nothing leaves no version that later reads must show. It needs an entry of its own all the same, or a late
@@ -69,16 +70,17 @@ extension Workload {
         else {
             return world.fail(.uncommitted, "a read of slot \(model.slot) showed \(entry.version), not committed")
         }
-        if item.plan.kind == .getInSession { return checkSession(place.keyIndex, item) }
+        let keyIndex: Int = model.index(of: place, for: ledgers[item.ledger].key)
+        if item.plan.kind == .getInSession { return checkSession(keyIndex, item) }
         guard item.plan.consistency != .one else { return }
-        guard place.keyIndex >= item.floor else {
+        guard keyIndex >= item.floor else {
             return world.fail(
                 .stale, "a read of slot \(model.slot) showed \(entry.version), after a later write was answered")
         }
         if let expiry = entry.expiry, isExpiredEverywhere(expiry, at: item.begin) {
             return world.fail(.stale, "a read of slot \(model.slot) showed \(entry.version), long expired")
         }
-        show(place.keyIndex, item)
+        show(keyIndex, item)
     }
 
     /// Whether it had expired by every clock when the operation began.

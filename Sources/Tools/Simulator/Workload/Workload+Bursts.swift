@@ -7,9 +7,10 @@ extension Workload {
         let ledger = index(of: plan)
         let model = world.checks.model(of: ledgers[ledger].slot)
         let leads = model?.latest?.primary.node == node.name
+        let period: Int = sharesEntries(burst: burstCount + 1) ? 4 : 2
         let parts = (0..<count).map { place in
             ClientOperation(
-                kind: place.isMultiple(of: 2) ? .append : .get, keyKind: plan.keyKind, key: plan.key,
+                kind: place % period == period - 1 ? .get : .append, keyKind: plan.keyKind, key: plan.key,
                 consistency: .quorum, pause: .zero, node: plan.node, retries: 0, patience: nil)
         }
         burstCount += 1
@@ -20,6 +21,9 @@ extension Workload {
             pieces: tokens.map(bytesAppended))
         for token in tokens { submit(token, isRetry: false) }
     }
+
+    /// Such a burst comes as a Redis pipeline does, and has several appends in a row.
+    func sharesEntries(burst number: Int) -> Bool { world.settings.serving.alwaysUsesLevelSix && number % 3 != 0 }
 
     /// One of a burst has its answer, or will have none.
     func ended(_ burst: (number: Int, place: Int), _ result: KeyResult?, begunAt begin: Instant) {

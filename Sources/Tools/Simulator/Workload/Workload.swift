@@ -172,7 +172,8 @@ final class Workload {
         let sent: UInt64 = token | UInt64(item.client) << Self.tokenBits
         node.receive { [self] process in
             // Half of all reads, and of the writes that nobody sends again, as those of pipelines come.
-            if token % 2 == 0, item.operation == .get || item.isSentOnce, item.plan.kind != .getInSession,
+            if token % 2 == 0 || item.burst.map({ sharesEntries(burst: $0.number) }) == true,
+                item.operation == .get || item.isSentOnce, item.plan.kind != .getInSession,
                 node.take(question(item), key, item.plan.consistency, token: sent)
             {
                 pending[token]?.isUnnamed = item.plan.isWrite

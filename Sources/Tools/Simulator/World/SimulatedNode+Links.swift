@@ -287,7 +287,7 @@ extension SimulatedNode: Replies {
 
     private func take(_ kind: RequestView.Kind, _ key: [UInt8], _ slot: Slot, _ consistency: Consistency, _ token: UInt64) {
         key.withUnsafeBytes { key in
-            let request = RequestView(kind, slot: slot, key: key, consistency: consistency)
+            let request = RequestView(kind, slot: slot, key: key, consistency: consistency, showsVersion: token % 8 == 0)
             withUnsafePointer(to: request) {
                 _ = process?.coordinator.submitInPlace(UnsafeBufferPointer(start: $0, count: 1), token: token) { _, reception in
                     switch reception {

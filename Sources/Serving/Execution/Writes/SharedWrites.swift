@@ -1,0 +1,142 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+
+/// Computes consecutive writes of one coordinator in one write set, and appends them as one log entry
+/// (docs/design/requests.md#shared-entries). A page that several of them change is then copied, hashed and logged once.
+///
+/// Invariants:
+/// - Between `add` and `close`, nothing else reads or writes the shard. So no client can see a state between two of the writes.
+/// - Each write gets the answer that it would get alone, and the entry remembers all their ids.
+/// - No client is told the version that they share.
+package final class SharedWrites: ServingPart {
+    private struct Group {
+        let replica: Replica
+        let leadership: Leadership
+        let version: Version
+        /// The id of the first write.
+        let first: RequestID
+        /// Whether members need not remember the ids (`RequestID.isOfPrimary`).
+        var isOfPrimary: Bool
+    }
+
+    /// A later write finds a pending record by a scan of its entry, so entries stay short.
+    private static let recordsMax: Int = 128
+    private static let writesMax: Int = 64
+    private static let changedBytesMax: Int = 256 << 10
+
+    private let admission: Admission
+    private let writeSets: WriteSets
+    private let executor: Executor
+    private let writePath: WritePath
+    private var group: Group?
+    private var writes: [WaitingWrite] = []
+
+    init(
+        _ replicator: Replicator, _ admission: Admission, _ writeSets: WriteSets, _ executor: Executor, _ writePath: WritePath
+    ) {
+        (self.admission, self.writeSets, self.executor, self.writePath) = (admission, writeSets, executor, writePath)
+        super.init(replicator)
+    }
+
+    /// False where each write needs its own entry: tracking tells writers apart by version, a cold key voids a whole write set, and an
+    /// early answer cannot wait for the other writes.
+    package var isEnabled: Bool {
+        service.usesLevelSix && !replicator.isBeyondMemory && !keyEvents.notesEvents && !replicator.reportsChanges
+            && !earlyAnswers.asyncDatabases.areAny
+    }
+
+    var isOpen: Bool { !writes.isEmpty }
+
+    /// Whether the open group could take that request.
+    func hasRoom(for id: RequestID, in replica: Replica?) -> Bool {
+        guard let last = writes.last?.number, group?.replica === replica, let first = group?.first.number else { return false }
+        let draft: Draft = writeSets.view.draft
+        return id.number > last && id.number - first <= SharedAnswers.distanceMax && writes.count < Self.writesMax
+            && draft.count < Self.recordsMax && draft.changedBytes < Self.changedBytesMax
+    }
+
+    /// Computes a write behind those of the open group, or as the first of a new one.
+    /// - Precondition: `isEnabled`; no group is open, or it has room.
+    /// - Returns: false if nothing was done.
+    func add(_ request: RequestView, as id: RequestID, from origin: Origin, in replica: Replica) -> Bool {
+        guard !admission.mayMeetLock(in: request.slot, replica), !keyspace.mayBeFlushing(request.slot),
+            isOpen || open(replica, at: request.slot, first: id, from: origin)
+        else { return false }
+        let view: ProcedureView = writeSets.view
+        writeSets.advance(to: request.slot)
+        guard let answer = compute(request, as: id, on: view, replica) else {
+            if !isOpen { end() }
+            return false
+        }
+        if request.consistency == .all { group?.isOfPrimary = false }
+        writes.append(
+            WaitingWrite(
+                version: view.draft.version, timestamp: wallTime, answer: answer, number: id.number,
+                consistency: request.consistency, isOfCommandView: request.isCommand, origin: origin, since: now))
+        return true
+    }
+
+    private func open(_ replica: Replica, at slot: Slot, first: RequestID, from origin: Origin) -> Bool {
+        guard admission.takesData(replica),
+            admission.isLedSteadily(replica) || admission.isFollowed(replica, by: replica.memberCount / 2),
+            let leadership = replica.leadership,
+            leadership.phase == .open, replicator.hasRoom(replica), let version = replica.nextVersion
+        else { return false }
+        group = Group(
+            replica: replica, leadership: leadership, version: version, first: first, isOfPrimary: origin == .coordinator)
+        _ = writeSets.begin(version, in: slot, of: replica)
+        writeSets.allowPatches()
+        return true
+    }
+
+    private func compute(_ request: RequestView, as id: RequestID, on view: ProcedureView, _ replica: Replica) -> BriefAnswer? {
+        switch request.kind {
+        case .get, .other: return nil
+        case .set(let value):
+            guard writeSets.mayReplaceUnseen(request.key, with: value, in: request.slot, of: replica) else { return nil }
+            view.draft.overwrite(request.key, in: request.slot, with: value)
+            return BriefAnswer()
+        case .command(let command):
+            view.draft.settle()
+            let start: Draft.Mark = view.draft.mark()
+            // Flush markers and walks are kept for one anchor and database, so such a command runs alone.
+            guard let result = executor.compute(command, as: id, on: view, replica), !view.hasScanned, !view.hasEnteredOthers,
+                !view.draft.hasFlushes
+            else {
+                view.draft.undo(to: start)
+                return nil
+            }
+            if !result.isBrief { group?.isOfPrimary = false }
+            return result.answer
+        }
+    }
+
+    /// Appends the open group's entry. Its writes are answered as any others are.
+    /// - Returns: the numbers of the requests that have to be admitted anew, because the disk has failed or a record is corrupt.
+    func close() -> ClosedRange<UInt64>? {
+        guard let group, let last = writes.last?.number else { return nil }
+        defer { end() }
+        guard executor.finishIfSound(group.replica) else { return group.first.number...last }
+        let id: RequestID = RequestID(origin: group.first.origin, number: last)
+        let entry: LogEntry = LogEntry(
+            writeSets.view.draft, request: group.isOfPrimary ? id.ofPrimary : id, key: [], answer: rememberedAnswer(last: last))
+        replicator.propose(entry, in: group.replica, group.leadership)
+        for write in writes { writePath.answerOnceCommitted(write, group.replica, group.leadership) }
+        return nil
+    }
+
+    private func rememberedAnswer(last: UInt64) -> BriefAnswer {
+        guard writes.count > 1, !has(.forgetSharedRequestIDs) else { return writes[writes.count - 1].answer.remembered }
+        var answers: SharedAnswers = SharedAnswers(reserving: writes.count)
+        for write in writes { answers.append(write.answer.remembered, distance: last - write.number) }
+        return BriefAnswer(answers)
+    }
+
+    private func end() {
+        writeSets.view.draft.end()
+        writes.removeAll(keepingCapacity: true)
+        group = nil
+    }
+}

@@ -1,0 +1,172 @@
+import TorcBase
+import TorcModel
+import TorcProtocol
+import TorcWire
+import XCTest
+
+@testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
+@testable import TorcServing
+
+/// The writes that one coordinator gathers in a turn share a log entry.
+final class SharedWriteTests: XCTestCase {
+    private var token: UInt64 = 5_000
+
+    private func makeRing(_ change: (inout NodeSettings) -> Void = { _ in }) -> DatabaseRing {
+        DatabaseRing {
+            $0.serving.alwaysUsesLevelSix = true
+            change(&$0)
+        }
+    }
+
+    /// Submits the commands in one turn, as a Redis pipeline comes. SET and GET in capitals take their short routes.
+    private func send(_ text: String, to host: TestHost, in ring: DatabaseRing, showsVersions: Bool = false) -> () -> String? {
+        let first = token
+        ring.nodes.turn(host) { node in
+            for line in text.split(separator: ";") {
+                submit(line.split(separator: " ").map(String.init), at: node, host, in: ring, showsVersions)
+                token += 1
+            }
+        }
+        let tokens = first..<token
+        return {
+            let outcomes = tokens.compactMap { host.answers[$0] }
+            return outcomes.count == tokens.count ? outcomes.map(Self.text).joined(separator: " ") : nil
+        }
+    }
+
+    private func submit(_ words: [String], at node: RingNode, _ host: TestHost, in ring: DatabaseRing, _ showsVersion: Bool) {
+        var resp = RESPWriter(.two)
+        resp.bulks(words.map { Array($0.utf8) })
+        let bytes = words[0] == "SET" ? Array(words[2].utf8) : resp.output.bytes
+        ring.name(words.count > 1 ? words[1] : "").withUnsafeBytes { key in
+            bytes.withUnsafeBytes { bytes in
+                let command = CommandView(bytes, script: nil, in: DatabaseRing.one, .writes)
+                let kind: RequestView.Kind = words[0] == "SET" ? .set(bytes) : words[0] == "GET" ? .get : .command(command)
+                let view = RequestView(kind, slot: DatabaseRing.slot, key: key, consistency: .quorum, showsVersion: showsVersion)
+                _ = [view].withUnsafeBufferPointer {
+                    node.coordinator.submitInPlace($0, token: token) { _, reception in
+                        if case .unconfirmed(let answer) = reception {
+                            host.complete(token, with: Outcome(answer), servedBy: host.id)
+                        }
+                        return true
+                    }
+                }
+            }
+        }
+    }
+
+    private static func text(of outcome: Outcome) -> String {
+        switch outcome {
+        case .found(let entry): String(decoding: entry.value, as: UTF8.self)
+        case .notFound: "nil"
+        case .written(_, _, .none): "+OK"
+        default: DatabaseRing.text(of: outcome)
+        }
+    }
+
+    /// The replies, and how many entries the log has gained.
+    private func run(
+        _ text: String, at host: TestHost, in ring: DatabaseRing, showsVersions: Bool = false
+    ) -> (replies: String?, entries: UInt64) {
+        let position = { ring.replica(at: ring.leader)?.log.position.sequence ?? 0 }
+        let before = position()
+        let replies = send(text, to: host, in: ring, showsVersions: showsVersions)
+        ring.nodes.run(until: { replies() != nil })
+        ring.nodes.run(for: .milliseconds(50))
+        return (replies(), position() - before)
+    }
+
+    func test_pipeline_atAnyMember_isOneEntry() {
+        let ring = makeRing()
+        for host in [ring.leader, ring.followers[0]] {
+            ring.run("del n k list")
+            let result = run("incr n; SET k 5; incr k; lpush k x; rpush list a b; lpop list; incr n", at: host, in: ring)
+            XCTAssertEqual(
+                result.replies, ":1 +OK :6 -WRONGTYPE Operation against a key holding the wrong kind of value :2 a :2")
+            XCTAssertEqual(result.entries, 1)
+            XCTAssertEqual(ring.run("mget n k; lrange list 0 -1"), "*2 2 6 *1 b")
+        }
+    }
+
+    func test_longPipeline_takesSeveralEntries() {
+        let ring = makeRing()
+        let result = run(Array(repeating: "incr n", count: 150).joined(separator: ";"), at: ring.followers[0], in: ring)
+        XCTAssertEqual(result.replies, (1...150).map { ":\($0)" }.joined(separator: " "))
+        XCTAssertEqual(result.entries, 3)
+    }
+
+    func test_withAMemberDown_writesStillShare() {
+        let ring = makeRing()
+        ring.nodes.kill(ring.followers[1])
+        ring.nodes.run(for: .seconds(1))
+        XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 1)
+    }
+
+    func test_setsThatShowTheirVersions_haveAnEntryEach() {
+        let ring = makeRing()
+        for host in [ring.leader, ring.followers[0]] {
+            XCTAssertEqual(run("SET k 1; SET k 2; SET k 3", at: host, in: ring, showsVersions: true).entries, 3)
+            XCTAssertEqual(run("SET k 1; SET k 2; SET k 3", at: host, in: ring).entries, 1)
+        }
+    }
+
+    func test_belowLevelSix_andWithKeyspaceEvents_nothingIsShared() {
+        let (old, notifying) = (DatabaseRing(), makeRing())
+        notifying.leader.node?.service.keyEvents.onKeyEvent = { _ in }
+        for ring in [old, notifying] {
+            XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 3)
+        }
+    }
+
+    func test_read_seesTheWritesBeforeIt_andNoneBehindIt() {
+        let ring = makeRing()
+        for host in [ring.leader, ring.followers[0]] {
+            XCTAssertEqual(run("SET k 1; incr k; GET k; incr k; incr k", at: host, in: ring).replies, "+OK :2 2 :3 :4")
+        }
+    }
+
+    func test_flush_runsAlone_betweenTheOthers() {
+        let ring = makeRing()
+        let result = run("SET a 1; incr b; flushdb; incr b; incr b", at: ring.followers[0], in: ring)
+        XCTAssertEqual(result.replies, "+OK :1 +OK :1 :2")
+        XCTAssertEqual(ring.run("mget a b; dbsize"), "*2 $-1 2 :1")
+    }
+
+    func test_keyThatComesAndGoesInOneEntry_countsForWatch() throws {
+        let ring = makeRing()
+        let watchedAt = try XCTUnwrap(ring.replica(at: ring.leader)).log.position
+        XCTAssertEqual(run("SET brief 1; del brief; del never", at: ring.leader, in: ring).entries, 1)
+        let history = try XCTUnwrap(ring.leader.node).service.watchHistory
+        XCTAssertTrue(history.wasThere(ring.name("brief"), since: watchedAt, in: DatabaseRing.slot))
+        XCTAssertFalse(history.wasThere(ring.name("never"), since: watchedAt, in: DatabaseRing.slot))
+    }
+
+    /// The members get the entry, and its leader dies before it answers.
+    private func repliesAcrossAFailover(_ change: (inout NodeSettings) -> Void = { _ in }) -> String? {
+        let ring = makeRing(change)
+        let (leader, member) = (ring.leader, ring.followers[0])
+        ring.nodes.intercept = { if case .provisional = $0 { true } else if case .responses = $0 { true } else { false } }
+        let replies = send("incr n; SET k 1; getset k 2; incr n", to: member, in: ring)
+        ring.nodes.run(for: .milliseconds(100))
+        XCTAssertNil(replies())
+        ring.nodes.kill(leader)
+        ring.nodes.intercept = { _ in false }
+        ring.nodes.run(until: { replies() != nil })
+        return replies().map { $0 + " " + ring.run("get n") }
+    }
+
+    func test_resentWrites_getTheirFirstAnswers() { XCTAssertEqual(repliesAcrossAFailover(), ":1 +OK 1 :2 2") }
+
+    #if DEFECTS
+        func test_resentWrites_withTheMutant_runTwice() {
+            XCTAssertEqual(repliesAcrossAFailover { $0.replication.defect = .forgetSharedRequestIDs }, ":3 +OK 1 :2 3")
+        }
+
+        func test_read_withTheMutant_overtakesOwnWrites() {
+            let ring = makeRing { $0.replication.defect = .readPastOwnWrites }
+            XCTAssertEqual(run("SET k 1; GET k", at: ring.leader, in: ring).replies, "+OK nil")
+        }
+    #endif
+}
