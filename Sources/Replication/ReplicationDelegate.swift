@@ -32,6 +32,8 @@ package protocol ReplicationDelegate: AnyObject {
     func hasCommittedReplies(asOf time: Instant, in replica: Replica?) -> Bool
     /// How many versions this node has issued outside its logs (`EpochBudget`).
     var ticketCount: UInt64 { get }
+    /// Whether any request waits for cold keys.
+    var hasParkedRequests: Bool { get }
 
     // MARK: At any member
 

@@ -58,6 +58,7 @@ package final class Replicator {
     let antiEntropy: AntiEntropy = AntiEntropy()
     let repairer: CopyRepairer = CopyRepairer()
     let patcher: PatchApplier = PatchApplier()
+    package let loading: DataLoading = DataLoading()
     package let readReplicas: ReadReplicas
     package let bootstrap: Bootstrap = Bootstrap()
     package let reporter: StatusReporter = StatusReporter()
@@ -134,9 +135,10 @@ package final class Replicator {
         readReplicas = ReadReplicas(settings)
         let parts: [ReplicationPart] = [
             paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
-            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger, patcher,
+            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger, patcher, loading,
         ]
         census.ringSlotCount = settings.slotCount
+        if isPersistent { census.tallies.unsaved = ChangedSlots() }
         for part in parts { part.attach(to: self) }
     }
 

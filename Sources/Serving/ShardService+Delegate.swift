@@ -11,6 +11,8 @@ extension ShardService: ReplicationDelegate {
         writePath.answer(replica, leadership, everywhere: everywhere)
     }
 
+    package var hasParkedRequests: Bool { parking.parkedCount > 0 }
+
     package func onConfirmationsChanged() { readPath.hurry() }
     package func onResume(of replica: Replica) {
         if replica.isWide { slotLocks.restoreLocks(of: replica) }

@@ -22,6 +22,7 @@ enum StorageKey {
         /// One remembered request: in the log, and in a database up to format 8.
         case request = 4
         case requests = 5
+        case tally = 6
     }
 
     static func data(_ slot: Slot, _ key: [UInt8]) -> [UInt8] {
@@ -100,6 +101,9 @@ enum StorageKey {
             case .progress(let shard):
                 append(Tag.progress.rawValue)
                 append(shard.rawValue)
+            case .tally(let slot):
+                append(Tag.tally.rawValue)
+                append(slot.rawValue)
             case .request(let shard, let version):
                 append(Tag.request.rawValue)
                 append(shard.rawValue)
@@ -147,6 +151,9 @@ enum StorageKey {
         key.count == 3 && key[0] == Tag.requests.rawValue ? slot(of: Array(key[1...])) : nil
     }
 
+    /// The range of the keys of `MetaKey.tally`.
+    static let tallies: (from: [UInt8], to: [UInt8]) = ([Tag.tally.rawValue], [Tag.tally.rawValue + 1])
+
     /// The range of the keys of `MetaKey.request`.
     static let singleRequests: (from: [UInt8], to: [UInt8]) = ([Tag.request.rawValue], [Tag.request.rawValue + 1])
 
@@ -167,6 +174,8 @@ enum StorageKey {
             return rest.count == 2 ? slot(of: rest).map { .shard(ShardID(startingAt: $0)) } : nil
         case .progress:
             return rest.count == 2 ? slot(of: rest).map { .progress(ShardID(startingAt: $0)) } : nil
+        case .tally:
+            return rest.count == 2 ? slot(of: rest).map(MetaKey.tally) : nil
         case .request, .requests:
             return nil
         }

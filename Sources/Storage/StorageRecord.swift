@@ -1,3 +1,4 @@
+import TorcModel
 import TorcBase
 import TorcStore
 
@@ -21,5 +22,19 @@ enum StorageRecord {
         StoreError(
             "damaged data in \(path): \(what); check the disk, then start with an empty data folder: "
                 + "the ring has copies")
+    }
+
+    /// Decodes a record of the data family in place; nil if it is no entry.
+    @inline(__always)
+    static func entry(
+        _ rawKey: UnsafeRawBufferPointer, _ record: UnsafeRawBufferPointer, in path: String
+    ) throws(StoreError) -> (slot: Slot, view: EntryView)? {
+        guard let slot = StorageKey.slot(of: rawKey) else { throw damaged("an entry under an unknown key", in: path) }
+        guard StorageKey.isEntry(rawKey) else { return nil }
+        let key: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: rawKey.dropFirst(StorageKey.dataPrefixBytes))
+        guard key.count <= Limits.nameBytesMax, let view = EntryView(key: key, record: record) else {
+            throw damaged("an entry of slot \(slot)", in: path)
+        }
+        return (slot, view)
     }
 }

@@ -5,8 +5,11 @@ import TorcModel
 ///
 /// `Store.expiries` and `Store.expiryCount` leave cold entries out. A turn follows whenever a fetch has ended.
 package protocol ColdStore: Store {
-    /// True once any entry has been cold.
+    /// True while the table is loaded after a start, and once any entry has had to leave it.
     var isBeyondMemory: Bool { get }
+
+    /// How many slots, from the first on, are no longer being loaded. The cold entries of the others are unknown to the methods about expiry.
+    var loadedSlotCount: Int { get }
 
     /// True if more writes would only wait longer: too many await their look-ups, or too much awaits the write-back.
     var isOverloaded: Bool { get }

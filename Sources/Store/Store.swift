@@ -18,6 +18,8 @@ package enum MetaKey: Hashable, Sendable {
     case progress(ShardID)
     /// A recent request id of a slot, under the version of its write.
     case request(ShardID, Version)
+    /// The tally of one slot of a wide shard (`TallyRun`).
+    case tally(Slot)
     /// What the node knows of the ring.
     case ring
 }
@@ -162,6 +164,9 @@ package protocol Store: AnyObject {
     /// Sets the value under `key`, or removes it when nil.
     func setMeta(_ key: MetaKey, to value: [UInt8]?)
 
+    /// Sets or removes the value under each slot's `MetaKey.tally`.
+    func setTallies(_ run: TallyRun)
+
     // MARK: Durability
 
     /// Closes the open batch, which may be empty.
@@ -194,6 +199,10 @@ extension Store {
     ) -> Bool { false }
 
     package func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void) { changes() }
+
+    package func setTallies(_ run: TallyRun) {
+        run.bytes.withUnsafeBytes { TallyRun.forEach(in: $0) { setMeta(.tally($0), to: $1.isEmpty ? nil : Array($1)) } }
+    }
 
     package func onTick() {}
 

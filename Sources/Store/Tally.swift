@@ -69,6 +69,10 @@ package struct Tally: Equatable, Sendable {
 
     package init(of slot: Slot) { self.slot = slot }
 
+    init(of slot: Slot, keys: UInt64, bytes: UInt64, digest: UInt64, spaces: Spaces) {
+        (self.slot, self.keys, self.bytes, self.digest, self.spaces) = (slot, keys, bytes, digest, spaces)
+    }
+
     package mutating func add(_ entry: Entry, key: [UInt8]) {
         key.withUnsafeBytes { count(1, $0, valueBytes: entry.value.count, expires: entry.expiry != nil) }
         digest &+= EntryHash.sum(of: entry, key: key)
@@ -154,6 +158,8 @@ extension Tally {
 
 extension Tally.Spaces: WireFormat {
     package var isEmpty: Bool { self == Self() }
+
+    var wireBytes: Int { timers > 0 ? 33 : flushMarkers > 0 ? 29 : locks > 0 || decisions > 0 ? 28 : 24 }
 
     package func write(to writer: inout ByteWriter) {
         writer.pack(count: 24) { target in

@@ -25,6 +25,8 @@ package enum PeerMessage: Equatable, Sendable {
     case memberState(MemberState)
     /// The sender is about to stop: no lead is for it, though the targets may say so.
     case stopping
+    /// Whether the sender is still loading its data, so that another member should lead. Only rings with wide shards send it.
+    case loading(Bool)
     /// What the sender has no room for; nil: it has room again.
     case shortage(Shortage?)
     indirect case cache(CacheMessage)
@@ -145,7 +147,7 @@ extension PeerMessage: WireFormat {
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
         case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
         case relay = 110
-        case cache = 160, cuts = 161
+        case cache = 160, cuts = 161, loading = 162
         case farewell = 45, farewellHeard = 46, disk = 47
         // Only links to 0.1.0 carried 51 and 52: do not reuse them.
         case statusRequest = 50, statusReport = 53
@@ -170,6 +172,9 @@ extension PeerMessage: WireFormat {
         case .append(let list): Self.write(.append, list, to: &writer)
         case .memberState(let body): Self.write(.memberState, body, to: &writer)
         case .stopping: writer.write(Kind.stopping.rawValue)
+        case .loading(let isLoading):
+            writer.write(Kind.loading.rawValue)
+            writer.write(isLoading)
         case .shortage(let shortage):
             writer.write(Kind.shortage.rawValue)
             writer.write(shortage?.rawValue ?? 0)
@@ -261,6 +266,7 @@ extension PeerMessage: WireFormat {
         case .append: self = .append(try reader.readArray(elementBytesMin: Append.wireBytesMin))
         case .memberState: self = .memberState(try reader.read())
         case .stopping: self = .stopping
+        case .loading: self = .loading(try reader.readBool())
         case .shortage:
             let number = try reader.readUInt8()
             let shortage = Shortage(rawValue: number)

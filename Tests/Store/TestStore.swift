@@ -37,6 +37,10 @@ package final class TestStore: Store {
     }
 
     package let isPersistent: Bool
+    /// The names that are cold while the table is being loaded; nil if it is loaded.
+    package var unloaded: Set<[UInt8]>?
+    /// While it is set, no fetch of cold keys ends.
+    package var holdsFetches = false
     /// Like `-fsync everysec`: a batch counts as durable as soon as it is committed.
     package var isDurableAtOnce = false
     package var shortage: Shortage?
@@ -69,6 +73,7 @@ package final class TestStore: Store {
     package func entry(in slot: Slot, key: [UInt8]) -> Entry? { live.tables[slot]?[key] }
 
     package func look(in slot: Slot, at key: UnsafeRawBufferPointer, _ body: (EntryView?) -> Void) -> Bool {
+        if unloaded?.contains(Array(key)) == true { return false }
         guard !isOnDiskOnly else { return false }
         guard let entry = entry(in: slot, key: Array(key)) else {
             body(nil)
@@ -96,7 +101,7 @@ package final class TestStore: Store {
     package func prepareChunk(of slot: Slot, after key: [UInt8]) -> Bool { !isSlowToRead }
 
     package func expiries(in slot: Slot, from: Timestamp, countMax: Int) -> [Expiry] {
-        Expiry.all(of: live.tables[slot] ?? [:], from: from, countMax: countMax)
+        unloaded != nil ? [] : Expiry.all(of: live.tables[slot] ?? [:], from: from, countMax: countMax)
     }
 
     package func expiryCount(in slot: Slot, through time: Timestamp) -> Int {
@@ -211,4 +216,16 @@ package final class TestStore: Store {
     }
 
     package func table(of slot: Slot) -> [[UInt8]: Entry] { live.tables[slot] ?? [:] }
+}
+
+extension TestStore: ColdStore {
+    package var isBeyondMemory: Bool { unloaded != nil }
+    package var loadedSlotCount: Int { unloaded == nil ? Slot.count : 0 }
+    package var isOverloaded: Bool { false }
+    package func fetch(_ keys: [[UInt8]], in slot: Slot) -> UInt64? { 1 }
+    package func takeFetched() -> UInt64 { holdsFetches ? 0 : 1 }
+    package func coldExpiryCount(in slot: Slot) -> Int { 0 }
+    package func soonestColdExpiry(in slot: Slot) -> Timestamp? { nil }
+    package func fetchExpired(in slot: Slot, through time: Timestamp, countMax: Int) {}
+    package func isFetchingExpired(in slot: Slot) -> Bool { false }
 }

@@ -72,7 +72,7 @@ final class PeerMessageTests: XCTestCase {
             .foundingPlan(FoundingPlan(founder: member, records: [], olderNodes: [member.node], replicas: 3, targetsDigest: 7)),
             .cache(.usage([PoolUsage(database: nil), PoolUsage(database: 0)])), .cache(.accessRequest([slot])),
             .cache(.accesses([KeyAccess(slot: slot, part: 3, record: 1 << 40)])),
-            .stopping, .shortage(nil), .shortage(.disk), .shortage(.memory),
+            .stopping, .loading(true), .loading(false), .shortage(nil), .shortage(.disk), .shortage(.memory),
             .addressReport(AddressReport(address: NodeAddress(host: "web3", port: 8081), problem: "nobody answers")),
             .acknowledge([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),
             .settled([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),

@@ -66,6 +66,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case takeColdForMissing = "take-cold-for-missing"
     case passParkedRequests = "pass-parked-requests"
     case neverExpireCold = "never-expire-cold"
+    case forgetLoadedExpiries = "forget-loaded-expiries"
+    case abandonParkedRequests = "abandon-parked-requests"
 
     // Deciding
     case followWhileSealed = "follow-while-sealed"

@@ -109,9 +109,15 @@ package final class Integrity: ReplicationPart {
         return sum
     }
 
-    /// At a start, counts each slot of a shard that has several. Their sum must be the stored one.
-    func countSlots(of replica: Replica) {
+    /// At a start, gives each slot of a wide shard its tally. Their sum must be the stored one.
+    /// - Parameter saved: spares a count that would read the disk.
+    func countSlots(of replica: Replica, saved: [Slot: Tally]) {
         let stored: Tally = replica.tally
+        if replicator.coldStore?.isBeyondMemory == true {
+            replica.forEachSlot { replica.setTally(saved[$0] ?? Tally(of: $0)) }
+            replica.addUpTallies()
+            guard replica.tally != stored else { return }
+        }
         replica.forEachSlot { replica.setTally(count($0)) }
         replica.addUpTallies()
         guard case let found = replica.tally, found != stored else { return }

@@ -16,7 +16,7 @@ extension Replicator {
             let leader = replica.configuration?.primary, leader != me
         {
             acknowledge(replica, to: leader.node)
-            if isBeyondMemory { applyDeferredCommit(of: replica) }
+            if !deferredCommits.isEmpty { applyDeferredCommit(of: replica) }
         }
     }
 

@@ -175,7 +175,9 @@ package final class Reconfigurer: ReplicationPart {
         if flow.acknowledged == replica.log.position { standing.insert(.hasEverything) }
         if isClose(flow.acknowledged, in: replica) {
             standing.insert(.isReady)
-            if replicator.peers[member.node]?.isStopping != true, !awaitsDigest(of: member, in: replica) {
+            if replicator.peers[member.node]?.isStopping != true, !awaitsDigest(of: member, in: replica),
+                !replicator.loading.shouldPassOver(flow, of: leadership, mustYield: planner(for: replica).isStopping)
+            {
                 standing.insert(.mayLead)
             }
         } else {

@@ -3,12 +3,29 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// The slots of a wide shard, and the tally of each. Only their sum is stored, so a start counts them again.
+/// The slots of a wide shard, and the tally of each. Their sum is stored with the shard, and they are stored beside it.
 package final class SlotTallies {
     /// The tallies of all wide shards of a node, so that a split or merge need not move them.
     final class Table {
         /// By slot. Empty until the first one is set.
         fileprivate var tallies: [Tally] = []
+        /// The slots whose tallies differ from the stored ones. Nil if the store keeps nothing.
+        var unsaved: ChangedSlots?
+        private var run: TallyRun = TallyRun()
+
+        func save(to store: any Store) {
+            guard let unsaved, !unsaved.isEmpty else { return }
+            run.removeAll()
+            unsaved.removeAll { run.append(tallies.isEmpty ? Tally(of: $0) : tallies[$0.index]) }
+            store.setTallies(run)
+        }
+
+        /// At the end of a start, finds the slots that have to be saved.
+        func compare(with stored: [Slot: Tally]) {
+            unsaved?.removeAll { _ in }
+            for slot in stored.keys.sorted() where tallies.isEmpty { unsaved?.insert(slot) }
+            for tally in tallies where tally != stored[tally.slot] ?? Tally(of: tally.slot) { unsaved?.insert(tally.slot) }
+        }
     }
 
     package let slots: SlotSet
@@ -43,6 +60,7 @@ package final class SlotTallies {
     func replace(by new: Tally) -> Tally {
         if table.tallies.isEmpty { table.tallies = Slot.all.map(Tally.init(of:)) }
         let old: Tally = exchange(&table.tallies[new.slot.index], with: new)
+        table.unsaved?.insert(new.slot)
         if new.keysOfZero == 0 { occupied.remove(new.slot) } else if old.keysOfZero == 0 { occupied.insert(new.slot) }
         return old
     }

@@ -55,9 +55,11 @@ package final class Bootstrap: ReplicationPart {
 
     private func restore(asLeftovers areLeftovers: Bool) throws(StoreError) {
         var requests: [[RememberedRequest]] = Array(repeating: [], count: ShardID.count)
+        var tallies: [Slot: Tally] = [:]
         try store.loadMeta { (key, value) throws(StoreError) in
-            try self.restoreMeta(key, value, requests: &requests)
+            try self.restoreMeta(key, value, requests: &requests, tallies: &tallies)
         }
+        replicator.loading.begin()
         if areLeftovers {
             for replica in replicator.replicas {
                 replica.disown()
@@ -70,8 +72,9 @@ package final class Bootstrap: ReplicationPart {
         var logs: [[LogEntry]] = Array(repeating: [], count: ShardID.count)
         try store.loadLogs { (shard, entry) throws(StoreError) in logs[shard.index].append(entry) }
         for slot in Slot.all where replicator.replicasBySlot[slot.index]?.firstSlot == slot || !logs[slot.index].isEmpty {
-            restoreTail(of: replicator.replica(slot), log: logs[slot.index], requests: requests[slot.index])
+            restoreTail(of: replicator.replica(slot), log: logs[slot.index], requests: requests[slot.index], tallies: tallies)
         }
+        replicator.census.tallies.compare(with: tallies)
         // A merge deletes the request ids of its parts gradually, and a crash may have cut that short.
         for slot in Slot.all where replicator.replicasBySlot[slot.index]?.firstSlot != slot {
             for request in requests[slot.index] { store.setMeta(.request(ShardID(startingAt: slot), request.version), to: nil) }
@@ -80,7 +83,7 @@ package final class Bootstrap: ReplicationPart {
     }
 
     private func restoreMeta(
-        _ key: MetaKey, _ value: [UInt8], requests: inout [[RememberedRequest]]
+        _ key: MetaKey, _ value: [UInt8], requests: inout [[RememberedRequest]], tallies: inout [Slot: Tally]
     ) throws(StoreError) {
         do throws(DecodeError) {
             switch key {
@@ -89,6 +92,7 @@ package final class Bootstrap: ReplicationPart {
             case .request(let shard, _):
                 var reader = ByteReader(value)
                 requests[shard.index].append(try reader.read())
+            case .tally(let slot): tallies[slot] = TallyRun.tally(of: slot, from: value)
             case .ring: break
             }
         } catch {
@@ -96,7 +100,7 @@ package final class Bootstrap: ReplicationPart {
         }
     }
 
-    private func restoreTail(of replica: Replica, log: [LogEntry], requests: [RememberedRequest]) {
+    private func restoreTail(of replica: Replica, log: [LogEntry], requests: [RememberedRequest], tallies: [Slot: Tally]) {
         replicator.recount(replica)
         replica.restoreLog(log)
         for request in requests.sorted(by: { $0.version < $1.version }) {
@@ -111,7 +115,7 @@ package final class Bootstrap: ReplicationPart {
         replica.mustReopen = configuration.primary == me
         if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
         applyRestartMutants(replica, configuration)
-        if replica.isWide, replica.holding == .whole { integrity.countSlots(of: replica) }
+        if replica.isWide, replica.holding == .whole { integrity.countSlots(of: replica, saved: tallies) }
         recheckCorruption(replica)
         attend(replica)
         replicator.restoreBacklog(of: replica)

@@ -18,6 +18,8 @@ package final class PeerConnection {
     var refusedSince: Instant?
     /// Whether it has announced on this connection that it is stopping.
     var isStopping = false
+    /// Whether it is still loading its data, as it has last said on this connection.
+    var isLoading: Bool = false
     /// Whether the ring records list it as a read replica, which is never asked for confirmations.
     package internal(set) var isReader = false
     package internal(set) var isGateway: Bool = false
@@ -49,7 +51,7 @@ package final class PeerConnection {
         self.member = member
         hear(now: now)
         refusedSince = nil
-        isStopping = false
+        (isStopping, isLoading) = (false, false)
         requestedRound = 0
     }
 

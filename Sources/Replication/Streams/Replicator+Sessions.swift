@@ -15,6 +15,7 @@ extension Replicator {
         if !has(.countEarlierConnections) { peer.confirmedRound = 0 }
         failover.onSessionOpened(with: member)
         if isStopping { send(.stopping, to: member.node) }
+        if loading.isUnderWay { loading.announce(to: member.node) }
         capacity.onSessionOpened(with: member.node)
         delegate?.onSessionOpened(with: member.node)
         spreader.sendDigests(to: member.node)
@@ -139,6 +140,7 @@ extension Replicator {
             forEachPrefetched(list) { onSettled($0, from: member, leading: led) }
         case .memberState(let state): onMemberState(state, from: member)
         case .stopping: peers[node]?.isStopping = true
+        case .loading(let isLoading): peers[node]?.isLoading = isLoading
         case .shortage(let shortage): capacity.note(shortage, of: node)
         case .acknowledge(let list): onAcknowledgements(list, from: member)
         case .confirmRequest(let round): send(.confirmation(round: round), to: node)

@@ -19,7 +19,9 @@ extension Replicator {
         }
         streamAgenda.hurryCommits()
         store.onTick()
-        isBeyondMemory = coldStore?.isBeyondMemory ?? false
+        loading.onTick()
+        // Later requests would overtake those that still wait for cold keys.
+        isBeyondMemory = coldStore?.isBeyondMemory == true || delegate?.hasParkedRequests == true && !has(.abandonParkedRequests)
         surplusCopies.askForDrops()
         reconfigurer.sweep(intervals: intervals)
         merger.onTick()

@@ -166,5 +166,6 @@ extension Replicator {
             setMeta(.progress(replica.shard), replica.encodeProgress)
             batch.noteChange()
         }
+        census.tallies.save(to: store)
     }
 }

@@ -58,7 +58,8 @@ package final class Parking: ServingPart {
 
     @inline(never)
     private func isOverloaded(_ replica: Replica) -> Bool {
-        replica.log.pendingCount >= Self.admittedWritesPerSlotMax || replicator.coldStore?.isOverloaded == true
+        guard let store = replicator.coldStore, store.isBeyondMemory else { return false }
+        return replica.log.pendingCount >= Self.admittedWritesPerSlotMax || store.isOverloaded
     }
 
     func dispatchOrPark(_ item: HeldRequest) {

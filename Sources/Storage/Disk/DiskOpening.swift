@@ -4,6 +4,8 @@ import TorcStore
 
 /// A start: opens RocksDB, fills the table from it, and does the rest of the log again.
 ///
+/// A large database is left to `TableLoader`, so that the node serves as soon as the log is replayed.
+///
 /// Where the two may not fit into memory together, the log goes to RocksDB first instead. The table then gets only entries that may
 /// leave it, and the expiry index is built from final ones.
 struct DiskOpening {
@@ -40,7 +42,12 @@ struct DiskOpening {
                 folder: folder, mustExist: mustExist && format >= DiskStore.formatOfFirstLog, stored: least, storedMax: greatest)
             var redo: LogRedo?
             if Self.surelyFits(database, logIn: folder, into: Self.roomBytes(tuning) - table.bytes) {
-                redo = try Self.fill(table, expiries, from: database, batch: least, tuning)
+                if Self.mayLoadLater(database, tuning) {
+                    table.beginLoading()
+                    redo = try LogRedo(table, latestVersions: Array(repeating: .zero, count: Slot.count), over: database)
+                } else {
+                    redo = try Self.fill(table, expiries, from: database, batch: least, tuning)
+                }
                 recovery.replay = redo?.replay
             }
             do throws(StorageFailure) {
@@ -70,6 +77,13 @@ struct DiskOpening {
 
     /// Leaving begins where the table is full.
     private static func roomBytes(_ tuning: DiskTuning) -> Int { tuning.memoryBytesMax / 8 * 7 }
+
+    /// Without stored tallies, the node has to count all records before it serves.
+    private static func mayLoadLater(_ database: RocksDatabase, _ tuning: DiskTuning) -> Bool {
+        database.totals(of: .data).count >= tuning.laterLoadedEntriesMin
+            && (try? database.keys(.meta, from: StorageKey.tallies.from, to: StorageKey.tallies.to, countMax: 1))?.isEmpty
+                == false
+    }
 
     /// Judges by the sizes of the files. An entry takes at most twice as much in the table as in the log.
     private static func surelyFits(_ database: RocksDatabase, logIn folder: String, into room: Int) -> Bool {
@@ -131,20 +145,13 @@ struct DiskOpening {
         let roomBytes: Int = roomBytes(tuning)
         let records = ReadAhead(database, .data, to: StorageKey.position)
         try records.forEach { rawKey, record throws(StoreError) in
-            guard let slot = StorageKey.slot(of: rawKey) else {
-                throw StorageRecord.damaged("an entry under an unknown key", in: database.path)
-            }
-            guard StorageKey.isEntry(rawKey) else { return }
-            let key = UnsafeRawBufferPointer(rebasing: rawKey.dropFirst(StorageKey.dataPrefixBytes))
-            guard key.count <= Limits.nameBytesMax, let view = EntryView(key: key, record: record) else {
-                throw StorageRecord.damaged("an entry of slot \(slot)", in: database.path)
-            }
+            guard let (slot, view) = try StorageRecord.entry(rawKey, record, in: database.path) else { return }
             latest[slot.index] = max(latest[slot.index], view.version)
             guard table.bytes >= roomBytes else { return table.put(view, in: slot, batch: batch) }
             table.setPartial(slot)
             guard let expiry = view.expiry else { return }
             expiries.waitForRoom()
-            expiries.add(expiry, of: key, in: slot)
+            expiries.add(expiry, of: view.key, in: slot)
         }
         if let failure = expiries.failure { throw failure }
         return try LogRedo(table, latestVersions: latest, over: database)

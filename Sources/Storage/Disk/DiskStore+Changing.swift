@@ -67,6 +67,8 @@ extension DiskStore {
         }
     }
 
+    package func setTallies(_ run: TallyRun) { batch.put(tallies: run.bytes) }
+
     package func removeAll(in slot: Slot) {
         table.removeAll(in: slot, batch: sequence)
         expiries.removeAll(in: slot)

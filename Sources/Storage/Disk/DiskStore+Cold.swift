@@ -13,6 +13,8 @@ extension DiskStore: ColdStore {
 
     package var isBeyondMemory: Bool { table.hasOverflowed }
 
+    package var loadedSlotCount: Int { table.isLoading ? loader?.loadedCount ?? 0 : Slot.count }
+
     package var isOverloaded: Bool {
         writeLookUps.waitingCount >= Self.waitingLookUpsMax || writeBack.unreadBytes + batch.count > admittedBytesMax
     }
@@ -25,6 +27,7 @@ extension DiskStore: ColdStore {
 
     package func takeFetched() -> UInt64 {
         guard isOpen else { return .max }
+        if let loader { load(with: loader) }
         takeFindings()
         // These may leave again at once: reads alone bring no checkpoint that would free them.
         readLookUps.finish { take($0, batch: stored) }
@@ -46,6 +49,18 @@ extension DiskStore: ColdStore {
     }
 
     package func isFetchingExpired(in slot: Slot) -> Bool { expiries.isSearching(in: slot) }
+
+    /// Takes one piece, so that the turn stays short. Nothing can leave a full table before it is loaded, so that takes all the rest.
+    private func load(with loader: TableLoader) {
+        do throws(StoreError) {
+            while table.bytes > memoryBytesMax, !loader.isDone { _ = try loader.loadPiece(waits: true, batch: sequence) }
+            if !loader.isDone, try loader.loadPiece(waits: false, batch: sequence) { wake() }
+            if loader.isDone { self.loader.take()?.stop() }
+        } catch {
+            self.loader.take()?.stop()
+            if thread.fail(error) { wake() }
+        }
+    }
 
     // MARK: Coming back
 
@@ -70,7 +85,7 @@ extension DiskStore: ColdStore {
             return record.withUnsafeBytes { record in
                 guard let view = EntryView(key: key, record: record) else { return nil }
                 table.put(view, in: slot, batch: batch)
-                if let expiry = view.expiry { expiries.remove(expiry, of: key, in: slot) }
+                if let expiry = view.expiry, !table.isLoading { expiries.remove(expiry, of: key, in: slot) }
                 return view.expiry
             }
         }

@@ -20,7 +20,7 @@ package final class DiskStore: Store {
     /// longer than keys, format 6 no spaces and no replies of procedures, format 7 no locks and no users,
     /// format 8 a record for each remembered request (`FormatUpgrade`), format 9 no keys above 4 KiB or values above 16 MiB,
     /// format 11 no patches and no references to log entries, format 13 no paged strings and no padding in the log,
-    /// format 14 no shared log entries.
+    /// format 14 no shared log entries and no tallies of slots.
     static let format: UInt32 = 15
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
@@ -59,17 +59,19 @@ package final class DiskStore: Store {
     let readLookUps: LookUps
     let expiries: ExpiryIndex
     let stretches: Stretches
+    /// Nil unless the table is still being filled.
+    var loader: TableLoader?
     /// Of the batch that was closed last.
     private(set) var lastTicket: Ticket = 0
     private let log: Log
-    private let thread: SyncThread
+    let thread: SyncThread
     private let times: SyncTimes
     /// Nil if every sync needs the thread.
     package let directSync: DirectSync?
     let writeBack: WriteBack
     private let tidier: Tidier
     private let room: DiskRoom
-    private let wake: @Sendable () -> Void
+    let wake: @Sendable () -> Void
     private(set) var isOpen = true
     /// What the start found in the log; nil once something has changed.
     private(set) var redone: LogRedo?
@@ -145,6 +147,12 @@ package final class DiskStore: Store {
         expiries = opening.expiries
         stretches = Stretches(database, tuning: tuning, wake: wake)
         self.policy = policy
+        do throws(StoreError) {
+            if table.isLoading { loader = try TableLoader(table, from: database, stored: opening.stored, wake: wake) }
+        } catch {
+            abandon()
+            throw error
+        }
         if let error = thread.start() {
             abandon()
             throw error
@@ -169,6 +177,7 @@ package final class DiskStore: Store {
 
     private func abandon() {
         isOpen = false
+        loader.take()?.stop()
         expiries.close()
         log.close()
         database.close()
@@ -226,7 +235,7 @@ package final class DiskStore: Store {
         thread.awaitAll()
     }
 
-    package var hasDeferredWork: Bool { !table.isTidy || table.bytes > tableBytesMax - (cacheBytes ?? 0) }
+    package var hasDeferredWork: Bool { loader != nil || !table.isTidy || table.bytes > tableBytesMax - (cacheBytes ?? 0) }
 
     package func commit(mustSync: Bool) -> Ticket { commit(mustSync: mustSync, isAwaited: true) }
 
@@ -267,6 +276,7 @@ package final class DiskStore: Store {
 
     /// Looks at so many buckets of the table for what may leave it, if it takes too much.
     func makeRoom(bucketsMax: Int) {
+        guard !table.isLoading else { return }
         if table.hasOverflowed, cacheBytes == nil { cacheBytes = database.growCache(to: memoryBytesMax / Self.cacheShare) }
         let bytesMax = tableBytesMax - (cacheBytes ?? 0)
         guard table.bytes > bytesMax else { return }

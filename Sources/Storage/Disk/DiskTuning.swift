@@ -36,6 +36,8 @@ struct DiskTuning: Sendable {
     var stretchBytes = 4 << 20
     /// What the table may take, as far as what is not in the database yet lets it.
     var memoryBytesMax = Int.max
+    /// A database with so many entries is loaded while the node serves. A smaller one takes less than a tenth of a second.
+    var laterLoadedEntriesMin: Int = 100_000
     /// Told on any thread.
     var onStep: (@Sendable (StorageStep) -> Void)?
     /// Is shown each direct write that has ended, and may replace its outcome.

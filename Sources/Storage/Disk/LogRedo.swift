@@ -41,7 +41,7 @@ struct LogRedo {
         switch change {
         case .put(.data, let key, let record): try put(key, record, sequence)
         case .delete(.data, let key): try delete(key, sequence)
-        case .put, .delete: rest.add(change, isReplay: false)
+        case .put, .delete, .tallies: rest.add(change, isReplay: false)
         case .putAll(let slot, let run):
             run.forEach { note($0.version, slot) }
             table.putAll(run, in: slot, batch: sequence)
@@ -114,6 +114,7 @@ struct LogRedo {
                 try each(.request(ShardID(startingAt: slot), request.version), request.value.map { Array($0) } ?? [])
             }
         }
+        rest.settleTallies()
         try rest.requests.withOperands { operand throws(StoreError) in
             var stored: SlotSet = SlotSet()
             try database.forEach(.meta, to: StorageKey.position) { record throws(StoreError) in

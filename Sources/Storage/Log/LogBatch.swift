@@ -143,6 +143,12 @@ struct LogBatch {
         output.bytes.append(contentsOf: run.bytes)
     }
 
+    mutating func put(tallies: [UInt8]) {
+        append(LogChange.Tag.tallies.rawValue)
+        append(UInt32(tallies.count))
+        output.bytes.append(contentsOf: tallies)
+    }
+
     mutating func clear(_ slot: Slot) {
         append(LogChange.Tag.clear.rawValue)
         append(slot.rawValue)

@@ -14,6 +14,8 @@ enum LogChange {
     case apply(ShardID, Version)
     /// The same for an entry that was put in an earlier segment, and so comes again.
     case applyEntry(ShardID, UnsafeRawBufferPointer)
+    /// The bytes of a `TallyRun`.
+    case tallies(UnsafeRawBufferPointer)
 
     /// On disk: do not change.
     enum Tag: UInt8 {
@@ -25,6 +27,7 @@ enum LogChange {
         case clear = 4
         case apply = 5
         case applyEntry = 6
+        case tallies = 7
     }
 
     /// The changes in `bytes`, one after another.
@@ -85,6 +88,7 @@ enum LogChange {
             case .clear: return try read { reader throws(DecodeError) in .clear(try reader.read()) }
             case .apply: return .apply(try readShard(), Version(rawValue: try readNumber()))
             case .applyEntry: return .applyEntry(try readShard(), try readBytes())
+            case .tallies: return .tallies(try readBytes())
             case .padding, nil: throw .invalid("change \(byte)")
             }
         }

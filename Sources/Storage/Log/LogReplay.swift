@@ -56,7 +56,7 @@ final class LogReplay {
             var start: Int = 0
             for (index, change) in changes.enumerated() {
                 switch change {
-                case .put(.log, _, _), .put(.meta, _, _), .delete(.log, _), .delete(.meta, _): break
+                case .put(.log, _, _), .put(.meta, _, _), .delete(.log, _), .delete(.meta, _), .tallies: break
                 case .put, .delete, .putAll, .clear: try makeEffects(in: &target)
                 case .apply, .applyEntry:
                     if start < index { try target.make(changes[start..<index]) }
@@ -77,7 +77,7 @@ final class LogReplay {
             guard let found else { throw .undecodable(.invalid("reference to entry \(version) of shard \(shard)")) }
             try expand(found, of: shard, in: &target)
         case .applyEntry(let shard, let entry): try expand(entry, of: shard, in: &target)
-        case .put, .delete, .putAll, .clear: break
+        case .put, .delete, .putAll, .clear, .tallies: break
         }
         if effects.count >= Self.effectBytesMax { try makeEffects(in: &target) }
         try target.pause()
@@ -95,7 +95,7 @@ final class LogReplay {
             if change.isPatch {
                 // An entry names each record once, so only earlier entries can have changed its base.
                 if !exchange(&areEarlierMade, with: true) { try makeEffects(in: &target) }
-                try patch(change, of: entry, in: slot, target)
+                try patch(change, of: entry, in: slot, &target)
             } else if let value = change.value {
                 put(change, of: entry, in: slot, count: value.count, digest) {
                     UnsafeMutableRawBufferPointer(start: $0, count: value.count).copyMemory(from: value)
@@ -106,9 +106,9 @@ final class LogReplay {
         }
     }
 
-    /// The result is not verified. The loop has done that, and the scrub finds a record on disk that differs from the table's.
+    /// `target` is `inout` only so that it is not copied. The result is not verified. The loop has done that, and the scrub finds a record on disk that differs from the table's.
     private func patch(
-        _ change: ChangeView, of entry: EncodedLogEntry, in slot: Slot, _ target: some ReplayTarget
+        _ change: ChangeView, of entry: EncodedLogEntry, in slot: Slot, _ target: inout some ReplayTarget
     ) throws(StorageFailure) {
         guard let patch = change.patch(of: entry.version) else { return }
         patchedBytes += patch.count

@@ -20,6 +20,7 @@ final class ReadAhead: Sendable {
     private let family: RocksFamily
     private let end: [UInt8]
     private let state = Monitor(State())
+    private let thread: Thread = Thread()
 
     /// - Parameter end: the records before it.
     init(_ database: RocksDatabase, _ family: RocksFamily, to end: [UInt8]) {
@@ -32,14 +33,33 @@ final class ReadAhead: Sendable {
     func forEach(
         _ each: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(StoreError) -> Void
     ) throws(StoreError) {
-        let thread = Thread()
-        if let problem = thread.start({ self.read() }) { throw problem }
-        defer {
-            state.withLock { $0.isUnwanted = true }
-            state.signal()
-            thread.join()
-        }
-        while let piece = try nextPiece() { try Self.forEach(in: piece, each) }
+        try start(onPiece: {})
+        defer { stop() }
+        while try takePiece(each) {}
+    }
+
+    /// - Parameter onPiece: called on the other thread whenever `isReady` may have become true.
+    func start(onPiece: @escaping @Sendable () -> Void) throws(StoreError) {
+        if let problem = thread.start({ self.read(onPiece) }) { throw problem }
+    }
+
+    func stop() {
+        state.withLock { $0.isUnwanted = true }
+        state.signal()
+        thread.join()
+    }
+
+    /// Whether `takePiece` would not wait.
+    var isReady: Bool { state.withLock { !$0.pieces.isEmpty || $0.isOver } }
+
+    /// Calls `each` with the records of the next piece.
+    /// - Returns: false if there was none left.
+    func takePiece(
+        _ each: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(StoreError) -> Void
+    ) throws(StoreError) -> Bool {
+        guard let piece = try nextPiece() else { return false }
+        try Self.forEach(in: piece, each)
+        return true
     }
 
     /// - Returns: nil: that was the last.
@@ -73,14 +93,17 @@ final class ReadAhead: Sendable {
 
     // MARK: On the other thread
 
-    private func read() {
+    private func read(_ onPiece: () -> Void) {
         var piece = Self.newPiece()
         var problem: RocksError?
         do throws(RocksError) {
             try database.scan(family, from: [], to: end) { record in
                 Self.append(record, to: &piece)
                 guard piece.count >= Self.pieceBytes else { return true }
-                defer { piece = Self.newPiece() }
+                defer {
+                    piece = Self.newPiece()
+                    onPiece()
+                }
                 return give(piece)
             }
             _ = give(piece)
@@ -92,6 +115,7 @@ final class ReadAhead: Sendable {
             state.isOver = true
         }
         state.signal()
+        onPiece()
     }
 
     private static func newPiece() -> [UInt8] {

@@ -78,6 +78,9 @@ struct SlotTable {
     /// The database has entries that are not here.
     mutating func setPartial() { isPartial = true }
 
+    /// The caller takes the removals out afterwards.
+    mutating func setWhole() { isPartial = false }
+
     /// The most buckets that a look-up passes.
     var longestRun: Int { current.longestRun }
 

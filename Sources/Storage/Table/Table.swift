@@ -34,8 +34,10 @@ final class Table {
     /// Where the search for what may leave goes on.
     private var hand = (slot: 0, bucket: 0)
     private let seed: UInt64
-    /// Whether there has ever been a slot that was not whole.
+    /// Whether a slot is being loaded, or has ever lacked room for its entries.
     private(set) var hasOverflowed = false
+    /// While slots are being loaded: the keys of the removals in each. Otherwise empty.
+    private var removalsWhileLoading: [[[UInt8]]] = []
 
     /// - Parameter seed: of the hashes; unknown to clients, so that they cannot choose keys that collide.
     init(seed: UInt64 = .random(in: 0 ... .max), slackBytes: Int = Heap.usualSlackBytes) {
@@ -67,6 +69,26 @@ final class Table {
     func setPartial(_ slot: Slot) {
         place(slot.index).pointee.setPartial()
         hasOverflowed = true
+    }
+
+    // MARK: Loading
+
+    var isLoading: Bool { !removalsWhileLoading.isEmpty }
+
+    /// The database may have entries of any slot.
+    func beginLoading() {
+        Slot.all.forEach(setPartial)
+        removalsWhileLoading = Array(repeating: [], count: Slot.count)
+    }
+
+    /// The slot has all its entries now, and needs no removals. Call this for each slot in order.
+    /// - Parameter batch: no removal is from a later one.
+    func finishLoading(_ slot: Slot, batch: UInt64) {
+        place(slot.index).pointee.setWhole()
+        for key in Swift.exchange(&removalsWhileLoading[slot.index], with: []) {
+            if case .removed = key.withUnsafeBytes({ find($0, in: slot) }) { remove(key: key, in: slot, batch: batch) }
+        }
+        if slot.index == Slot.count - 1 { (hasOverflowed, removalsWhileLoading) = (false, []) }
     }
 
     // MARK: Reading
@@ -206,6 +228,7 @@ final class Table {
     }
 
     func remove(key: [UInt8], in slot: Slot, batch: UInt64 = 0) {
+        if isLoading, !isWhole(slot) { removalsWhileLoading[slot.index].append(key) }
         let table = beginChange(of: slot)
         key.withUnsafeBytes { table.pointee.remove($0, changed: batch, &heap) }
         endChange(of: table)

@@ -4,9 +4,10 @@ import TorcModel
 struct Checkpoint {
     let data: RecordChanges = RecordChanges()
     let log: RecordChanges = RecordChanges()
-    /// All meta records but remembered requests.
+    /// All meta records but remembered requests, once `settleTallies` has been called.
     let meta: RecordChanges = RecordChanges()
     private(set) var requests: RequestChanges = RequestChanges()
+    private let tallies: TallyChanges = TallyChanges()
     /// The slots of `data` and `log`.
     private var slots: SlotSet = SlotSet()
 
@@ -27,9 +28,12 @@ struct Checkpoint {
             run.forEach { [data] entry in
                 StorageKey.data(slot, Array(entry.key)).withUnsafeBytes { key in entry.withRecord { data.put(key, $0) } }
             }
+        case .tallies(let run): tallies.add(run)
         case .clear, .apply, .applyEntry: break
         }
     }
+
+    func settleTallies() { tallies.move(to: meta) }
 
     private mutating func set(
         _ family: RocksFamily, _ key: UnsafeRawBufferPointer, to value: UnsafeRawBufferPointer?, isReplay: Bool

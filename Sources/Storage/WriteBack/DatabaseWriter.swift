@@ -106,6 +106,7 @@ struct DatabaseWriter {
 
     /// Writes the checkpoint, and last of all its position. That does not count a batch of which it has only a part.
     mutating func write() throws(StorageFailure) {
+        checkpoint.settleTallies()
         guard checkpoint.bytes > 0 || taken > last else { return }
         var removals: Int = 0
         var rest: [(family: RocksFamily, records: RecordChanges)] = Array(
@@ -183,8 +184,8 @@ extension DatabaseWriter: ReplayTarget {
     var entries: RecordChanges { checkpoint.log }
 
     func showRecord(_ name: UnsafeRawBufferPointer, in slot: Slot, _ body: (EntryView) -> Void) throws(StorageFailure) {
-        let isChanged: Bool = StorageKey.withData(slot, name) { key in
-            guard let record = checkpoint.data[key] else { return checkpoint.data.contains(key) }
+        let isChanged: Bool = StorageKey.withData(slot, name) { [data = checkpoint.data] key in
+            guard let record = data[key] else { return data.contains(key) }
             if let view = EntryView(key: name, record: record) { body(view) }
             return true
         }

@@ -14,10 +14,14 @@ struct WriteBackWork {
     let noteFlush: () -> Void
     var tail: LogTail
     var writer: DatabaseWriter
-    /// Bytes of log since the last checkpoint.
+    /// Bytes of log since the last checkpoint, with a part of what their patches make.
     var gathered: Int = 0
     /// Bytes of log that RocksDB has in its memory only.
     var unflushed: Int = 0
+
+    /// A byte that a patch makes replays several times faster than a byte of log, and each checkpoint has the bases read again. So it
+    /// counts less, as long as a start does not find the write-back too far behind.
+    private var patchDiscount: Int { min(max(tuning.behindBytesMax / 2 / tuning.checkpointLogBytes, 1), 2) }
 
     /// Reads all of the log that is there, and writes the checkpoints that become due.
     /// - Parameter isCheckpointDue: write one at the end in any case.
@@ -29,16 +33,18 @@ struct WriteBackWork {
             ends = log.ends
         }
         while tail.last < ends.synced, mayGoOn() {
-            let gatheredMax: Int = isHurried() ? tuning.writeBackBytes : tuning.checkpointLogBytes
-            var bytes: Int = 0
+            let (gatheredMax, discount): (Int, Int) =
+                isHurried() ? (tuning.writeBackBytes, 1) : (tuning.checkpointLogBytes, patchDiscount)
+            let patchedBefore: Int = writer.replay.patchedBytes
+            var (frameBytes, patched): (Int, Int) = (0, 0)
             try tail.read(upTo: ends.synced, for: writer.replay) { sequence, segment, range throws(StorageFailure) in
-                let patchedBefore: Int = writer.replay.patchedBytes
                 let isWritten: Bool = try writer.take(sequence, segment, range)
-                bytes += LogFrame.headBytes + range.count + writer.replay.patchedBytes - patchedBefore
-                return !writer.isFull && gathered + bytes < gatheredMax && (!isWritten || mayGoOn())
+                frameBytes += LogFrame.headBytes + range.count
+                patched = writer.replay.patchedBytes - patchedBefore
+                return !writer.isFull && gathered + frameBytes + patched / discount < gatheredMax && (!isWritten || mayGoOn())
             }
-            gathered += bytes
-            noteRead(bytes)
+            gathered += frameBytes + patched / discount
+            noteRead(frameBytes + patched)
             if writer.isFull || gathered >= gatheredMax { try checkpoint() }
         }
         guard isCheckpointDue || isHurried() else { return }

@@ -1,10 +1,14 @@
 /// Unsigned LEB128: seven bits to a byte, the lowest first. The top bit says that another byte follows.
-enum Varint {
-    static var bytesMax: Int { 10 }
+package enum Varint {
+    package static var bytesMax: Int { 10 }
+
+    /// How many bytes the number takes.
+    @inline(__always)
+    package static func count(of number: UInt64) -> Int { (70 - (number | 1).leadingZeroBitCount) / 7 }
 
     /// Moves `offset` behind the number. Returns nil if it is cut off or too long.
     @inline(__always)
-    static func read(_ bytes: UnsafeRawBufferPointer, at offset: inout Int) -> UInt64? {
+    package static func read(_ bytes: UnsafeRawBufferPointer, at offset: inout Int) -> UInt64? {
         var (number, shift): (UInt64, UInt64) = (0, 0)
         while offset < bytes.count, shift < 64 {
             let byte: UInt8 = bytes[offset]
@@ -18,7 +22,7 @@ enum Varint {
 
     /// Moves `target` behind the number.
     @inline(__always)
-    static func write(_ number: UInt64, to target: inout UnsafeMutableRawPointer) {
+    package static func write(_ number: UInt64, to target: inout UnsafeMutableRawPointer) {
         var rest: UInt64 = number
         while rest >= 0x80 {
             target.pack(UInt8(truncatingIfNeeded: rest) | 0x80)

@@ -57,7 +57,7 @@ extension KeyQueries {
     /// The slot's keys of the sharded database 0 that have a TTL, expired and flushed ones included.
     private func expiringOfZero(in slot: Slot) -> UInt64 {
         let all: Int = census.expiries[slot] ?? countExpiries(in: slot)
-        census.cacheExpiryCount(all, of: slot)
+        if replicator.loading.hasLoaded(slot) { census.cacheExpiryCount(all, of: slot) }
         let spaces: Tally.Spaces = replicator.tally(of: slot).spaces
         return UInt64(all).less(UInt64(spaces.expiring) + UInt64(spaces.replies) + UInt64(spaces.timers))
     }

@@ -10,7 +10,8 @@ package struct DefectHunt: Sendable {
     /// Within so many seeds each defect must show.
     package static let seedsMax: UInt64 = 1_000
     /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
-    /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests` and `ProvisionalResponseTests`.
+    /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
+    /// `SharedWriteTests` and `LoadingTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
@@ -18,7 +19,8 @@ package struct DefectHunt: Sendable {
         .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch, .readShardsUnmarked,
         .prepareAcrossCuts, .reshapeWithoutRequestIDs, .reshapeWhileFlushing, .reshapeWithoutCutMarks, .retryPastTheAnchor,
         .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly, .skipSlotsOfPartialCopies,
-        .deleteCopiedRequestIDs, .repairWithoutPatches, .releaseInLaterEpochs,
+        .deleteCopiedRequestIDs, .repairWithoutPatches, .releaseInLaterEpochs, .forgetSharedRequestIDs, .readPastOwnWrites,
+        .forgetLoadedExpiries, .abandonParkedRequests,
     ]
 
     package let defect: Defect

@@ -89,6 +89,7 @@ extension MetaKey {
     var slot: Slot? {
         switch self {
         case .shard(let shard), .progress(let shard), .request(let shard, _): shard.firstSlot
+        case .tally(let slot): slot
         case .ring: nil
         }
     }
@@ -98,6 +99,7 @@ extension MetaKey {
         case .ring: (0, Slot(key: []), .zero)
         case .shard(let shard): (1, shard.firstSlot, .zero)
         case .progress(let shard): (2, shard.firstSlot, .zero)
+        case .tally(let slot): (4, slot, .zero)
         case .request(let shard, let version): (3, shard.firstSlot, version)
         }
     }

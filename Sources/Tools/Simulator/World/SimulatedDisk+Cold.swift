@@ -2,7 +2,11 @@ import TorcModel
 import TorcStore
 
 extension SimulatedDisk: ColdStore {
-    package var isBeyondMemory: Bool { memory != nil }
+    package var isBeyondMemory: Bool { memory != nil && !isLoaded }
+
+    package var loadedSlotCount: Int { loadedAt == nil || isLoaded ? Slot.count : 0 }
+
+    private var isLoaded: Bool { loadedAt.map { now >= $0 } ?? false }
 
     package var isOverloaded: Bool { now < stalledUntil || waitingCount > 3 }
 
@@ -23,7 +27,7 @@ extension SimulatedDisk: ColdStore {
 
     package func isFetchingExpired(in slot: Slot) -> Bool { memory?.isFetchingExpired(in: slot) ?? false }
 
-    func isCold(_ key: [UInt8], in slot: Slot) -> Bool { memory?.isWarm(key, in: slot, at: now) == false }
+    func isCold(_ key: [UInt8], in slot: Slot) -> Bool { !isLoaded && memory?.isWarm(key, in: slot, at: now) == false }
 
     func warmTable(of slot: Slot) -> [[UInt8]: Entry] {
         let table: [[UInt8]: Entry] = live.tables[slot] ?? [:]
@@ -31,7 +35,7 @@ extension SimulatedDisk: ColdStore {
     }
 
     private func coldExpiries(in slot: Slot) -> [Expiry] {
-        guard memory != nil else { return [] }
+        guard memory != nil, loadedAt == nil else { return [] }
         let table: [[UInt8]: Entry] = (live.tables[slot] ?? [:]).filter { $0.value.expiry != nil && isCold($0.key, in: slot) }
         return Expiry.all(of: table, from: Timestamp(milliseconds: 0), countMax: .max)
     }

@@ -31,6 +31,8 @@ package final class SimulatedDisk: Store {
     private(set) var stalledUntil = Instant.zero
     /// Nil: everything is in memory.
     var memory: SimulatedMemory?
+    /// Set if this process is cold only until it has loaded its table.
+    private(set) var loadedAt: Instant?
     /// There is no room for more data before.
     private var fullUntil = Instant.zero
     private var fullSince = Instant.zero
@@ -206,6 +208,7 @@ package final class SimulatedDisk: Store {
     func begin() {
         for batch in waiting { keep(batch) }
         restoreLive()
+        loadedAt = memory != nil && position % 2 == 1 ? now + .milliseconds(Int64(position * 397 % 3_000)) : nil
     }
 
     /// The machine has ended.
