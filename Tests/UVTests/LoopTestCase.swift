@@ -162,8 +162,13 @@ struct PlainSocket {
 /// Runs `body` twice: what the system and libuv open once for the process, they open in the first.
 func assertKeepsNoDescriptor(line: UInt = #line, _ body: () throws -> Void) rethrows {
     try body()
-    let before = try? openDescriptors()
+    var before = try? openDescriptors()
     try body()
+    // Another thread of the test runner may open one meanwhile. A leak grows with every run.
+    if case let now = try? openDescriptors(), now != before {
+        before = now
+        try body()
+    }
     XCTAssertEqual(try openDescriptors(), before, "descriptors left open", line: line)
 }
 
