@@ -5,13 +5,17 @@ AT_LEAST, AT_MOST = '≥', '≤'
 # The reference ring, beside Valkey with two asynchronous replicas.
 REFERENCE_PIPELINED = 1.0  # requests a second at a pipeline of 16 ÷ appendfsync everysec
 REFERENCE_CPU = 1.5        # processor time of such a write, background work included
+REFERENCE_LOOP = 1.0       # processor time of the leader's loop ÷ that of the primary's main thread
 REFERENCE_ALWAYS = 1.0     # requests a second of 50 connections ÷ appendfsync always
 REFERENCE_EVERYSEC = 0.7   # the same ÷ appendfsync everysec
 REFERENCE_LEASED = 0.9     # GETs a second on one connection to the leader, with read leases
 REFERENCE_ASYNC = 0.9      # requests a second at the leader of a database with durability=async
-REFERENCE_LATENCY = 1.3    # of a write on one connection ÷ floor.c
+REFERENCE_LATENCY = 1.2    # of a write on one connection ÷ floor.c
+CHURN_TAIL = 1.0           # p99.9 at half of the top rate ÷ appendfsync always
+CHURN_WRITTEN = 1.0        # bytes that a node writes to its device ÷ appendfsync always
+CHURN_MEMORY_MIB = 80.0    # resident, of a node with 12 MB of data
 IDLE_PERCENT = 1.0         # of a core, for three idle nodes
-RESTART_S = 4.0            # from kill -9 of all nodes until they serve 2 million keys again
+RESTART_S = 2.0            # from kill -9 of all nodes until they serve 2 million keys again
 ALONE = 1.2                # one node in memory at a pipeline of 16 ÷ the faster of Valkey and Redis 8
 # Requests a second, Torc ÷ Redis, by commands in a pipeline.
 REDIS_BENCHMARK = {1: 0.97, 16: 1.8, 64: 3.0}

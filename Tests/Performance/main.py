@@ -15,6 +15,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(HERE), 'Clients'))
 import alone  # noqa: E402
 import asynchronous  # noqa: E402
 import chart  # noqa: E402
+import churn  # noqa: E402
 import processes  # noqa: E402
 import reference  # noqa: E402
 import scenes  # noqa: E402
@@ -26,7 +27,7 @@ import upkeep  # noqa: E402
 from stores import Redis8, Valkey  # noqa: E402
 
 # What docs/performance.md shows.
-PAGE = {'reference': reference.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
+PAGE = {'reference': reference.scene, 'churn': churn.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
 SCENES = PAGE | scenes.ALL | shards.SCENES | {'idle': upkeep.idle, 'async': asynchronous.scene, 'security': security.scene}
 
 

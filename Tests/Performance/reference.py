@@ -60,16 +60,18 @@ class Contest:
         return Row(self.table, load.name, unit, sign, goal, *series, column=column)
 
     def pipelined(self, load: Load) -> list[Row]:
-        def run(store: object) -> tuple[float, float]:
-            before = usage.of(store.pids)
+        def run(store: object) -> tuple[float, float, float]:
+            leader = self.torc.ring.leader('db1').pid if store is self.torc else store.pids[0]
+            before, loop = usage.of(store.pids), usage.loop_nanoseconds(leader)
             rate, count = self.send(store, load, shape(50, 16, 1_000))
+            loop = usage.loop_nanoseconds(leader) - loop
             self.await_background(store)
-            return rate, (usage.of(store.pids) - before).nanoseconds / count
+            return rate, (usage.of(store.pids) - before).nanoseconds / count, loop / count
         for store in self.stores: self.await_background(store)
-        (our_rates, our_times), (rates, times) = (zip(*runs) for runs in self.interleaved(run, self.torc, self.everysec))
-        return [self.row(load, 'pipeline 16 ÷ everysec', 'requests/s', AT_LEAST, goals.REFERENCE_PIPELINED, our_rates, rates),
-                self.row(load, 'its CPU ÷ everysec', 'ns a request', AT_MOST, goals.REFERENCE_CPU if load.writes else None,
-                         our_times, times)]
+        rates, times, loops = zip(*(zip(*runs) for runs in self.interleaved(run, self.torc, self.everysec)))
+        return [self.row(load, 'pipeline 16 ÷ everysec', 'requests/s', AT_LEAST, goals.REFERENCE_PIPELINED, *rates),
+                self.row(load, 'its CPU ÷ everysec', 'ns a request', AT_MOST, goals.REFERENCE_CPU if load.writes else None, *times),
+                self.row(load, "its leader's loop ÷ everysec", 'ns a request', AT_MOST, goals.REFERENCE_LOOP, *loops)]
 
     def concurrent(self, load: Load) -> list[Row]:
         ours, everysec, always = self.interleaved(lambda store: self.send(store, load, shape(50, 1, 250))[0], *self.stores)

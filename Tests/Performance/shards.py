@@ -37,7 +37,8 @@ WARM_UP_WRITES = 1_500_000
 ROUNDS_PER_RING = 2
 ROUNDS = 12
 # A write counts for a change of shape if it was open this close to the line in the log.
-MARGIN_SECONDS = 0.25
+# The wider margin includes the first copies to a new node, which compete for the processors.
+MARGINS_SECONDS = {"across the": 0.02, "within 0.25 s of the": 0.25}
 
 
 def rate(generator: loads.Generator, load: Load, shape: str, store: Torc) -> float:
@@ -121,8 +122,8 @@ def write_until(is_over: threading.Event, node: processes.Node) -> list[tuple[fl
     return spans
 
 
-def longest_wait(ring: processes.Ring, change: "functools.partial[None]") -> float:
-    """The longest wait of a writer, in milliseconds, around the changes of shape that `change` causes."""
+def longest_wait(ring: processes.Ring, change: "functools.partial[None]") -> dict[str, float]:
+    """For each margin, the longest wait of a writer in milliseconds around the changes of shape that `change` causes."""
     is_over = threading.Event()
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
         writer = pool.submit(write_until, is_over, ring.nodes[0])
@@ -133,7 +134,10 @@ def longest_wait(ring: processes.Ring, change: "functools.partial[None]") -> flo
     spans = writer.result()
     log = pathlib.Path(ring.nodes[0].folder, "log").read_text().splitlines()
     times = [datetime.datetime.fromisoformat(line.split()[0]).timestamp() for line in log if "slots now form" in line]
-    return 1_000 * max(end - began for began, end in spans if any(began - MARGIN_SECONDS < at < end + MARGIN_SECONDS for at in times))
+    return {
+        name: 1_000 * max(end - began for began, end in spans if any(began - margin < at < end + margin for at in times))
+        for name, margin in MARGINS_SECONDS.items()
+    }
 
 
 def resize(ring: processes.Ring, count: int) -> None:
@@ -153,7 +157,8 @@ def holds() -> list[Row]:
     usage.await_background(store.pids, lambda: True)
     waits = {name: longest_wait(store.ring, functools.partial(resize, store.ring, count)) for name, count in (("split", 4), ("merge", 3))}
     store.end()
-    return [Row(f"The longest wait of a write, with {keys:,} keys", name, "ms", AT_MOST, None, [wait]) for name, wait in waits.items()]
+    title = f"The longest wait of a write, with {keys:,} keys"
+    return [Row(title, f"{when} {name}", "ms", AT_MOST, None, [wait]) for name, found in waits.items() for when, wait in found.items()]
 
 
 SCENES = {

@@ -65,7 +65,7 @@ def about(report):
     machine, versions = report['machine'], report['versions']
     peers = {'Valkey': versions['valkey'], 'Redis': versions['redis8']}
     # Only the scenes that are not on the page use these.
-    if set(report['scenes']) - {'reference', 'async', 'upkeep', 'alone'}:
+    if set(report['scenes']) - {'reference', 'async', 'churn', 'upkeep', 'alone'}:
         peers |= {"Debian's Redis": versions['redis'], 'etcd': versions['etcd']}
     lines = [f'Measured on {machine["date"]} on {machine["cpu"]}, {machine["cores"]} cores, Linux {machine["kernel"]}, with '
              f'{versions["torc"]}, ' + ', '.join(f'{name} {version}' for name, version in peers.items() if version) + '.']

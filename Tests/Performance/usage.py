@@ -33,6 +33,11 @@ def of(pids: list[int]) -> Usage:
     return Usage(running + ticks * 10**9 // os.sysconf('SC_CLK_TCK'), wakeups)
 
 
+def loop_nanoseconds(pid: int) -> int:
+    """Processor time of the main thread alone."""
+    with open(f'/proc/{pid}/task/{pid}/schedstat') as file: return int(file.read().split()[0])
+
+
 def await_background(pids: list[int], is_written: Callable[[], bool]) -> None:
     """Waits up to 30 s until the servers have written back what they owe and take less than a fifth of a core."""
     for _ in range(settings.amount(0, 300)):
