@@ -48,13 +48,13 @@ extension RedisConversation {
     /// Whether commands from the read buffer are better left to a series, in which they share one log entry.
     func areBetterAsSeries(_ requests: UnsafeBufferPointer<RequestView>, size: Int, isOnStrings: Bool) -> Bool {
         guard requests.count > 1, session.hasOneLog || requests[1].slot == requests[0].slot else { return false }
-        guard !requests.allSatisfy(\.isWrite) || !redis.sharesEntries() else { return false }
         let count: Int = session.hasOneLog ? requests.count : requests.prefix { $0.slot == requests[0].slot }.count
         if isOnStrings { return count >= Self.seriesCountMin && mayBeBurst }
         return count >= Self.seriesCountMin || count == requests.count && size == reader.pendingBytes
     }
 
-    /// Whether the plain commands that come next are better sent as a burst. A lone node has no messages to save.
+    /// Whether the plain commands that come next are better sent as a burst. A lone node has no messages to save, and bare
+    /// SETs that share an entry are cheaper.
     var startsBurstOfWrites: Bool {
         ahead.waiting.count >= Self.seriesCountMin && mayBeBurst && ahead.waiting.allSatisfy(\.isWrite) && redis.hasPeers()
             && !redis.sharesEntries()
