@@ -57,7 +57,9 @@ def scene() -> list[Row]:
                 peaks.append(peak_memory(torc, running))
         report: dict = running.result()
         usage.await_background(store.pids, lambda: True)
-        return report["latency_us"]["p99.9"] / 1e3, (sum(map(written_bytes, store.pids)) - before) / len(store.pids) / report["requests"]
+        return report["latency_us"]["p99.9"] / 1e3, (sum(map(written_bytes, store.pids)) - before) / len(store.pids) / report[
+            "operations"
+        ]
 
     sides = interleaved(lambda: run(torc), lambda: run(valkey), times=settings.runs or settings.amount(1, 3))
     tails, written = zip(*(zip(*runs, strict=True) for runs in sides), strict=True)
