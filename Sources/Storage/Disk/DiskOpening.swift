@@ -98,7 +98,7 @@ struct DiskOpening {
         _ log: Log, behind stored: UInt64, through last: UInt64, to database: RocksDatabase, _ tuning: DiskTuning
     ) throws(StoreError) {
         guard stored < last else { return }
-        var tail: LogTail = LogTail(log, behind: stored)
+        var tail: LogTail = LogTail(log, behind: stored, pieceBytes: tuning.tailPieceBytes)
         var writer: DatabaseWriter = DatabaseWriter(database, behind: stored, replayTo: last, tuning: tuning)
         do throws(StorageFailure) {
             while tail.last < last {

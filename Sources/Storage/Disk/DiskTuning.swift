@@ -10,6 +10,8 @@ struct DiskTuning: Sendable {
     var allowsDirectWrites: Bool = false
     /// The write-back reads the log whenever it has grown by this much.
     var writeBackBytes = 4 << 20
+    /// It holds a quarter of that in memory at a time.
+    var tailPieceBytes: Int { max(writeBackBytes / 4, LogFrame.headBytes) }
     /// How often it checks whether the log is quiet: then it writes a checkpoint.
     var writeBackSeconds = 1
     /// Under load it writes one when the changed records take this much memory,

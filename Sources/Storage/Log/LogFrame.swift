@@ -52,6 +52,13 @@ struct LogFrame {
         self = frame
     }
 
+    /// How many bytes from `offset` on a frame there would take, as far as `bytes` tell. Nil if none can begin there.
+    static func claimedBytes(in bytes: [UInt8], at offset: Int) -> Int? {
+        guard bytes.count - offset >= headBytes else { return headBytes }
+        guard bytes[(offset + 28)...].starts(with: magic) else { return nil }
+        return headBytes + Int(bytes.withUnsafeBytes { $0.littleEndian(at: offset + 24) as UInt32 })
+    }
+
     /// The first place at or behind `start` that looks like the head of a frame. What a crash leaves behind the log's end is
     /// megabytes long, and a start searches all of it.
     static func candidate(in bytes: [UInt8], from start: Int) -> Int? {

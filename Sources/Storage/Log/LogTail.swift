@@ -1,6 +1,8 @@
 /// Reads the log behind the one who writes it, batch by batch.
 struct LogTail {
     private let log: Log
+    /// What it reads at a time, unless a frame is larger.
+    private let pieceBytes: Int
     /// The last batch that was read.
     private(set) var last: UInt64
     /// Where the next one is.
@@ -10,8 +12,8 @@ struct LogTail {
     private var bytes: [UInt8] = []
 
     /// Begins behind batch `last`.
-    init(_ log: Log, behind last: UInt64) {
-        self.log = log
+    init(_ log: Log, behind last: UInt64, pieceBytes: Int) {
+        (self.log, self.pieceBytes) = (log, pieceBytes)
         self.last = last
         segment = log.segment(of: last + 1)
     }
@@ -40,32 +42,39 @@ struct LogTail {
     private mutating func readSegment(
         upTo sequence: UInt64, for replay: LogReplay, _ each: (UInt64, [UInt8], Range<Int>) throws(StorageFailure) -> Bool
     ) throws(StorageFailure) -> Bool {
-        let path = log.path(first: segment)
+        let path: String = log.path(first: segment)
         let head: LogSegment?
         do throws(FileSystem.Failure) {
             head = LogSegment(head: try FileSystem.readAll(path, from: 0, bytesMax: LogSegment.headBytes))
-            let end = log.end(ofSegment: segment) ?? .max
-            try FileSystem.read(path, from: offset, bytesMax: max(0, end - offset), into: &bytes)
         } catch {
             throw .system(error)
         }
         guard let head else { throw .damaged(file: path, offset: 0, "the head of the segment") }
-        var start = 0
-        // At a start the database may have the first of them.
-        while let frame = LogFrame(in: bytes, at: start, salt: head.salt), frame.sequence <= last {
-            try replay.skim(bytes, frame.changes)
-            start = frame.changes.upperBound
-        }
-        while last < sequence, let frame = LogFrame(in: bytes, at: start, salt: head.salt), frame.sequence == last + 1 {
-            let isMoreWanted = try each(frame.sequence, bytes, frame.changes)
-            last = frame.sequence
-            start = frame.changes.upperBound
-            guard isMoreWanted else {
-                offset += start
-                return false
+        let end: Int = log.end(ofSegment: segment) ?? .max
+        var wanted: Int = pieceBytes
+        while true {
+            do throws(FileSystem.Failure) {
+                try FileSystem.read(path, from: offset, bytesMax: min(wanted, max(0, end - offset)), into: &bytes)
+            } catch {
+                throw .system(error)
             }
+            var start: Int = 0
+            defer { offset += start }
+            // At a start the database may have the first of them.
+            while let frame = LogFrame(in: bytes, at: start, salt: head.salt), frame.sequence <= last {
+                try replay.skim(bytes, frame.changes)
+                start = frame.changes.upperBound
+            }
+            while last < sequence, let frame = LogFrame(in: bytes, at: start, salt: head.salt), frame.sequence == last + 1 {
+                let isMoreWanted: Bool = try each(frame.sequence, bytes, frame.changes)
+                (last, start) = (frame.sequence, frame.changes.upperBound)
+                guard isMoreWanted else { return false }
+            }
+            // Only a frame that the end of the piece has cut off is read again.
+            guard last < sequence, bytes.count == wanted, let next = LogFrame.claimedBytes(in: bytes, at: start),
+                start + next > bytes.count
+            else { return true }
+            wanted = max(pieceBytes, next)
         }
-        offset += start
-        return true
     }
 }

@@ -37,8 +37,7 @@ final class RecordChanges {
     private static let bucketsMin: Int = 1 << 10
     private static let offsetMask: UInt64 = (1 << 40) - 1
 
-    private var memory: UnsafeMutableRawPointer?
-    private var capacity: Int = 0
+    private var block: GrowingBlock = GrowingBlock()
     private var end: Int = 0
     private var garbageBytes: Int = 0
     /// Open addressing: the upper bits of the hash, and the record's offset plus one; 0 is free. Only garbage has no bucket.
@@ -46,8 +45,6 @@ final class RecordChanges {
     private var usedBuckets: Int = 0
     /// Random, so that no client can choose keys that collide.
     private let seed: UInt64 = UInt64.random(in: 0 ... .max)
-
-    deinit { free(memory) }
 
     /// The memory of the records that count.
     var bytes: Int { end - garbageBytes }
@@ -155,10 +152,7 @@ final class RecordChanges {
 
     private func add(_ key: Bytes, _ value: Bytes, _ state: State, to bucket: Int, _ hash: UInt64, spare: Int = 0) {
         let size: Int = (Self.headerBytes + key.count + value.count + spare + 7) & ~7
-        if end + size > capacity {
-            capacity = max(end + size, capacity + capacity / 2, 64 << 10)
-            memory = realloc(memory, capacity)
-        }
+        if end + size > block.capacity { block.grow(to: end + size, keeping: end) }
         let header: Header = Header(
             keyBytes: UInt32(key.count), valueBytes: UInt32(value.count), size: UInt32(size), state: state)
         address(end).initializeMemory(as: Header.self, to: header)
@@ -207,8 +201,8 @@ final class RecordChanges {
     }
 
     private func address(_ offset: Int) -> UnsafeMutableRawPointer {
-        guard let memory else { preconditionFailure("out of memory") }
-        return memory + offset
+        guard let start = block.start else { preconditionFailure("a record has no memory") }
+        return start + offset
     }
 
     private func header(_ offset: Int) -> UnsafeMutablePointer<Header> { address(offset).assumingMemoryBound(to: Header.self) }

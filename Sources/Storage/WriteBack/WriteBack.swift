@@ -122,7 +122,7 @@ final class WriteBack: Sendable {
                 mayGoOn: { [self] in mayGoOn(database) },
                 isHurried: { [self] in isHurried },
                 noteFlush: { [self] in flushed.store(state.withLock { $0.written }, ordering: .relaxed) },
-                tail: LogTail(log, behind: last),
+                tail: LogTail(log, behind: last, pieceBytes: tuning.tailPieceBytes),
                 writer: DatabaseWriter(database, behind: last, replayTo: replayedTo, tuning: tuning, noteRemovals: noteRemovals))
             do throws(StorageFailure) {
                 while case let task = state.wait(nextTask), task != .end {

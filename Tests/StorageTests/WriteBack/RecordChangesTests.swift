@@ -41,6 +41,17 @@ final class RecordChangesTests: XCTestCase {
         }
     }
 
+    func test_records_surviveEachGrowthOfTheirBlock() {
+        let records = RecordChanges()
+        let sizes = [10, 900 << 10, 200 << 10, 140 << 20, 10]
+        for (index, size) in sizes.enumerated() {
+            put([UInt8(index)], Array(repeating: UInt8(index + 1), count: size), into: records)
+        }
+        var found: [[Int]] = []
+        records.forEach { found.append([Int($0[0]) + 1, Int($1![0]), Int($1![$1!.count - 1]), $1!.count]) }
+        XCTAssertEqual(found, sizes.enumerated().map { [$0 + 1, $0 + 1, $0 + 1, $1] })
+    }
+
     func test_keysThatDifferLate_orOnlyInTrailingZeros_ascend() {
         var random = Random(seed: 1)
         let keys = Set(
