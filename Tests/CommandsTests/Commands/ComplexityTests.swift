@@ -77,8 +77,11 @@ final class ComplexityTests: XCTestCase {
         xgroup destroy stream group; xgroup delconsumer stream group worker
         """
 
+    /// O(1) within a slot, and they cannot be repeated.
+    private static let renames = "rename string new; rename list new; rename timed new; rename zset zset2; rename stream new"
+
     /// These need a shard, or a payload. Their cost is that of one write of the whole value.
-    private static let wholeValueCommands: Set = ["copy", "move", "rename", "swapdb", "restore", "restore-asking"]
+    private static let wholeValueCommands: Set = ["copy", "move", "swapdb", "restore", "restore-asking"]
 
     private struct Cost: CustomStringConvertible {
         var steps = 0
@@ -144,7 +147,7 @@ final class ComplexityTests: XCTestCase {
     }
 
     func test_everyCommand_hasALine() {
-        let listed = [Self.constant, Self.linearReads, Self.linearWrites].flatMap(Self.lines).map {
+        let listed = [Self.constant, Self.linearReads, Self.linearWrites, Self.renames].flatMap(Self.lines).map {
             String($0.prefix { $0 != " " })
         }
         XCTAssertEqual(Set(Handlers.all.keys).subtracting(listed), Self.wholeValueCommands)
@@ -152,8 +155,8 @@ final class ComplexityTests: XCTestCase {
 
     func test_cost_growsNoFasterThanRedisDocuments() {
         let (small, large) = (makeSlot(size: Self.smallSize), makeSlot(size: Self.largeSize))
-        for line in Self.lines(Self.constant) {
-            for times in [1, Self.repetitions] {
+        for line in Self.lines(Self.constant) + Self.lines(Self.renames) {
+            for times in line.hasPrefix("rename ") ? [1] : [1, Self.repetitions] {
                 // A tree gains a level or two, and each command may read or split a page more.
                 let base = cost(of: line, times: times, in: small, size: Self.smallSize)
                 let limit = Cost(
