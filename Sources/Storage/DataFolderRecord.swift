@@ -3,7 +3,7 @@ import TorcModel
 
 /// The file `torc` of a data folder: lines of a name and a value, the first of them the format.
 ///
-///     format 15
+///     format 16
 ///     node server1
 ///     disk 9f86d081884c7d65
 ///     ring 60303ae22b998861        (once known)
@@ -12,7 +12,7 @@ import TorcModel
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
-    static let format = 15
+    static let format = 16
     /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
     static let singleFormat: Int = 10
     /// Format 11 in a ring with wide shards, whose configurations and log entries name slots: the first that has the line

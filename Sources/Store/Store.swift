@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 
 /// The number of a batch of changes; batches become durable in this order.
@@ -147,8 +148,9 @@ package protocol Store: AnyObject {
     func append(_ entry: LogEntry, to shard: ShardID)
     /// Runs `changes`, which must make exactly the changes of `entry`, or leave out a patch that does not fit. The store may then log a
     /// reference to the entry instead of the records.
+    /// - Parameter keepsRequest: also do what `keepRequest` does.
     /// - Precondition: the entry is in the shard's log.
-    func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void)
+    func apply(_ entry: LogEntry, of shard: ShardID, keepsRequest: Bool, by changes: () -> Void)
     /// Removes the log entry of that version, if there is one.
     func removeLogEntry(_ version: Version, of shard: ShardID)
 
@@ -198,7 +200,17 @@ extension Store {
         before: (EntryView, _ hash: UInt64) -> Void, after: (EntryView, _ hash: UInt64) -> Void
     ) -> Bool { false }
 
-    package func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void) { changes() }
+    package func apply(_ entry: LogEntry, of shard: ShardID, keepsRequest: Bool, by changes: () -> Void) {
+        changes()
+        if keepsRequest { keepRequest(of: entry, in: shard) }
+    }
+
+    /// Stores `entry.remembered` under its `MetaKey.request`.
+    package func keepRequest(of entry: LogEntry, in shard: ShardID) {
+        var writer: ByteWriter = ByteWriter()
+        writer.write(entry.remembered)
+        setMeta(.request(shard, entry.version), to: writer.bytes)
+    }
 
     package func setTallies(_ run: TallyRun) {
         run.bytes.withUnsafeBytes { TallyRun.forEach(in: $0) { setMeta(.tally($0), to: $1.isEmpty ? nil : Array($1)) } }

@@ -69,16 +69,21 @@ class Costs(unittest.TestCase):
         self.client.pfadd("visitors", *range(20_000))
         self.assert_cheap([("PFADD", "visitors", f"visitor{number}") for number in range(300)])
 
-    def test_hash(self) -> None:
-        self.client.hset("hash", mapping={f"field{number}": 1 for number in range(400)})
-        self.assert_cheap([("HINCRBY", "hash", f"field{self.random.randrange(400)}", 7) for _ in range(COUNT)], pipeline=16)
+    def test_hashes(self) -> None:
+        for size in (400, 50_000):
+            key = f"hash{size}"
+            self.client.hset(key, mapping={f"field{number}": 1 for number in range(size)})
+            for pipeline in (1, 16):
+                self.assert_cheap([("HINCRBY", key, f"field{self.random.randrange(size)}", 7) for _ in range(COUNT)], pipeline)
 
     def test_sorted_sets(self) -> None:
-        for size in (400, 50_000):
+        for size in (400, 50_000, 500_000):
             key = f"zset{size}"
-            self.client.zadd(key, {f"member{number}": self.random.random() for number in range(size)})
-            updates = [("ZADD", key, self.random.random(), f"member{self.random.randrange(size)}") for _ in range(COUNT)]
-            self.assert_cheap(updates, pipeline=16)
+            for first in range(0, size, 5_000):
+                self.client.zadd(key, {f"member{number}": self.random.random() for number in range(first, min(size, first + 5_000))})
+            for pipeline, name in ((1, "member"), (1, "new"), (16, "member")):
+                updates = [("ZADD", key, self.random.random(), f"{name}{self.random.randrange(size)}") for _ in range(COUNT)]
+                self.assert_cheap(updates, pipeline)
 
     def test_patched_values_survive_a_kill_of_all_nodes(self) -> None:
         bitmap, scores = bytearray(200_000), {f"member{number}".encode(): float(number) for number in range(2_000)}

@@ -69,8 +69,10 @@ final class LogEntryTests: XCTestCase {
         let placed = [large, .set(.collection([1, 2]), expiry: nil)].map { $0.placed(under: [9], in: Slot(key: [9])) }
         let shard = ShardID(startingAt: Slot(key: []))
         func read(_ bytes: some Collection<UInt8>) throws -> [String] {
-            try Array(bytes).withUnsafeBytes { bytes in
-                var (encoded, found) = (try EncodedLogEntry(bytes), [String]())
+            let name = UnsafeMutableRawBufferPointer.allocate(byteCount: EncodedLogEntry.nameBufferBytes, alignment: 1)
+            defer { name.deallocate() }
+            return try Array(bytes).withUnsafeBytes { bytes in
+                var (encoded, found) = (try EncodedLogEntry(bytes, nameBuffer: name), [String]())
                 while let (change, digest) = try encoded.next() {
                     let new = change.value.map {
                         Entry(

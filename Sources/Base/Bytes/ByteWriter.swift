@@ -71,6 +71,17 @@ package struct ByteWriter: Sendable {
         }
     }
 
+    /// `body` packs at most `count` bytes.
+    @inline(__always)
+    package mutating func writeRaw(upTo count: Int, _ body: (inout UnsafeMutableRawPointer) -> Void) {
+        output.bytes.append(upTo: count) { start in
+            var target: UnsafeMutableRawPointer = UnsafeMutableRawPointer(start)
+            body(&target)
+            assert(target - UnsafeMutableRawPointer(start) <= count, "the fields must fit their space")
+            return target - UnsafeMutableRawPointer(start)
+        }
+    }
+
     /// A length of 32 bits, then the bytes.
     package mutating func write(_ value: UnsafeRawBufferPointer) {
         pack(count: 4 + value.count) { $0.pack(field: value) }

@@ -147,7 +147,7 @@ extension LogEntry: WireFormat {
         let storage: LogEntryStorage = storage.header.patched ?? storage
         // The key and the packed changes lie one behind the other, as on the wire.
         storage.withUnsafeMutablePointers { head, bytes in
-            let count: Int = Int(head.pointee.keyCount) + Int(head.pointee.packedCount)
+            let count: Int = Int(head.pointee.keyCount) + (head.pointee.hasPatches ? 0 : Int(head.pointee.packedCount))
             writer.pack(count: 36 + count) { target in
                 target.pack(head.pointee.stamp.version.rawValue)
                 target.pack(head.pointee.stamp.request.origin)
@@ -158,6 +158,7 @@ extension LogEntry: WireFormat {
                 target += count
             }
         }
+        if storage.header.hasPatches { Self.writeCompact(storage, to: &writer) }
         if storage.header.packedCount == 0 { writer.write(change) }
         writer.write(answer)
     }
@@ -180,10 +181,13 @@ extension LogEntry: WireFormat {
             self.init(storage)
             return
         }
+        let name: [UInt8] = reader.withBytes { Array($0[key]) }
+        guard reader.withRest({ $0.first }) != PackedChanges.Kind.compact.rawValue else {
+            self = try Self.readCompact(from: &reader, version: version, request: request, timestamp: timestamp, key: name)
+            return
+        }
         let change: Change = try reader.read()
-        self.init(
-            version: version, request: request, timestamp: timestamp,
-            key: reader.withBytes { Array($0[key]) }, change: change, brief: try reader.read())
+        self.init(version: version, request: request, timestamp: timestamp, key: name, change: change, brief: try reader.read())
     }
 }
 

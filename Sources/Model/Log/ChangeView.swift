@@ -36,6 +36,12 @@ package struct ChangeView {
 
     var packedBytes: Int { (value.map { (expiry == nil ? 6 : 14) + $0.count } ?? 1) + (slot == nil ? 0 : 3) }
 
+    @inline(__always)
+    var kind: PackedChanges.Kind {
+        guard value != nil else { return isChange ? .delete : .nothing }
+        return isPatch ? (isCollection ? .patchCollection : .patch) : isCollection ? .setCollection : .set
+    }
+
     /// Writes `packedBytes` bytes, and moves `target` behind them.
     @inline(__always)
     func pack(into target: inout UnsafeMutableRawPointer) {
@@ -43,9 +49,8 @@ package struct ChangeView {
             target.pack(PackedChanges.Kind.inSlot.rawValue)
             target.pack(slot.rawValue)
         }
-        guard let value else { return target.pack((isChange ? PackedChanges.Kind.delete : .nothing).rawValue) }
-        let kind: PackedChanges.Kind = isPatch ? (isCollection ? .patchCollection : .patch) : isCollection ? .setCollection : .set
         target.pack(kind.rawValue)
+        guard let value else { return }
         target.pack(UInt8(expiry == nil ? 0 : 1))
         if let expiry { target.pack(expiry.milliseconds) }
         target.pack(field: value)

@@ -1,7 +1,7 @@
 import TorcBase
 
 /// A `LogEntry.Change` in its wire format, read in place. Most log entries hold their changes this way, so that the primary, the
-/// links and the disk only copy bytes.
+/// links and the disk only copy bytes. Entries with patches are sent as `CompactChanges`.
 ///
 /// Invariant: the bytes are a whole, valid change with small values only (`measure`).
 struct PackedChanges {
@@ -20,6 +20,8 @@ struct PackedChanges {
         /// As `set` and `setCollection`, with a `Patch` in the place of the value. Only packed changes have them.
         case patch = 8
         case patchCollection = 9
+        /// As `several`, in the form of `CompactChanges`. No entry holds its changes that way.
+        case compact = 10
 
         var isPatch: Bool { self == .patch || self == .patchCollection }
         var isOfCollection: Bool { self == .setCollection || self == .patchCollection }
@@ -125,7 +127,7 @@ struct PackedChanges {
         offset += 1
         switch kind {
         case .delete, .nothing: return 0
-        case .several, .setDigested, .inSlot: return nil
+        case .several, .setDigested, .inSlot, .compact: return nil
         case .set, .setCollection, .patch, .patchCollection:
             hasPatches = hasPatches || kind.isPatch
             guard offset < bytes.count, bytes[offset] <= 1 else { return nil }

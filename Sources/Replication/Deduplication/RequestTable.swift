@@ -195,10 +195,3 @@ package final class RequestTable {
             unmarked: isMarked ? unmarked : UnmarkedRequests(clients: forgotten, coordinators: forgotten))
     }
 }
-
-extension LogEntry {
-    /// What the request table keeps of it.
-    package var remembered: RememberedRequest {
-        RememberedRequest(request: request.general, version: version, timestamp: timestamp, answer: answer)
-    }
-}

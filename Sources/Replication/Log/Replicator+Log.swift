@@ -113,16 +113,15 @@ extension Replicator {
     }
 
     private func apply(_ entry: LogEntry, to replica: Replica) {
-        if isPersistent, replica.spansRing || staysInShard(entry, replica) {
-            store.apply(entry, of: replica.shard) { makeChanges(of: entry, to: replica) }
-        } else {
-            makeChanges(of: entry, to: replica)
-        }
+        guard isPersistent else { return makeChanges(of: entry, to: replica) }
         // In a long catch-up it may have been forgotten before it is applied.
-        guard isPersistent, replica.mustRemember(entry),
-            replica.requests?.keeps(entry.request.general, of: entry.version) == true
-        else { return }
-        setMeta(.request(replica.shard, entry.version)) { $0.write(entry.remembered) }
+        let keepsRequest: Bool =
+            replica.mustRemember(entry) && replica.requests?.keeps(entry.request.general, of: entry.version) == true
+        if replica.spansRing || staysInShard(entry, replica) {
+            return store.apply(entry, of: replica.shard, keepsRequest: keepsRequest) { makeChanges(of: entry, to: replica) }
+        }
+        makeChanges(of: entry, to: replica)
+        if keepsRequest { store.keepRequest(of: entry, in: replica.shard) }
     }
 
     private func makeChanges(of entry: LogEntry, to replica: Replica) {

@@ -4,12 +4,12 @@ import TorcStore
 /// Each change goes into the table, and into the batch in the terms of the database. For the changes of a log entry, the batch gets only a
 /// reference to that entry.
 extension DiskStore {
-    package func apply(_ entry: LogEntry, of shard: ShardID, by changes: () -> Void) {
+    package func apply(_ entry: LogEntry, of shard: ShardID, keepsRequest: Bool, by changes: () -> Void) {
         isApplying = true
         changes()
         isApplying = false
         patchedBytes += entry.patchedBytes
-        batch.apply(entry, of: shard, isInSegment: segmentEntries.contains(entry.version, of: shard))
+        batch.apply(entry, of: shard, isInSegment: segmentEntries.contains(entry.version, of: shard), keepsRequest: keepsRequest)
     }
 
     package func put(_ entry: Entry, key: [UInt8], in slot: Slot) {
@@ -61,6 +61,9 @@ extension DiskStore {
     }
 
     package func setMeta(_ key: MetaKey, to value: [UInt8]?) {
+        if case .progress(let shard) = key, let value, SparseWords.lengths.contains(value.count) {
+            return value.withUnsafeBytes { batch.put(progress: $0, of: shard) }
+        }
         StorageKey.ShortKey(key).withBytes { key in
             guard let value else { return batch.set(.meta, key: key, to: nil) }
             value.withUnsafeBytes { batch.set(.meta, key: key, to: $0) }

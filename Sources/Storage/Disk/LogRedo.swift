@@ -46,7 +46,7 @@ struct LogRedo {
             run.forEach { note($0.version, slot) }
             table.putAll(run, in: slot, batch: sequence)
         case .clear(let slot): clear(slot, sequence)
-        case .apply, .applyEntry: break
+        case .apply, .applyEntry, .progress: break
         }
     }
 
@@ -149,6 +149,8 @@ extension LogRedo: ReplayTarget {
         prefetch(changes)
         for change in changes { try redo(change, sequence) }
     }
+
+    mutating func put(_ key: MetaKey, _ value: UnsafeRawBufferPointer) { rest.put(key, value) }
 
     func pause() {}
 }

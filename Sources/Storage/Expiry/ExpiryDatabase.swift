@@ -110,7 +110,7 @@ final class ExpiryDatabase: Sendable {
                     case .clear(let slot):
                         batch.deleteRange(.data, StorageKey.range(of: slot))
                         removals += tuning.rocks.tidying.removalsMin
-                    case .putAll, .apply, .applyEntry, .tallies: break
+                    case .putAll, .apply, .applyEntry, .tallies, .progress: break
                     }
                 }
             }

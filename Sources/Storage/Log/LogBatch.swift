@@ -125,14 +125,30 @@ struct LogBatch {
     }
 
     /// - Parameter isInSegment: whether the entry was put in the segment that this batch goes to.
-    mutating func apply(_ entry: LogEntry, of shard: ShardID, isInSegment: Bool) {
+    mutating func apply(_ entry: LogEntry, of shard: ShardID, isInSegment: Bool, keepsRequest: Bool) {
+        let tag: LogChange.Tag =
+            keepsRequest ? (isInSegment ? .applyWithRequest : .applyEntryWithRequest) : isInSegment ? .apply : .applyEntry
         ByteWriter.append(to: &output) { writer in
             writer.pack(count: isInSegment ? 11 : 3) {
-                $0.pack((isInSegment ? LogChange.Tag.apply : .applyEntry).rawValue)
+                $0.pack(tag.rawValue)
                 $0.pack(shard.rawValue)
                 if isInSegment { $0.pack(entry.version.rawValue) }
             }
             if !isInSegment { writer.writeFramed(entry) }
+        }
+    }
+
+    /// - Precondition: `SparseWords.lengths` contains its length.
+    mutating func put(progress: UnsafeRawBufferPointer, of shard: ShardID) {
+        output.bytes.append(upTo: 4 + SparseWords.encodedBytesMax) { start in
+            var target: UnsafeMutableRawPointer = UnsafeMutableRawPointer(start)
+            target.pack(LogChange.Tag.progress.rawValue)
+            target.pack(shard.rawValue)
+            target += 1
+            SparseWords.write(progress, to: &target)
+            let count: Int = target - UnsafeMutableRawPointer(start)
+            start[3] = UInt8(count - 4)
+            return count
         }
     }
 

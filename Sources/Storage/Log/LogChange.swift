@@ -10,12 +10,15 @@ enum LogChange {
     case putAll(Slot, EntryRun)
     /// Takes away all data and log entries of the slot.
     case clear(Slot)
-    /// Makes the changes of the shard's log entry of that version, which an earlier change of the same segment has put.
-    case apply(ShardID, Version)
+    /// Makes the changes of the shard's log entry of that version, which an earlier change of the same segment has put. With
+    /// `keepsRequest` it also stores the entry's request id.
+    case apply(ShardID, Version, keepsRequest: Bool)
     /// The same for an entry that was put in an earlier segment, and so comes again.
-    case applyEntry(ShardID, UnsafeRawBufferPointer)
+    case applyEntry(ShardID, UnsafeRawBufferPointer, keepsRequest: Bool)
     /// The bytes of a `TallyRun`.
     case tallies(UnsafeRawBufferPointer)
+    /// Puts the shard's `MetaKey.progress`, which is given as `SparseWords`.
+    case progress(ShardID, UnsafeRawBufferPointer)
 
     /// On disk: do not change.
     enum Tag: UInt8 {
@@ -28,6 +31,9 @@ enum LogChange {
         case apply = 5
         case applyEntry = 6
         case tallies = 7
+        case applyWithRequest = 8
+        case applyEntryWithRequest = 9
+        case progress = 10
     }
 
     /// The changes in `bytes`, one after another.
@@ -75,7 +81,8 @@ enum LogChange {
 
         mutating func next() throws(DecodeError) -> LogChange {
             let byte = try readUInt8()
-            switch Tag(rawValue: byte) {
+            let tag: Tag? = Tag(rawValue: byte)
+            switch tag {
             case .put:
                 let family = try readFamily()
                 let key = try readBytes()
@@ -86,8 +93,11 @@ enum LogChange {
             case .putAll:
                 return try read { reader throws(DecodeError) in .putAll(try reader.read(), try reader.read()) }
             case .clear: return try read { reader throws(DecodeError) in .clear(try reader.read()) }
-            case .apply: return .apply(try readShard(), Version(rawValue: try readNumber()))
-            case .applyEntry: return .applyEntry(try readShard(), try readBytes())
+            case .apply, .applyWithRequest:
+                return .apply(try readShard(), Version(rawValue: try readNumber()), keepsRequest: tag != .apply)
+            case .applyEntry, .applyEntryWithRequest:
+                return .applyEntry(try readShard(), try readBytes(), keepsRequest: tag != .applyEntry)
+            case .progress: return .progress(try readShard(), try readBytes(count: Int(readUInt8())))
             case .tallies: return .tallies(try readBytes())
             case .padding, nil: throw .invalid("change \(byte)")
             }
@@ -117,12 +127,13 @@ enum LogChange {
 
         /// A length of 32 bits, then that many bytes.
         private mutating func readBytes() throws(DecodeError) -> UnsafeRawBufferPointer {
-            guard end - offset >= 4 else { throw .truncated }
-            let count = Int(UInt32(littleEndian: buffer.loadUnaligned(fromByteOffset: offset, as: UInt32.self)))
-            let start = offset + 4
-            guard end - start >= count else { throw .truncated }
-            offset = start + count
-            return UnsafeRawBufferPointer(rebasing: buffer[start..<offset])
+            try readBytes(count: Int(readNumber() as UInt32))
+        }
+
+        private mutating func readBytes(count: Int) throws(DecodeError) -> UnsafeRawBufferPointer {
+            guard end - offset >= count else { throw .truncated }
+            offset += count
+            return UnsafeRawBufferPointer(rebasing: buffer[(offset - count)..<offset])
         }
 
         private mutating func read(

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcStore
 
 /// What the log is replayed into: RocksDB's next checkpoint, or the table at a start.
 protocol ReplayTarget {
@@ -9,8 +10,10 @@ protocol ReplayTarget {
     /// Shows the record as it is after all changes so far. Does nothing if there is none.
     func showRecord(_ name: UnsafeRawBufferPointer, in slot: Slot, _ body: (EntryView) -> Void) throws(StorageFailure)
 
-    /// None of them is `apply` or `applyEntry`.
+    /// None of them is `apply`, `applyEntry` or `progress`.
     mutating func make(_ changes: ArraySlice<LogChange>) throws(StorageFailure)
+
+    mutating func put(_ key: MetaKey, _ value: UnsafeRawBufferPointer)
 
     /// Called between two log entries. The target may write out what it has gathered.
     mutating func pause() throws(StorageFailure)
@@ -33,6 +36,13 @@ final class LogReplay {
     private var effects: LogBatch = LogBatch()
     /// The sum of `LogEntry.patchedBytes` of all that it has applied.
     private(set) var patchedBytes: Int = 0
+    /// For the name of a change, or a shard's progress.
+    private let buffer: UnsafeMutableRawBufferPointer = .allocate(
+        byteCount: max(EncodedLogEntry.nameBufferBytes, SparseWords.lengths.upperBound), alignment: 8)
+    /// Kept for its memory.
+    private var request: ByteWriter = ByteWriter()
+
+    deinit { buffer.deallocate() }
 
     func beginSegment() { earlierEntries = RecordChanges() }
 
@@ -58,7 +68,7 @@ final class LogReplay {
                 switch change {
                 case .put(.log, _, _), .put(.meta, _, _), .delete(.log, _), .delete(.meta, _), .tallies: break
                 case .put, .delete, .putAll, .clear: try makeEffects(in: &target)
-                case .apply, .applyEntry:
+                case .apply, .applyEntry, .progress:
                     if start < index { try target.make(changes[start..<index]) }
                     start = index + 1
                     try apply(change, to: &target)
@@ -71,26 +81,32 @@ final class LogReplay {
 
     private func apply(_ change: LogChange, to target: inout some ReplayTarget) throws(StorageFailure) {
         switch change {
-        case .apply(let shard, let version):
+        case .apply(let shard, let version, let keepsRequest):
             let entries: RecordChanges = target.entries
             let found: Bytes? = StorageKey.ShortKey(log: shard.firstSlot, version).withBytes { entries[$0] ?? earlierEntries[$0] }
             guard let found else { throw .undecodable(.invalid("reference to entry \(version) of shard \(shard)")) }
-            try expand(found, of: shard, in: &target)
-        case .applyEntry(let shard, let entry): try expand(entry, of: shard, in: &target)
+            try expand(found, of: shard, keepsRequest: keepsRequest, in: &target)
+        case .applyEntry(let shard, let entry, let keepsRequest):
+            try expand(entry, of: shard, keepsRequest: keepsRequest, in: &target)
+        case .progress(let shard, let words):
+            guard let value = SparseWords.read(words, into: buffer) else { throw .undecodable(.invalid("progress")) }
+            return target.put(.progress(shard), value)
         case .put, .delete, .putAll, .clear, .tallies: break
         }
         if effects.count >= Self.effectBytesMax { try makeEffects(in: &target) }
         try target.pause()
     }
 
-    private func expand(_ bytes: Bytes, of shard: ShardID, in target: inout some ReplayTarget) throws(StorageFailure) {
+    private func expand(_ bytes: Bytes, of shard: ShardID, keepsRequest: Bool, in target: inout some ReplayTarget)
+        throws(StorageFailure)
+    {
         var entry: EncodedLogEntry
-        do { entry = try EncodedLogEntry(bytes) } catch { throw .undecodable(error) }
+        do { entry = try EncodedLogEntry(bytes, nameBuffer: buffer) } catch { throw .undecodable(error) }
         var areEarlierMade: Bool = false
         while true {
             let next: (change: ChangeView, digest: ContentDigest?)?
             do { next = try entry.next() } catch { throw .undecodable(error) }
-            guard let (change, digest) = next else { return }
+            guard let (change, digest) = next else { break }
             let slot: Slot = change.slot ?? shard.firstSlot
             if change.isPatch {
                 // An entry names each record once, so only earlier entries can have changed its base.
@@ -104,6 +120,10 @@ final class LogReplay {
                 effects.deleteRecord(under: change.key, in: slot)
             }
         }
+        guard keepsRequest else { return }
+        request.removeAll(keepingCapacity: true)
+        entry.writeRemembered(to: &request)
+        request.bytes.withUnsafeBytes { target.put(.request(shard, entry.version), $0) }
     }
 
     /// `target` is `inout` only so that it is not copied. The result is not verified. The loop has done that, and the scrub finds a record on disk that differs from the table's.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcStore
 
 /// What the log has changed since RocksDB was last written.
 struct Checkpoint {
@@ -29,8 +30,16 @@ struct Checkpoint {
                 StorageKey.data(slot, Array(entry.key)).withUnsafeBytes { key in entry.withRecord { data.put(key, $0) } }
             }
         case .tallies(let run): tallies.add(run)
-        case .clear, .apply, .applyEntry: break
+        case .clear, .apply, .applyEntry, .progress: break
         }
+    }
+
+    /// A put of a meta record.
+    mutating func put(_ key: MetaKey, _ value: UnsafeRawBufferPointer) {
+        if case .request(let shard, let version) = key {
+            return requests.add(RequestRecord.Edit(version: version, value: value), of: shard.firstSlot)
+        }
+        StorageKey.ShortKey(key).withBytes { meta.put($0, value) }
     }
 
     func settleTallies() { tallies.move(to: meta) }

@@ -200,6 +200,8 @@ extension DatabaseWriter: ReplayTarget {
         }
     }
 
+    mutating func put(_ key: MetaKey, _ value: UnsafeRawBufferPointer) { checkpoint.put(key, value) }
+
     /// A few bytes of patches may change many large records.
     mutating func pause() throws(StorageFailure) { if checkpoint.bytes >= 2 * checkpointBytes { try write() } }
 }

@@ -32,7 +32,7 @@ final class LogReplayTests: XCTestCase {
         return tuning
     }
 
-    func test_apply_logsAReference_notTheValue() throws {
+    func test_apply_logsAReference_notTheValueOrTheRequest() throws {
         let folder = try TemporaryFolder()
         let store = try DiskStore(path: folder.path, policy: .never, tuning: withoutCheckpoints, wake: {})
         defer { store.close() }
@@ -40,7 +40,7 @@ final class LogReplayTests: XCTestCase {
         store.apply(.append(entry, slot(1)))
         _ = store.commit(mustSync: false)
         let before = store.logBytes
-        store.apply(.apply(entry, slot(1)))
+        store.apply(.apply(entry, slot(1), keepsRequest: true))
         _ = store.commit(mustSync: false)
         XCTAssertEqual(store.logBytes - before, LogFrame.headBytes + 11)
     }

@@ -12,9 +12,19 @@ enum PatchedLog {
     /// Write `number` is appended, and earlier ones are applied and trimmed.
     static func steps(_ number: Int) -> [StoreModel.Step] {
         var steps: [StoreModel.Step] = [.append(write(number), home)]
-        if number > 3 { steps.append(.apply(write(number - 3), home)) }
+        if number > 3 { steps.append(.apply(write(number - 3), home, keepsRequest: number % 4 != 0)) }
+        // Every other request is forgotten again, in the batch that has stored it or in a later one.
+        if number > 9, number % 2 == 0 {
+            steps.append(.setMeta(.request(home.shard, Version(rawValue: UInt64(number - 3 - number % 3 * 2))), nil))
+        }
+        if number % 3 == 0 { steps.append(.setMeta(.progress(home.shard), progress(number))) }
         if number > 5 { steps.append(.removeLogEntry(Version(rawValue: UInt64(number - 5)), home)) }
         return steps
+    }
+
+    /// Mostly zeros, of lengths around those of `SparseWords`.
+    private static func progress(_ number: Int) -> [UInt8] {
+        (0..<(60 + number % 75)).map { ($0 + number) % 11 == 0 ? UInt8(truncatingIfNeeded: number * 29) : 0 }
     }
 
     static func write(_ number: Int) -> LogEntry {

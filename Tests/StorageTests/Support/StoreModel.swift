@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcStore
 import TorcTestShards
@@ -15,7 +16,7 @@ struct StoreModel {
         case remove(key: [UInt8], Slot)
         case append(LogEntry, Slot)
         /// Of an entry with whole values, as its leader has it.
-        case apply(LogEntry, Slot)
+        case apply(LogEntry, Slot, keepsRequest: Bool = false)
         case removeLogEntry(Version, Slot)
         case removeAll(Slot)
         case setMeta(MetaKey, [UInt8]?)
@@ -28,7 +29,11 @@ struct StoreModel {
             for item in run.entries { tables[slot, default: [:]][item.key] = item.entry }
         case .remove(let key, let slot): tables[slot]?[key] = nil
         case .append(let entry, let slot): logs[slot, default: [:]][entry.version] = entry
-        case .apply(let entry, let slot): entry.forEachChange(of: slot.shard) { tables[$1, default: [:]][$0] = $2 }
+        case .apply(let entry, let slot, let keepsRequest):
+            entry.forEachChange(of: slot.shard) { tables[$1, default: [:]][$0] = $2 }
+            var writer = ByteWriter()
+            writer.write(entry.remembered)
+            if keepsRequest { meta[.request(slot.shard, entry.version)] = writer.bytes }
         case .removeLogEntry(let version, let slot): logs[slot]?[version] = nil
         case .removeAll(let slot): (tables[slot], logs[slot]) = (nil, nil)
         case .setMeta(let key, let value): meta[key] = value
@@ -74,8 +79,8 @@ extension Store {
         case .putAll(let run, let slot): putAll(run, in: slot)
         case .remove(let key, let slot): remove(key: key, in: slot)
         case .append(let entry, let slot): append(entry, to: slot.shard)
-        case .apply(let entry, let slot):
-            apply(entry, of: slot.shard) {
+        case .apply(let entry, let slot, let keepsRequest):
+            apply(entry, of: slot.shard, keepsRequest: keepsRequest) {
                 entry.forEachChange(of: slot.shard) { key, slot, new in
                     if let new { put(new, key: key, in: slot) } else { remove(key: key, in: slot) }
                 }

@@ -1,3 +1,5 @@
+import TorcBase
+
 /// A leader holds each of its entries with whole values, since later writes read them. What it stores and sends is the `logged` form, in
 /// which a change may be a `Patch`. So only a member that has received or reloaded an entry sees patches.
 extension LogEntry {
@@ -28,6 +30,28 @@ extension LogEntry {
     /// - Parameter patched: makes the same changes.
     /// - Precondition: nobody else has this entry yet.
     package func log(as patched: LogEntry) { storage.header.patched = patched.storage }
+
+    @inline(never)
+    static func writeCompact(_ storage: LogEntryStorage, to writer: inout ByteWriter) {
+        storage.withPacked { CompactChanges.write($0, to: &writer) }
+    }
+
+    /// Reads the changes and the answer.
+    @inline(never)
+    static func readCompact(
+        from reader: inout ByteReader, version: Version, request: RequestID, timestamp: Timestamp, key: [UInt8]
+    ) throws(DecodeError) -> LogEntry {
+        guard let length = reader.withRest(CompactChanges.measure) else { throw .invalid("changes") }
+        let range: Range<Int> = reader.skip(length)
+        let answer: BriefAnswer = try reader.read()
+        let entry: LogEntry? = reader.withBytes { bytes in
+            LogEntry(
+                packing: CompactChanges(bytes: UnsafeRawBufferPointer(rebasing: bytes[range])), version: version,
+                request: request, timestamp: timestamp, key: key, answer: answer)
+        }
+        guard let entry else { throw .invalid("changes") }
+        return entry
+    }
 }
 
 extension ChangeView {
