@@ -43,9 +43,9 @@ class Door(Relay):
 
 
 class NodeBehindDoor(Node):
-    def __init__(self, ring, number, port, door):
+    def __init__(self, ring, number, port, door, kind=Door):
         super().__init__(ring, number, port)
-        self.door = Door(self, door)
+        self.door = kind(self, door)
 
     def start(self, *seeds):
         join = ['-join', ','.join(f'{HOST}:{seed.door.port}' for seed in seeds)] if seeds else []

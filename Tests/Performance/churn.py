@@ -1,4 +1,4 @@
-"""The reference ring under steady overwrites, through its checkpoints, beside Valkey through the rewrites of its file."""
+"""The reference ring under steady overwrites, through its checkpoints, beside Valkey and Redis through the rewrites of their files."""
 
 import concurrent.futures
 import pathlib
@@ -11,9 +11,9 @@ import usage
 from goals import AT_MOST
 from row import Row
 from scenes import interleaved
-from stores import Torc, Valkey
+from stores import Redis8, Torc, Valkey
 
-TITLE: str = "Steady overwrites of 12 MB ÷ Valkey with `always`"
+TITLE: str = "Steady overwrites of 12 MB ÷ a peer with `always`"
 KEYS: int = 100_000
 SAMPLE_SECONDS: float = 0.1
 
@@ -39,17 +39,19 @@ def peak_memory(torc: Torc, run: concurrent.futures.Future) -> float:
 
 def scene() -> list[Row]:
     torc: Torc = Torc(3, "-fsync", "always", storage="rocksdb")
-    valkey: Valkey = Valkey("--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0", replicas=2)
+    valkey, redis = (
+        peer("--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0", replicas=2) for peer in (Valkey, Redis8)
+    )
     entry: int = next(node.port for node in torc.nodes if node is not torc.ring.leader("key"))
-    addresses: dict[object, str] = {torc: f"127.0.0.1:{entry}", valkey: valkey.address}
+    addresses: dict[object, str] = {torc: f"127.0.0.1:{entry}", valkey: valkey.address, redis: redis.address}
     for store in addresses:
         store.load(settings.amount(1_000, KEYS))
-    # Both get the same rate: half of what the slower one reaches.
+    # All get the same rate: half of what the slowest reaches.
     rate: int = int(min(overwrite(address, 3)["rate"] for address in addresses.values()) / 2)
     peaks: list[float] = []
 
-    def run(store: Torc | Valkey) -> tuple[float, float]:
-        usage.await_background(torc.pids + valkey.pids, lambda: True)
+    def run(store: Torc | Valkey | Redis8) -> tuple[float, float]:
+        usage.await_background(torc.pids + valkey.pids + redis.pids, lambda: True)
         before: int = sum(map(written_bytes, store.pids))
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
             running = pool.submit(overwrite, addresses[store], 30, rate=rate)
@@ -61,12 +63,12 @@ def scene() -> list[Row]:
             "operations"
         ]
 
-    sides = interleaved(lambda: run(torc), lambda: run(valkey), times=settings.runs or settings.amount(1, 3))
+    sides = interleaved(lambda: run(torc), lambda: run(valkey), lambda: run(redis), times=settings.runs or settings.amount(1, 3))
     tails, written = zip(*(zip(*runs, strict=True) for runs in sides), strict=True)
-    torc.end()
-    valkey.end()
+    for store in addresses:
+        store.end()
     return [
-        Row(TITLE, f"p99.9 at {rate:,} SETs a second", "ms", AT_MOST, goals.CHURN_TAIL, *tails),
-        Row(TITLE, "bytes that a node writes to its device for a SET", "B", AT_MOST, goals.CHURN_WRITTEN, *written),
+        Row(TITLE, f"p99.9 at {rate:,} SETs a second, ÷ Valkey", "ms", AT_MOST, goals.CHURN_TAIL, *tails[:2]),
+        Row(TITLE, "bytes that a node writes to its device for a SET, ÷ Redis", "B", AT_MOST, goals.CHURN_WRITTEN, *written[::2]),
         Row("Memory under steady overwrites", "the most that a node has resident", "MiB", AT_MOST, goals.CHURN_MEMORY_MIB, peaks),
     ]

@@ -16,6 +16,7 @@ import alone  # noqa: E402
 import asynchronous  # noqa: E402
 import chart  # noqa: E402
 import churn  # noqa: E402
+import distance  # noqa: E402
 import processes  # noqa: E402
 import reference  # noqa: E402
 import scenes  # noqa: E402
@@ -27,7 +28,7 @@ import upkeep  # noqa: E402
 from stores import Redis8, Valkey  # noqa: E402
 
 # What docs/performance.md shows.
-PAGE = {'reference': reference.scene, 'churn': churn.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
+PAGE = {'reference': reference.scene, 'distance': distance.scene, 'churn': churn.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
 SCENES = PAGE | scenes.ALL | shards.SCENES | {'idle': upkeep.idle, 'async': asynchronous.scene, 'security': security.scene}
 
 

@@ -1,11 +1,13 @@
 """The stores that are measured beside each other, as processes."""
 import os
 import shutil
+from collections.abc import Callable
 
 import processes
 import settings
 import tools
 from processes import HOST, until
+from relay import Relay
 
 
 class Torc:
@@ -75,20 +77,23 @@ class Redis8(Redis):
 class Floor:
     """Three processes that only forward, sync and answer: floor.c."""
 
-    def __init__(self, program: str) -> None:
-        self.server = processes.Server(processes.free_ports(1)[0])
+    def __init__(self, program: str, between: Callable[[int, int], Relay] | None = None) -> None:
+        """`between` makes a relay from one port to another, through which the leader is reached."""
+        port, leader_port, relay_port = processes.free_ports(3)
         folder = processes.folder('torc-bench-floor.')
-        self.server.launch([program, str(self.port), folder], folder)
-        until(self.serves, 20, 'the floor serves')
-
-    def serves(self) -> bool:
-        try: return self.server.ask('PING') == ('+', b'OK')
-        except OSError: return False
+        self.relay = between and between(relay_port, leader_port)
+        self.port, self.servers = port, [processes.Server(port) for _ in range(3)]
+        link = str(relay_port if between else leader_port)
+        for server, words in zip(self.servers, (['leader', str(leader_port), folder], ['third', link, folder], ['entry', link, folder, str(port)])):
+            server.launch([program, *words], os.path.join(folder, words[0] + '.out'))
+            if words[0] != 'third': until(lambda out=server.out: os.path.getsize(out), 20, 'the floor listens')
 
     @property
-    def port(self) -> int: return self.server.port
+    def pids(self) -> list[int]: return [server.pid for server in self.servers]
 
-    def end(self) -> None: processes.kill(self.server.process)
+    def end(self) -> None:
+        for server in self.servers: server.end()
+        if self.relay: self.relay.close()
 
 
 class Nginx:

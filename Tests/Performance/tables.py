@@ -44,7 +44,7 @@ def head(rows):
 
 def cell(row: dict | None) -> str:
     if not row or row['value'] is None: return '–'
-    text = f'{row["value"]:.2f}' if row['is_ratio'] else f'{row["value"]:.0f}'
+    text = f'{row["value"]:.2f}' if row['is_ratio'] else f'{row["value"]:.{int(row["unit"] == "µs")}f}'
     if row['column'].startswith('pipeline'): text += f' ({median(row["ours"]) / 1000:,.0f}k/s)'
     return f'**{text}**' if row['reached'] else text
 
@@ -56,16 +56,23 @@ def matrix(rows: list[dict]) -> list[str]:
     columns = [row for row in rows if row['what'] == names[-1]]
     cells = {(row['what'], row['column']): row for row in rows}
     table = [['', *(row['column'] for row in columns)], ['---'] * (len(columns) + 1),
-             ['goal', *(f'{row["sign"]} {row["goal"]}' if row['goal'] else '–' for row in columns)],
+             *[['goal', *(f'{row["sign"]} {row["goal"]}' if row['goal'] else '–' for row in columns)]] * any(row['goal'] for row in columns),
              *([name, *(cell(cells.get((name, row['column']))) for row in columns)] for name in names)]
     return ['| ' + ' | '.join(line) + ' |' for line in table]
+
+
+def drift(row: dict) -> float:
+    """How far the medians of the two halves of its rounds are apart, as a part of the lower one."""
+    ratios = [ours / theirs for ours, theirs in zip(row['ours'], row['theirs'])]
+    low, high = sorted((median(ratios[:len(ratios) // 2]), median(ratios[len(ratios) // 2:])))
+    return high / low - 1
 
 
 def about(report):
     machine, versions = report['machine'], report['versions']
     peers = {'Valkey': versions['valkey'], 'Redis': versions['redis8']}
     # Only the scenes that are not on the page use these.
-    if set(report['scenes']) - {'reference', 'async', 'churn', 'upkeep', 'alone'}:
+    if set(report['scenes']) - {'reference', 'distance', 'async', 'churn', 'upkeep', 'alone'}:
         peers |= {"Debian's Redis": versions['redis'], 'etcd': versions['etcd']}
     lines = [f'Measured on {machine["date"]} on {machine["cpu"]}, {machine["cores"]} cores, Linux {machine["kernel"]}, with '
              f'{versions["torc"]}, ' + ', '.join(f'{name} {version}' for name, version in peers.items() if version) + '.']
@@ -75,6 +82,9 @@ def about(report):
     done = [row for row in report['rows'] if row['reached'] is not None]
     if report['failures']: lines += ['', '**Not measured**, since it failed: ' + '; '.join(report['failures']) + '.']
     lines += ['', f'{sum(row["reached"] for row in done)} of {len(done)} goals are reached.']
+    if drifts := [drift(row) for row in done if row['is_ratio'] and len(row['ours']) >= 6]:
+        lines[-1] += (f' Of {len(drifts)} ratios with six rounds or more, {sum(value <= 0.1 for value in drifts)} repeat within 10 % from the first '
+                      f'half of their rounds to the second; the worst differs by {max(drifts) * 100:.0f} %.')
     return lines
 
 
