@@ -24,7 +24,7 @@ def metric(node: Node, name: str) -> int:
 
 
 @unittest.skipUnless(settings.target == "torc", "about Torc")
-class Costs(unittest.TestCase):
+class OnARing(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.ring = cls.enterClassContext(contextlib.closing(Ring(settings.binaries, 3, "-fsync", "always", storage="rocksdb")))
@@ -54,6 +54,23 @@ class Costs(unittest.TestCase):
     def assert_cheap(self, commands: list[tuple], pipeline: int = 1) -> None:
         self.assertLessEqual(self.logged(commands, pipeline), LOGGED_BYTES_MAX, commands[0])
 
+    def assert_sorted_set_is_cheap(self, size: int) -> None:
+        key = f"zset{size}"
+        for first in range(0, size, 20_000):
+            self.client.zadd(key, {f"member{number}": self.random.random() for number in range(first, min(size, first + 20_000))})
+        for pipeline, name in ((1, "member"), (1, "new"), (16, "member")):
+            updates = [("ZADD", key, self.random.random(), f"{name}{self.random.randrange(size)}") for _ in range(COUNT)]
+            self.assert_cheap(updates, pipeline)
+
+
+class LargeSet(OnARing):
+    """It has its own ring. Loading takes so long that the next writes would also log the expiry of all earlier request ids."""
+
+    def test_trees_of_four_levels(self) -> None:
+        self.assert_sorted_set_is_cheap(250_000)
+
+
+class Costs(OnARing):
     def test_strings(self) -> None:
         for size in (3_000, 1_250_000, 6_000_000):
             key = f"string{size}"
@@ -77,13 +94,8 @@ class Costs(unittest.TestCase):
                 self.assert_cheap([("HINCRBY", key, f"field{self.random.randrange(size)}", 7) for _ in range(COUNT)], pipeline)
 
     def test_sorted_sets(self) -> None:
-        for size in (400, 50_000, 500_000):
-            key = f"zset{size}"
-            for first in range(0, size, 5_000):
-                self.client.zadd(key, {f"member{number}": self.random.random() for number in range(first, min(size, first + 5_000))})
-            for pipeline, name in ((1, "member"), (1, "new"), (16, "member")):
-                updates = [("ZADD", key, self.random.random(), f"{name}{self.random.randrange(size)}") for _ in range(COUNT)]
-                self.assert_cheap(updates, pipeline)
+        for size in (400, 50_000):
+            self.assert_sorted_set_is_cheap(size)
 
     def test_patched_values_survive_a_kill_of_all_nodes(self) -> None:
         bitmap, scores = bytearray(200_000), {f"member{number}".encode(): float(number) for number in range(2_000)}

@@ -236,8 +236,8 @@ package final class Draft {
     private func didFill(_ entry: DraftEntry, _ version: Version, _ timestamp: Timestamp) {
         entry.cell.pointee.version = version
         entry.cell.pointee.timestamp = timestamp
-        if entry.bytes.count >= patchBytesMin { (entry.cell.pointee.base, hasBases) = (entry.bytes, true) }
         entry.cell.pointee.pagesBefore = entry.head?.id
+        if isLongEnoughToPatch(entry) { (entry.cell.pointee.base, hasBases) = (entry.bytes, true) }
         if let time = entry.fieldExpiry { entry.cell.pointee.timerBefore = time.milliseconds }
         if let expiry = entry.expiry, expiry <= now {
             entry.cell.pointee.state = DraftEntry.State(kind: .nothing)

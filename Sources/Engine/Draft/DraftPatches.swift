@@ -36,7 +36,7 @@ struct DraftPatches: ChangeViews {
 
     private static func patch(for entry: DraftEntry, in draft: Draft, _ whole: LogEntry) -> UnsafeRawBufferPointer? {
         let (base, version): (UnsafeRawBufferPointer, Version) = (entry.cell.pointee.base, entry.cell.pointee.version)
-        guard entry.isThere, !base.isEmpty, entry.bytes.count >= draft.patchBytesMin, version != .zero, version < draft.version,
+        guard entry.isThere, !base.isEmpty, draft.isLongEnoughToPatch(entry), version != .zero, version < draft.version,
             entry.database != nil || Space(of: entry.name, in: entry.slot) == .pages
         else { return nil }
         let isLarge: Bool = entry.bytes.count >= Limits.largeValueBytes
@@ -48,6 +48,12 @@ struct DraftPatches: ChangeViews {
 }
 
 extension Draft {
+    /// A head with pages may be shorter than other records, since its pages are patched in any case.
+    @inline(__always)
+    func isLongEnoughToPatch(_ entry: DraftEntry) -> Bool {
+        entry.bytes.count >= (entry.cell.pointee.pagesBefore == nil ? patchBytesMin : patchBytesMin / 4)
+    }
+
     /// Copies the stored value before it is edited in place.
     @inline(never)
     func keepBase(of entry: DraftEntry) {
