@@ -68,6 +68,14 @@ groups:
           summary: "{{ $labels.instance }} cannot reach a majority of its ring"
           description: The node disconnects its clients. Run torc status there to see which nodes it cannot reach. Start them, or check the network.
           runbook: /usr/share/doc/torc/docs/runbook.md#torcnodecutoff
+      - alert: TorcNodeDegraded
+        expr: torc_degraded > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is degraded"
+          description: The node is slow, or its disk is stuck. Run torc status to see which, and what to check.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcnodedegraded
       - alert: TorcLinkBroken
         expr: torc_link_broken == 1
         for: 1m

@@ -32,6 +32,7 @@ extension ReplicationPart {
     var supplier: Supplier { replicator.supplier }
     var surplusCopies: SurplusCopies { replicator.surplusCopies }
     var capacity: Capacity { replicator.capacity }
+    var fitness: Fitness { replicator.fitness }
     var integrity: Integrity { replicator.integrity }
     var scrubber: Scrubber { replicator.scrubber }
     var antiEntropy: AntiEntropy { replicator.antiEntropy }

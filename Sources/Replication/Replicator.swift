@@ -53,6 +53,7 @@ package final class Replicator {
     let supplier: Supplier
     package let surplusCopies: SurplusCopies = SurplusCopies()
     package let capacity: Capacity = Capacity()
+    package let fitness: Fitness = Fitness()
     package let integrity: Integrity = Integrity()
     let scrubber: Scrubber
     let antiEntropy: AntiEntropy = AntiEntropy()
@@ -136,6 +137,7 @@ package final class Replicator {
         let parts: [ReplicationPart] = [
             paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
             integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger, patcher, loading,
+            fitness,
         ]
         census.ringSlotCount = settings.slotCount
         if isPersistent { census.tallies.unsaved = ChangedSlots() }

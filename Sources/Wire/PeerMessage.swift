@@ -8,6 +8,8 @@ import TorcModel
 package enum PeerMessage: Equatable, Sendable {
     /// Nothing but a sign of life.
     case keepAlive
+    /// Only for nodes with `PeerFeatures.healthProbes`.
+    indirect case health(HealthProbe)
 
     // What the ring knows
     /// Who knows later ones answers with them.
@@ -147,7 +149,7 @@ extension PeerMessage: WireFormat {
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
         case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
         case relay = 110
-        case cache = 160, cuts = 161, loading = 162
+        case cache = 160, cuts = 161, loading = 162, health = 163
         case farewell = 45, farewellHeard = 46, disk = 47
         // Only links to 0.1.0 carried 51 and 52: do not reuse them.
         case statusRequest = 50, statusReport = 53
@@ -164,6 +166,7 @@ extension PeerMessage: WireFormat {
     package func write(to writer: inout ByteWriter) {
         switch self {
         case .keepAlive: writer.write(Kind.keepAlive.rawValue)
+        case .health(let body): Self.write(.health, body, to: &writer)
         case .settings(let body): Self.write(.settings, body, to: &writer)
         case .users(let body): Self.write(.users, body, to: &writer)
         case .records(let body): Self.write(.records, body, to: &writer)
@@ -258,6 +261,7 @@ extension PeerMessage: WireFormat {
         guard let kind = Kind(rawValue: try reader.readUInt8()) else { throw .invalid("message kind") }
         switch kind {
         case .keepAlive: self = .keepAlive
+        case .health: self = .health(try reader.read())
         case .settings: self = .settings(try reader.read())
         case .users: self = .users(try reader.read())
         case .records: self = .records(try reader.read())

@@ -118,6 +118,11 @@ class AlertTests(unittest.TestCase):
                    firing('alertname="TorcUnderReplicated"', UnderReplicated=2),
                    firing(f'alertname="TorcSlotsLost",ring_id="{self.three_id}"', SlotsLost=1))
 
+    def test_a_degraded_node_is_a_warning(self):
+        self.assertEqual(self.three['n1']['torc_degraded'], '0')
+        after = self.three | {'n1': self.three['n1'] | {'torc_degraded': '2'}}
+        self.check(series(self.three, after), firing('severity="warning"', NodeDegraded=1), critical('13m'))
+
     def test_one_vanished_target_is_a_warning(self):
         rest = {name: metrics for name, metrics in self.five.items() if name != 'n5'}
         self.check(self.beside_a_healthy_ring(rest), firing('', NodesMissing=1))

@@ -11,6 +11,10 @@ final class PeerMessageTests: XCTestCase {
         let member = Member(node: try XCTUnwrap(NodeID("server1")), disk: DiskID(rawValue: 9))
         let version = Version(epoch: 3, sequence: 4)
         let configuration = Configuration(epoch: 4, members: [member], base: version)
+        var probe = HealthProbe(life: 2, sentAt: Instant(microseconds: 3))
+        (probe.queued, probe.work, probe.isDiskStuck, probe.isPadded) = (.milliseconds(4), .milliseconds(5), true, true)
+        probe.echo = HealthProbe.Echo(sentAt: Instant(microseconds: 6), excused: .milliseconds(7))
+        probe.complaints = [HealthProbe.Complaint(node: member.node, life: 8)]
         let item = SlotEpoch(slot: slot, epoch: 3)
         let ballot = Ballot(round: 2, proposer: member)
         let request = RequestID(origin: 1, number: 2)
@@ -72,6 +76,7 @@ final class PeerMessageTests: XCTestCase {
             .foundingPlan(FoundingPlan(founder: member, records: [], olderNodes: [member.node], replicas: 3, targetsDigest: 7)),
             .cache(.usage([PoolUsage(database: nil), PoolUsage(database: 0)])), .cache(.accessRequest([slot])),
             .cache(.accesses([KeyAccess(slot: slot, part: 3, record: 1 << 40)])),
+            .health(HealthProbe(life: 1, sentAt: .zero)), .health(probe),
             .stopping, .loading(true), .loading(false), .shortage(nil), .shortage(.disk), .shortage(.memory),
             .addressReport(AddressReport(address: NodeAddress(host: "web3", port: 8081), problem: "nobody answers")),
             .acknowledge([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),

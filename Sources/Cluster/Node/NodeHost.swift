@@ -30,6 +30,9 @@ package protocol NodeHost: Outbox {
     /// The monotonic clock as it is at this moment, which may be later than the time of the turn.
     func readClock() -> Instant
 
+    /// The processor time that the process has used so far. The loop waits for other threads too, such as a script's.
+    var processorTime: Duration { get }
+
     /// Puts what this node is on disk, synced, before it returns.
     /// - Parameter ring: the ring that it is of from now on.
     func remember(ring: RingID, incarnation: UInt64) throws(StoreError)
@@ -63,6 +66,8 @@ package protocol NodeHost: Outbox {
 
 extension NodeHost {
     package var condition: StatusNotes { StatusNotes() }
+
+    package var processorTime: Duration { .zero }
 
     package func nodeStays() {}
 

@@ -32,6 +32,8 @@ package struct NodeSettings: Sendable {
     package var slots: [Slot]?
     /// False only in the simulator: the node then neither relays nor notices that it is cut off, like earlier releases.
     package var watchesReach: Bool = true
+    /// False only in the simulator: the node then finds no node degraded, like earlier releases.
+    package var watchesHealth: Bool = true
     package var replication = ReplicatorSettings()
     package var serving: ServingSettings = ServingSettings()
     package var membership = MembershipSettings()

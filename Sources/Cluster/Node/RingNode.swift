@@ -128,6 +128,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     private(set) lazy var relays: Relays = Relays(self, host: host, router: router, reach: reach, life: ownDisk.life)
     private(set) lazy var connectivity: Connectivity = Connectivity(
         self, reach: reach, relays: relays, replicator: replicator, coordinator: coordinator)
+    private(set) lazy var health: HealthMonitor = HealthMonitor(self, host: host, replicator: replicator, life: ownDisk.life)
     private(set) lazy var hub: GatewayHub = GatewayHub(self, router: router)
     private var adapter: ControlAdapter { ControlAdapter(replicator: replicator, coordinator: coordinator, store: store) }
 
@@ -228,6 +229,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         service.onTick(intervals: ticks.intervals)
         watchClocks()
         if settings.watchesReach, isInRing { connectivity.onTick(hasLeft: phase == .left) }
+        if settings.watchesHealth, membership != nil, !settings.isReader { health.onTick(ticks) }
         if let gateway { tend(gateway) }
         coordinator.onTick()
         channels.onTick()

@@ -234,6 +234,12 @@ package enum Defect: String, CaseIterable, Sendable {
     case keepCachesOverLostLinks = "keep-caches-over-lost-links"
     case keepCachesOverFailovers = "keep-caches-over-failovers"
 
+    // Degraded nodes
+    case ignoreDegradedNodes = "ignore-degraded-nodes"
+    case judgeNodesAlone = "judge-nodes-alone"
+    case degradeMajorities = "degrade-majorities"
+    case skipProbation = "skip-probation"
+
     // Gateways
     case confirmByGateways = "confirm-by-gateways"
     case rememberGateways = "remember-gateways"

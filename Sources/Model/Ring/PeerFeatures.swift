@@ -17,9 +17,11 @@ package struct PeerFeatures: OptionSet, Hashable, Sendable {
     /// Everything that needs `FeatureLevel.six`.
     package static let clusterCommands: PeerFeatures = PeerFeatures(rawValue: 1 << 33)
 
+    package static let healthProbes: PeerFeatures = PeerFeatures(rawValue: 1 << 34)
+
     /// What a gateway of this program announces.
     package static let ofGateway: PeerFeatures = own.union(.isGateway)
 
     /// All that this program understands.
-    package static let own: PeerFeatures = [.baseline, .clusterCommands]
+    package static let own: PeerFeatures = [.baseline, .clusterCommands, .healthProbes]
 }

@@ -68,15 +68,16 @@ package final class Failover: ReplicationPart {
     }
 
     private var isAnyLost: Bool {
-        replicator.peers.all.contains { $0.lostSince(now: now, patience: replicator.silenceAllowed) != nil }
+        fitness.isAnyDegraded
+            || replicator.peers.all.contains { $0.lostSince(now: now, patience: replicator.silenceAllowed) != nil }
     }
 
-    /// Since when the member (the node with that disk) has been unreachable; nil if it is reachable.
+    /// Since when the member (the node with that disk) has been unreachable, or degraded for too long to lead; otherwise nil.
     private func lostSince(_ member: Member) -> Instant? {
         // The silence of a peer that was never heard counts from this node's start.
         let peer = replicator.peers[member.node] ?? PeerConnection(lastHeard: replicator.startedAt)
         if peer.isConnected, let present = peer.member, present != member { return peer.lastHeard }
-        return peer.lostSince(now: now, patience: replicator.silenceAllowed)
+        return peer.lostSince(now: now, patience: replicator.silenceAllowed) ?? fitness.transferDueSince(member)
     }
 
     private static let pollIntervalMin = Duration.milliseconds(50)
@@ -112,11 +113,12 @@ package final class Failover: ReplicationPart {
     /// The same members with a living leader first.
     func successors(of configuration: Configuration) -> [Member] {
         let leader: Member
-        if replicator.isStopping, configuration.primary == me {
-            leader = configuration.members.first { $0 != me && isAlive($0) } ?? me
+        if replicator.isStopping || fitness.isDegraded(me.node), configuration.primary == me {
+            leader = configuration.members.first { $0 != me && isAlive($0) && !fitness.isDegraded($0.node) } ?? me
         } else {
             // The proposer is complete. Of the other members, only the leader is likely to be.
-            leader = isAlive(configuration.primary) ? configuration.primary : me
+            leader =
+                isAlive(configuration.primary) && !fitness.isDegraded(configuration.primary.node) ? configuration.primary : me
         }
         return [leader] + configuration.members.filter { $0 != leader }
     }

@@ -51,7 +51,7 @@ package final class Reconfigurer: ReplicationPart {
     /// True if a step would find nothing to do: the shard is where it belongs, all its members follow, and no comparison is due.
     private func isUneventful(_ replica: Replica, _ leadership: Leadership) -> Bool {
         !replicator.census.unsettled.contains(replica.shard) && now < replica.nextDigestCheckAt && !replicator.isStopping
-            && replicator.targets.readers.isEmpty
+            && replicator.targets.readers.isEmpty && !fitness.isDegraded(me.node)
             && replica.sparse == nil && leadership.sparse == nil && leadership.flows.allSatisfy { $0.isMember && $0.isDeclared }
             && !isEpochSpent(in: replica) && delegate?.isIdle(replica) != false
     }
@@ -162,7 +162,7 @@ package final class Reconfigurer: ReplicationPart {
 
     private func planner(for replica: Replica) -> Planner {
         Planner(
-            me: me, isStopping: replicator.isStopping || yieldsLeadership(in: replica),
+            me: me, isStopping: replicator.isStopping || fitness.isDegraded(me.node) || yieldsLeadership(in: replica),
             wanted: replicator.targets(of: replica))
     }
 
@@ -171,12 +171,16 @@ package final class Reconfigurer: ReplicationPart {
         // A node that has just left the ring may still answer.
         guard !replicator.isLost(member) else { return .isAlive }
         var standing: Planner.Standing = capacity.hasSpace(member) ? [.isAlive, .mayCome] : .isAlive
+        // It is not waited for, but still counts where a majority needs it.
+        if fitness.isDegraded(member.node) { standing.remove(.isAlive) }
         guard let flow = leadership.flow(to: member), flow.isDeclared else { return standing }
         if flow.acknowledged == replica.log.position { standing.insert(.hasEverything) }
         if isClose(flow.acknowledged, in: replica) {
             standing.insert(.isReady)
+            let planner: Planner = planner(for: replica)
             if replicator.peers[member.node]?.isStopping != true, !awaitsDigest(of: member, in: replica),
-                !replicator.loading.shouldPassOver(flow, of: leadership, mustYield: planner(for: replica).isStopping)
+                !replicator.loading.shouldPassOver(flow, of: leadership, mustYield: planner.isStopping),
+                !fitness.shouldPassOver(member, of: leadership, mustYield: planner.isStopping || !planner.wanted.contains(me))
             {
                 standing.insert(.mayLead)
             }

@@ -49,7 +49,7 @@ final class Merger: ReplicationPart {
             replica.epoch + 2 < EpochBudget.lastEpoch, !leadership.mustRenew,
             replica.inheritedRequests?.sourceCount ?? 0 <= Self.inheritedSourcesMax
         else { return false }
-        return replicator.targets.first(of: replica.firstSlot) == me
+        return replicator.targets.first(of: replica.firstSlot).map { $0 == me || !fitness.mayLead($0.node) } == true
             && replicator.targets.areMet(in: replica.firstSlot, by: members)
             && members.allSatisfy(isAlive) && reconfigurer.mayReshape(replica, leadership)
     }

@@ -58,6 +58,9 @@ extension StatusReporter {
         guard !wanted.isEmpty, configuration.primary != wanted[0] || configuration.members.count != wanted.count else {
             return nil
         }
+        if wanted[0] != me, isAlive(wanted[0]), !fitness.mayLead(wanted[0].node) {
+            return ("hand-over", "\(wanted[0].node) to stay well for a while, since it was degraded or silent")
+        }
         let late = wanted.filter { $0 != me && !leadership.isDeclared($0) }
         return ("hand-over", "\(names(late.isEmpty ? wanted : late)) to be up and have all data")
     }

@@ -86,6 +86,11 @@ extension Replicator {
         return now.since(peer.lastHeard) < silenceAllowed
     }
 
+    /// Whether the node has been unreachable for long enough to cause a failover.
+    package func isSilent(_ node: NodeID) -> Bool {
+        peers[node].map { $0.lostSince(now: now, patience: silenceAllowed) != nil } ?? true
+    }
+
     /// The shard's other members that are alive.
     func livingCopies(of replica: Replica) -> Int {
         replica.configuration?.members.count { $0 != me && isAlive($0) } ?? 0
@@ -168,7 +173,8 @@ extension Replicator {
         case .dropDelayed(let delay): surplusCopies.onDropDelayed(delay, from: member)
         case .request, .requests, .waiter, .cache, .cuts: delegate?.onMessage(message, from: node)
         case .repair(let orders): forced.onRepair(orders)
-        case .keepAlive, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question, .answer,
+        case .keepAlive, .health, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question,
+            .answer,
             .repairQuery, .repairReport, .foundingPlan, .relay, .gateway,
             .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .provisional, .channels, .users:
             break

@@ -34,7 +34,7 @@ extension Replicator {
         epochs.reportReconfigurations(quietFor: .seconds(1))
         readReplicas.onTick()
         supplier.notifyWaiting()
-        if peers.isEmpty, batch.hasJustStalled() {
+        if batch.hasJustStalled(), peers.isEmpty {
             notice(.warning("writes wait for the disk, which has been behind for a second"))
         }
         failover.watchLeaders()

@@ -26,6 +26,9 @@ extension Replicator {
 
     package var isAwaitingStore: Bool { !batch.isSettled }
 
+    /// How long something has waited for the store, since a batch last became durable.
+    package var diskStall: Duration { batch.stall }
+
     package var hasWork: Bool {
         !acknowledged.isEmpty || !ownMessages.isEmpty || agenda.isAnyDue || streamAgenda.isAnyDue || !outgoing.streaming.isEmpty
             || confirmations.isRoundDue || !batch.isEmpty || !unsaved.areNone || spreader.isDue

@@ -56,6 +56,8 @@ struct TurnBatch: ~Copyable {
         return underWay.popFirst()?.effects
     }
 
+    var stall: Duration { .milliseconds(50 * stalledTicks) }
+
     /// Call this at every tick. It returns true once when the store has made no progress for a second.
     mutating func hasJustStalled() -> Bool {
         if stalledTicks > 0 || (0..<underWay.count).contains(where: { !underWay[$0].effects.isEmpty }) { stalledTicks += 1 }

@@ -37,15 +37,20 @@ struct Checkup {
         }
         let peers: [NodeID] = node.linkedNodes.sorted()
         return judge(
-            .network, warnings: warnings, otherwise: "connected to \(peers.isEmpty ? "no other node" : RingSummary.list(peers))")
+            .network, problems: degradation(.slow), warnings: warnings,
+            otherwise: "connected to \(peers.isEmpty ? "no other node" : RingSummary.list(peers))")
     }
+
+    private func degradation(_ cause: Degradation) -> [String] { node.ringNode.degradation == cause ? [cause.warning] : [] }
 
     private var clock: [Finding] {
         judge(.clocks, warnings: node.ringNode.clockWarnings, otherwise: "within a second of the ring's time")
     }
 
     private var disk: [Finding] {
-        var (problems, warnings): ([String], [String]) = (node.ringNode.replicator.capacity.shortageWarnings, [])
+        var (problems, warnings): ([String], [String]) = (
+            node.ringNode.replicator.capacity.shortageWarnings + degradation(.stuckDisk), []
+        )
         guard let disk = node.store as? DiskStore else {
             let warning: String = "it keeps its data in memory only, so a restart empties it: use -storage rocksdb"
             return judge(.disks, problems: problems, warnings: [warning], otherwise: "")

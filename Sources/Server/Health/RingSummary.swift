@@ -23,6 +23,10 @@ struct RingSummary {
 
     private var absent: [StatusReport.Node] { members.filter { $0.status == nil } }
 
+    private var degraded: [(node: NodeID, why: Degradation)] {
+        members.compactMap { row in row.degradation.map { (row.record.node, $0) } }
+    }
+
     private func nodes(reporting figure: String) -> [NodeID] {
         members.filter { $0.status?.notes.figures.contains { $0.name == figure && $0.value > 0 } == true }.map(\.record.node)
     }
@@ -36,12 +40,13 @@ struct RingSummary {
         func sentence(_ state: String, where matches: (StatusReport.Node) -> Bool) -> String? {
             Self.subject(members.filter(matches).map(\.record.node)).map { "\($0) \(state)." }
         }
-        let sentences: [String] = [
-            sentence("down") { $0.status == nil && $0.liveness == .dead },
-            sentence("not answering") { $0.status == nil && $0.liveness != .dead },
-            sentence("leaving") { $0.status != nil && $0.record.status == .leaving },
-            sentence("catching up") { $0.status?.waiting.contains { $0.what == "readiness" } == true },
-        ].compactMap(\.self)
+        let sentences: [String] =
+            [
+                sentence("down") { $0.status == nil && $0.liveness == .dead },
+                sentence("not answering") { $0.status == nil && $0.liveness != .dead },
+                sentence("leaving") { $0.status != nil && $0.record.status == .leaving },
+                sentence("catching up") { $0.status?.waiting.contains { $0.what == "readiness" } == true },
+            ].compactMap(\.self) + degraded.map { "\($0.node) is degraded: \($0.why.cause)." }
         return sentences.isEmpty
             ? [members.count == 1 ? "The only node is up." : "All \(members.count) nodes are up."] : sentences
     }
@@ -71,10 +76,11 @@ struct RingSummary {
         guard !absent.isEmpty || nodes(reporting: Self.brokenLinksFigure).isEmpty else {
             return sentences + ["A link between nodes is broken."]
         }
+        let isWhole: Bool = absent.isEmpty && !degraded.contains { $0.why == .stuckDisk }
         switch redundancy.failuresTolerated {
-        case 0: sentences.append(absent.isEmpty ? "One failure stops writes." : "One more failure stops writes.")
-        case 1: sentences.append(absent.isEmpty ? "Any one node may fail." : "One more node may fail.")
-        case let count?: sentences.append("\(absent.isEmpty ? "Any" : "Another") \(count) nodes may fail.")
+        case 0: sentences.append(isWhole ? "One failure stops writes." : "One more failure stops writes.")
+        case 1: sentences.append(isWhole ? "Any one node may fail." : "One more node may fail.")
+        case let count?: sentences.append("\(isWhole ? "Any" : "Another") \(count) nodes may fail.")
         case nil: break
         }
         return sentences
@@ -82,6 +88,7 @@ struct RingSummary {
 
     private var advice: String? {
         if needsRepair { return "Disks were lost, or copies differ: run torc REPAIR to see what can be done." }
+        if let (node, why) = degraded.first { return "Check the \(why.suspects) of \(node)." }
         if !absent.isEmpty { return "Start \(absent.count == 1 ? "it" : "them"), or check the network." }
         return fullNodes.isEmpty ? nil : "Free some space, or delete keys."
     }
@@ -99,5 +106,11 @@ struct RingSummary {
     private static func share(_ slots: Int) -> String {
         let percent: Int = slots * 100 / Slot.count
         return percent == 100 ? "All keys" : "\(percent == 0 ? "Less than 1" : "\(percent)") % of the keys"
+    }
+}
+
+extension StatusReport.Node {
+    var degradation: Degradation? {
+        status?.notes.figures.first { $0.name == Degradation.figure }.flatMap { Degradation(rawValue: $0.value) }
     }
 }

@@ -29,6 +29,12 @@ extension TorcNode: NodeHost {
 
     func readClock() -> Instant { TurnClock.read(loop) }
 
+    var processorTime: Duration {
+        var time: timespec = timespec()
+        clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
+        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    }
+
     func remember(ring: RingID, incarnation: UInt64) throws(StoreError) {
         do throws(DataFolderError) {
             try identity.folder?.remember(ring: ring, layout: ringNode.layout, incarnation: incarnation)

@@ -25,9 +25,9 @@ extension TorcNode: NodeDesk {
         }
     }
 
-    /// A node that has not answered counts as down, since gossip needs seconds to notice a failure.
+    /// A node that has not answered counts as down, since gossip needs seconds to notice a failure. So does one that cannot sync.
     private func summarize(_ report: inout StatusReport) {
-        let silent: Set<NodeID> = Set(report.nodes.filter { $0.status == nil }.map(\.record.node))
+        let silent: Set<NodeID> = Set(report.nodes.filter { $0.status == nil || $0.degradation == .stuckDisk }.map(\.record.node))
         let redundancy: Redundancy = ringNode.redundancy(without: silent)
         let full: [NodeID] = ringNode.replicator.capacity.nodesOutOfSpace.filter { record(of: $0)?.isReader == false }
         // A gateway does not gossip, so it cannot tell a dead node from a broken link either.

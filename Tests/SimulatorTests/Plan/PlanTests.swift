@@ -130,6 +130,7 @@ final class PlanTests: XCTestCase {
             .across, .aged, .shard, .reshape:
             []
         case .convert: ["convert"]
+        case .degrade: ["stallDisk", "slowWay", "pause"]
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

@@ -40,7 +40,8 @@ extension RingNode {
         case .provisional(let responses):
             replicator.onSignOfLife(from: node, now: now)
             coordinator.provisional.hold(responses, from: node)
-        case .keepAlive, .disk, .statusReport, .statusRequest, .question, .answer, .addressReport, .repairQuery, .repairReport,
+        case .keepAlive, .health, .disk, .statusReport, .statusRequest, .question, .answer, .addressReport, .repairQuery,
+            .repairReport,
             .clockQuestion, .clock, .farewell, .farewellHeard, .settings, .users, .foundingPlan, .records, .gateway, .channels:
             replicator.onSignOfLife(from: node, now: now)
             service.provisional.commitAcknowledged()
@@ -52,6 +53,7 @@ extension RingNode {
     private func dispatch(_ message: PeerMessage, from node: NodeID) {
         switch message {
         case .keepAlive: break
+        case .health(let probe): health.onProbe(probe, from: node)
         case .disk(let message): diskGuard.onMessage(message, from: node)
         case .statusRequest(let number): requestStatus { [unowned self] in send(.statusReport(number: number, $0), to: node) }
         case .statusReport(let number, let status): surveys.onStatus(status, from: node, number: number)
@@ -85,7 +87,7 @@ extension PeerMessage {
     /// Whether idle nodes exchange it too.
     fileprivate var isPeriodic: Bool {
         switch self {
-        case .keepAlive, .configurationDigests, .clockQuestion, .clock, .records: true
+        case .keepAlive, .health, .configurationDigests, .clockQuestion, .clock, .records: true
         default: false
         }
     }
@@ -93,7 +95,7 @@ extension PeerMessage {
     /// Questions for clocks and for how a node is are answered, and users are heard of, whatever its disk is.
     fileprivate var isAboutSlotsOrRing: Bool {
         switch self {
-        case .clockQuestion, .clock, .statusRequest, .statusReport, .users, .gateway, .disk: false
+        case .clockQuestion, .clock, .statusRequest, .statusReport, .users, .gateway, .disk, .health: false
         default: true
         }
     }

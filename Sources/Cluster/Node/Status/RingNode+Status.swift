@@ -11,7 +11,11 @@ extension RingNode {
 
     /// Nil unless this node is cut off.
     package var isolation: Isolation? { coordinator.isolation }
-    package var outage: String? { connectivity.outage }
+    package var outage: String? {
+        connectivity.outage
+            ?? (replicator.fitness.isDegraded(me) ? degradation.map { "this node is degraded: \($0.cause)" } : nil)
+    }
+    package var degradation: Degradation? { health.ownCause }
     package var brokenLinks: [(peer: NodeID, relay: NodeID?)] { connectivity.brokenLinks }
     package var keys: KeySurvey { KeySurvey(local: self, surveys: surveys, replicator: replicator) }
     /// The members of slots, each set with the number of its slots.
@@ -49,7 +53,7 @@ extension RingNode {
         NodeStatus(
             targets: status.targets, holds: status.holds, leads: status.leads, keys: status.keys,
             keysLed: status.keysLed, bytes: status.bytes,
-            waiting: status.waiting + evictionsThatWait() + readiness + farewell, notes: notes)
+            waiting: status.waiting + evictionsThatWait() + readiness + recovery + farewell, notes: notes)
     }
 
     /// What this node knows beside its slots, and what the process around it does.
@@ -57,9 +61,9 @@ extension RingNode {
         StatusNotes(
             figures: (replicator.readReplicas.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] }
                 ?? [])
-                + gatewayFigures + service.memory.databaseFigures().flatMap(\.figures),
+                + gatewayFigures + healthFigures + service.memory.databaseFigures().flatMap(\.figures),
             warnings: networkWarnings + clockWarnings + replicator.capacity.shortageWarnings + service.admission.lockWarnings
-                + configurationWarnings)
+                + configurationWarnings + [degradation?.warning].compactMap(\.self))
             + host.condition
     }
 
@@ -74,6 +78,14 @@ extension RingNode {
 
     private var gatewayFigures: [StatusNotes.Figure] {
         linkedGateways.isEmpty ? [] : [StatusNotes.Figure(name: "gateways", value: Int64(linkedGateways.count))]
+    }
+
+    private var healthFigures: [StatusNotes.Figure] {
+        degradation.map { [StatusNotes.Figure(name: Degradation.figure, value: $0.rawValue)] } ?? []
+    }
+
+    private var recovery: [NodeStatus.Waiting] {
+        degradation.map { [NodeStatus.Waiting(what: "recovery", waitingFor: "its \($0.suspects), because \($0.cause)")] } ?? []
     }
 
     private var farewell: [NodeStatus.Waiting] {

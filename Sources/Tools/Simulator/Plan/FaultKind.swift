@@ -75,4 +75,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case reshape
     /// The ring begins with a shard for each slot, and an operator turns it to `sharding=auto`.
     case convert
+    /// A node is half broken for some seconds, and the others look for such nodes.
+    case degrade
 }

@@ -63,6 +63,23 @@ struct FaultMaker {
         }
     }
 
+    /// Its disk hangs, its network is slow, or it runs only part of the time.
+    private mutating func degrade(_ node: Int, _ at: Duration) {
+        let length: Duration = min(random.duration(in: .seconds(3) ... .seconds(10)), span - at)
+        switch Int.random(in: 0..<4, using: &random) {
+        case 0: add(.stallDisk(node, for: length), at)
+        case 1:
+            for other in 0..<nodes where other != node {
+                add(.slowWay(from: node, to: other, factor: 150), at)
+                add(.slowWay(from: node, to: other, factor: 1), at + length)
+            }
+        case let choice:
+            let (pause, period): (Duration, Duration) =
+                choice == 2 ? (.milliseconds(350), .milliseconds(500)) : (.seconds(2), .seconds(4))
+            for count in 0..<Int(length / period) { add(.pause(node, for: pause), at + period * count) }
+        }
+    }
+
     private mutating func draw(_ kind: FaultKind, _ at: Duration) {
         let one = node()
         let other = (one + Int.random(in: 1..<max(2, nodes), using: &random)) % nodes
@@ -115,6 +132,7 @@ struct FaultMaker {
             } else {
                 outvote(one, other, at)
             }
+        case .degrade: degrade(one, at)
         case .lease: strand(one, at)
         case .clone: add(.clone(one), at)
         case .join: add(.join(one), at)

@@ -11,7 +11,7 @@ struct PlanMaker {
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
         (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100), (.tracking, 100), (.across, 150),
-        (.aged, 100), (.shard, 250), (.reshape, 300), (.convert, 120),
+        (.aged, 100), (.shard, 250), (.reshape, 300), (.convert, 120), (.degrade, 250),
     ]
 
     private let request: PlanRequest
@@ -97,6 +97,7 @@ struct PlanMaker {
         settings.converts = kinds.contains(.convert) && !settings.isOneShard
         settings.reshapes = kinds.contains(.reshape) && !settings.isOneShard || settings.converts
         if settings.reshapes { settings.replication.mergeAfter = .milliseconds([0, 200, 2_000][Int(request.seed % 3)]) }
+        settings.watchesHealth = kinds.contains(.degrade)
         settings.hasFlushes = kinds.contains(.flush)
         settings.serving.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
         settings.serving.garbagePagesMax = 2

@@ -41,6 +41,8 @@ package struct WorldSettings: Sendable {
     package var clientsUseOnlyGateways: Bool = false
     /// Whether nodes relay around a broken link. Without that, as in earlier releases, the replication protocol has to cope with it.
     package var watchesReach: Bool = true
+    /// Whether nodes look for degraded ones.
+    package var watchesHealth: Bool = false
     /// Where the sequence numbers of the slots and the ticket counters of the nodes stand when the clients begin.
     package var firstSequence: UInt64 = 0
     package var firstTicket: UInt64 = 0

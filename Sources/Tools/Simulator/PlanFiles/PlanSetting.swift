@@ -38,6 +38,7 @@ struct PlanSetting {
             PlanSetting("reader", \.settings.reader),
             PlanSetting("gateways", \.settings.gateways),
             PlanSetting("gatewaysFail", \.settings.gatewaysFail),
+            PlanSetting("watchesHealth", \.settings.watchesHealth),
             PlanSetting("watchesReach", \.settings.watchesReach),
             PlanSetting("firstSequence", \.settings.firstSequence),
             PlanSetting("firstTicket", \.settings.firstTicket),

@@ -11,7 +11,7 @@ package struct DefectHunt: Sendable {
     package static let seedsMax: UInt64 = 1_000
     /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
     /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
-    /// `SharedWriteTests` and `LoadingTests`.
+    /// `SharedWriteTests`, `LoadingTests` and `DegradedNodeTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
@@ -20,7 +20,7 @@ package struct DefectHunt: Sendable {
         .prepareAcrossCuts, .reshapeWithoutRequestIDs, .reshapeWhileFlushing, .reshapeWithoutCutMarks, .retryPastTheAnchor,
         .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly, .skipSlotsOfPartialCopies,
         .deleteCopiedRequestIDs, .repairWithoutPatches, .releaseInLaterEpochs, .forgetSharedRequestIDs, .readPastOwnWrites,
-        .forgetLoadedExpiries, .abandonParkedRequests,
+        .forgetLoadedExpiries, .abandonParkedRequests, .ignoreDegradedNodes, .judgeNodesAlone, .degradeMajorities, .skipProbation,
     ]
 
     package let defect: Defect

@@ -179,6 +179,7 @@ package final class SimulatedNode {
         settings.replication = world.settings.replication
         settings.serving = world.settings.serving
         settings.membership = world.settings.membership
+        settings.watchesHealth = world.settings.watchesHealth
         settings.watchesReach = world.settings.watchesReach || isGateway
         if isGateway { settings.becomeGateway() }
         if isReader { settings.becomeReader(lagMax: World.readerLagMax) }

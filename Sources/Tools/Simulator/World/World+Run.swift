@@ -79,7 +79,9 @@ extension World {
     }
 
     private func settle() {
-        let isSettled = run(upTo: plan.settlingMax) {
+        // A leadership returns only after its node's probation.
+        let probationMax: Duration = settings.watchesHealth ? .seconds(80) : .zero
+        let isSettled = run(upTo: plan.settlingMax + probationMax) {
             // Who was still about to leave or to stop when everything was mended comes back now.
             for node in nodes where (node.hasJoined || node.isGateway) && !node.isUp { node.start() }
             for node in nodes { node.refreshSeeds() }

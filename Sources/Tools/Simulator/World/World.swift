@@ -249,7 +249,8 @@ extension PeerMessage {
     /// Whether it is worth a line in a trace.
     fileprivate var isTelling: Bool {
         switch self {
-        case .keepAlive, .records, .configurationDigests, .confirmRequest, .leaseRequest, .confirmation, .poll, .pollAnswer,
+        case .keepAlive, .health, .records, .configurationDigests, .confirmRequest, .leaseRequest, .confirmation, .poll,
+            .pollAnswer,
             .awaited,
             .statusRequest, .statusReport, .clockQuestion, .clock:
             false
