@@ -20,6 +20,7 @@ final class CommandClient {
     private var timer: Timer?
     /// The command under way, then those that follow it.
     private var commands: [[String]] = []
+    private var isFinishing: Bool = false
 
     /// - Parameter draw: chooses the commands for one connection.
     init(
@@ -35,6 +36,7 @@ final class CommandClient {
     var node: String { line?.node.id ?? "a node" }
 
     func start() {
+        isFinishing = false
         timer = Timer(loop) { [unowned self] in commands.isEmpty ? connect() : hangUp() }
         timer?.start(after: .zero)
     }
@@ -43,6 +45,9 @@ final class CommandClient {
         timer.take()?.close()
         hangUp()
     }
+
+    /// Stops once the commands of the present connection are answered, or have timed out.
+    func finish() { if commands.isEmpty { stop() } else { isFinishing = true } }
 
     private func connect() {
         guard let node = workload.node() else { return hangUp() }
@@ -72,6 +77,7 @@ final class CommandClient {
     private func hangUp() {
         line.take()?.drop()
         commands = []
+        if isFinishing { timer.take()?.close() }
         timer?.start(after: .milliseconds(Int.random(in: pauseMilliseconds, using: &random)))
     }
 }

@@ -60,7 +60,7 @@ final class Workload {
     func stop() {
         mode = .stopped
         relocator?.end()
-        for teller in tellers { teller.end() }
+        for teller in tellers { teller.finish() }
     }
 
     /// Reads every key, for the record's end.
@@ -73,6 +73,7 @@ final class Workload {
 
     func end() {
         stop()
+        for teller in tellers { teller.end() }
         for session in sessions { session.end() }
         sessions = []
     }

@@ -37,6 +37,9 @@ final class Teller {
 
     func end() { client?.stop() }
 
+    /// The final audit is not atomic, so it must not meet a transfer that is still under way.
+    func finish() { client?.finish() }
+
     func auditForTheLastTime() {
         task = .finalAudit
         client?.start()
