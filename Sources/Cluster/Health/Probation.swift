@@ -1,10 +1,10 @@
 import TorcBase
 
 /// Decides how long a node that was degraded or silent may not lead. The quiet period doubles with each relapse.
-struct Probation {
+package struct Probation {
     private static let first: Duration = .seconds(5)
     /// The ring is not settled while a leadership waits for its node, so this also bounds a rolling restart's wait.
-    private static let longest: Duration = .seconds(80)
+    package static let longest: Duration = .seconds(80)
     /// A node that has been well for this long begins with the first period again.
     private static let memory: Duration = .seconds(900)
 

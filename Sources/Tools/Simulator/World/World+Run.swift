@@ -80,7 +80,7 @@ extension World {
 
     private func settle() {
         // A leadership returns only after its node's probation.
-        let probationMax: Duration = settings.watchesHealth ? .seconds(80) : .zero
+        let probationMax: Duration = settings.watchesHealth ? Probation.longest : .zero
         let isSettled = run(upTo: plan.settlingMax + probationMax) {
             // Who was still about to leave or to stop when everything was mended comes back now.
             for node in nodes where (node.hasJoined || node.isGateway) && !node.isUp { node.start() }
