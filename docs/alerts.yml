@@ -54,7 +54,7 @@ groups:
           description: Run torc status on another node. If this node is down, restart it with the same command.
           runbook: /usr/share/doc/torc/docs/runbook.md#torcnodedown
       - alert: TorcNodeNotReady
-        expr: torc_ready == 0
+        expr: torc_ready == 0 unless torc_drained == 1
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -74,7 +74,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is degraded"
-          description: The node is slow, or its disk is stuck. Run torc status to see which, and what to check.
+          description: The node is slow, or its disk is stuck or full. Run torc status to see which, and what to check.
           runbook: /usr/share/doc/torc/docs/runbook.md#torcnodedegraded
       - alert: TorcLinkBroken
         expr: torc_link_broken == 1
@@ -106,7 +106,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is out of space"
-          description: Writes that add data are refused for every key with a copy on this node. Free some space, or delete keys.
+          description: The node counts as down. If a second one fails or fills up, writes are refused. Free some space, or delete keys.
           runbook: /usr/share/doc/torc/docs/runbook.md#torcstoragefull
       - alert: TorcMemoryOverLimit
         expr: torc_memory_excess_bytes > 0

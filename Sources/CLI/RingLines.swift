@@ -15,6 +15,7 @@ enum RingLines {
         // Released programs print the layout as the fourth line.
         lines.insert("\(Parameter.layout.text)=\(layout)", at: min(3, lines.count))
         return lines + (settings.isOneShard ? ["sharding=never"] : settings.shardsAutomatically ? ["sharding=auto"] : [])
+            + [settings.leaderZone.map(LeaderRules.assignment)].compactMap(\.self)
     }
 
     static func replicas(of settings: TorcSettings) -> [String] {
@@ -30,7 +31,9 @@ enum RingLines {
     static func lines(of change: SettingsChange, _ settings: TorcSettings) -> [String] {
         switch change {
         case .replicas: return ["each key is to have \(copies(settings.replicas)); \(progress)"]
-        case .parameter, .automaticSharding, .several: return all(of: settings)
+        case .parameter, .automaticSharding, .leaderZone, .several: return all(of: settings)
+        case .drain(let node, let isDrained):
+            return ["\(node) \(isDrained ? "is drained" : "may lead again"); STATUS -wait settled waits for the transfer"]
         case .pin(let pin):
             guard let placed = settings.pins.first(where: { settings.isOneShard || $0.slot.number == pin.slot.index }) else {
                 return ["\(subject("slot \(pin.slot)", settings)) is to be where the rules say; \(progress)"]

@@ -25,6 +25,10 @@ public struct TorcSettings: Equatable, Sendable {
     public let isOneShard: Bool
     /// True if its sharding is `auto`: it is one shard while every node holds every key.
     public let shardsAutomatically: Bool
+    /// The zone whose nodes are to lead; nil if none is preferred.
+    public let leaderZone: String?
+    /// The ids of the nodes that `DRAIN` keeps from leading.
+    public let drainedNodes: [String]
     /// The bound in bytes of all databases together that have none of their own; 0: none.
     public let maxmemory: UInt64
     /// Of the databases that have none of their own.
@@ -54,6 +58,7 @@ extension TorcSettings: RingAnswer {
             keyspaceEvents: tree["notify_keyspace_events"]?.text ?? "", readLeases: tree["read_leases"] == .boolean(true),
             hasSingleDatabaseZero: tree[Parameter.layout.text]?.text == DatabaseLayout.single.rawValue,
             isOneShard: tree["sharding"]?.text == "never", shardsAutomatically: tree["sharding"]?.text == "auto",
+            leaderZone: tree["leader_zone"]?.text, drainedNodes: tree["drained"]?.elements.compactMap(\.text) ?? [],
             maxmemory: tree["maxmemory"]?.count ?? 0,
             evictionPolicy: tree["maxmemory_policy"]?.text.flatMap(TorcEvictionPolicy.init) ?? .noEviction,
             scriptTimeLimit: .milliseconds(

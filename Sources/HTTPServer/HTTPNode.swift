@@ -145,6 +145,7 @@ package final class HTTPNode: ProtocolServer {
           GET /cluster/events                      the ring as it changes
           GET /cluster/plan?leave=ID               what would move; also join=ID, replicas=N, slot=N&copies=ID,ID
           GET /cluster/settings                    copies of a key, slots placed by hand; /cluster/history: what became of the ring
+          POST /cluster/drain?id=ID                moves leadership away from a node; &cancel=true ends that
           POST /cluster/replicas?copies=N          more copies, or fewer; /cluster/move?slot=N&copies=ID,ID: a slot by hand
           POST /cluster/leave?id=ID                has that node leave; GET: how far it has come, and who has its slots
           GET /cluster/slots/FIRST-LAST            what is in them, for a backup; POST /cluster/entries restores it

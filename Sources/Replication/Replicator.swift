@@ -53,6 +53,8 @@ package final class Replicator {
     let supplier: Supplier
     package let surplusCopies: SurplusCopies = SurplusCopies()
     package let capacity: Capacity = Capacity()
+    let excuses: Excuses = Excuses()
+    package let fullMember: FullMember = FullMember()
     package let fitness: Fitness = Fitness()
     package let integrity: Integrity = Integrity()
     let scrubber: Scrubber
@@ -136,6 +138,7 @@ package final class Replicator {
         readReplicas = ReadReplicas(settings)
         let parts: [ReplicationPart] = [
             paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
+            excuses, fullMember,
             integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger, patcher, loading,
             fitness,
         ]

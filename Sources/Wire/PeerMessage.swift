@@ -31,6 +31,8 @@ package enum PeerMessage: Equatable, Sendable {
     case loading(Bool)
     /// What the sender has no room for; nil: it has room again.
     case shortage(Shortage?)
+    /// To a member that is out of space: the sender's shards that go on without it. Needs `PeerFeatures.healthProbes`.
+    case excuses([ShardSize])
     indirect case cache(CacheMessage)
     /// The sender has these slots durably up to there.
     case acknowledge([ShardPosition])
@@ -149,7 +151,7 @@ extension PeerMessage: WireFormat {
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
         case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
         case relay = 110
-        case cache = 160, cuts = 161, loading = 162, health = 163
+        case cache = 160, cuts = 161, loading = 162, health = 163, excuses = 164
         case farewell = 45, farewellHeard = 46, disk = 47
         // Only links to 0.1.0 carried 51 and 52: do not reuse them.
         case statusRequest = 50, statusReport = 53
@@ -175,6 +177,9 @@ extension PeerMessage: WireFormat {
         case .append(let list): Self.write(.append, list, to: &writer)
         case .memberState(let body): Self.write(.memberState, body, to: &writer)
         case .stopping: writer.write(Kind.stopping.rawValue)
+        case .excuses(let sizes):
+            writer.write(Kind.excuses.rawValue)
+            writer.write(sizes)
         case .loading(let isLoading):
             writer.write(Kind.loading.rawValue)
             writer.write(isLoading)
@@ -270,6 +275,7 @@ extension PeerMessage: WireFormat {
         case .append: self = .append(try reader.readArray(elementBytesMin: Append.wireBytesMin))
         case .memberState: self = .memberState(try reader.read())
         case .stopping: self = .stopping
+        case .excuses: self = .excuses(try reader.readArray(elementBytesMin: ShardSize.wireBytes))
         case .loading: self = .loading(try reader.readBool())
         case .shortage:
             let number = try reader.readUInt8()

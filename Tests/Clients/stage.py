@@ -41,7 +41,7 @@ class Stage:
     def __init__(self, count, replicas=3, seed=1):
         self.random = random.Random(seed)
         self.replicas, self.waiting, self.warnings, self.error = replicas, [], [], None
-        self.silent, self.values, self.watchers = False, {}, 0
+        self.silent, self.values, self.watchers, self.summary = False, {}, 0, ''
         self.nodes, self.databases = {}, []
         self.add_database(0, leader=None)
         for number in range(1, count + 1): self.add(f'server{number}')
@@ -101,7 +101,7 @@ class Stage:
                  'failures_tolerated': max(min(copies) - self.replicas // 2 - 1, 0),
                  'without_majority': sum(2 * count <= len(members) for count, members in zip(copies, self.members, strict=True))}
         return {'slots': slots, 'ring': {'id': '41972c0c8e169f0d', 'replicas': self.replicas, 'nodes': len(nodes)}, 'nodes': nodes,
-                'waiting': self.waiting, 'warnings': self.warnings, 'databases': self.databases}
+                'waiting': self.waiting, 'warnings': self.warnings, 'databases': self.databases, 'summary': self.summary}
 
     def leaders(self):
         names = list(self.nodes)

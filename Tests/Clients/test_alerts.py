@@ -123,6 +123,12 @@ class AlertTests(unittest.TestCase):
         after = self.three | {'n1': self.three['n1'] | {'torc_degraded': '2'}}
         self.check(series(self.three, after), firing('severity="warning"', NodeDegraded=1), critical('13m'))
 
+    def test_a_drained_node_is_not_reported_as_unready(self):
+        unready = self.three['n1'] | {'torc_ready': '0'}
+        for metrics, counts in (unready, {'NodeNotReady': 1}), (unready | {'torc_drained': '1'}, {}):
+            inputs = [item | {'values': f'{item["values"]} {item["values"]}'} for item in series({'n1': metrics}, {'n1': metrics})]
+            self.check(inputs, firing('alertname="TorcNodeNotReady"', '20m', **counts))
+
     def test_one_vanished_target_is_a_warning(self):
         rest = {name: metrics for name, metrics in self.five.items() if name != 'n5'}
         self.check(self.beside_a_healthy_ring(rest), firing('', NodesMissing=1))

@@ -39,6 +39,10 @@ class BoardTests(unittest.TestCase):
         for node in stage.nodes.values(): node['keys'] = 0
         says('ready, and empty')
         says('curl -X PUT', '#found')
+        stage.nodes['server2']['degraded'], stage.summary = 2, 'server2 is degraded: its disk does not finish syncs. Check the disk of server2.'
+        says('server2 is degraded: its disk does not finish syncs.', '#verdict h1')
+        says('Check the disk of server2.', '#verdict p')
+        del stage.nodes['server2']['degraded']
         stage.nodes['server2']['liveness'] = 'dead'
         says('server2 is down.')
         says('% of the keys are failing over')

@@ -62,15 +62,22 @@ final class FullDiskTests: IntegrationTestCase {
         for number in (count - 10)..<count { XCTAssertEqual(try client.get("key-\(number)"), value) }
     }
 
-    func test_memberWithAFullDisk_isNamedByAll_andInNobodysWayOnceItIsGone() throws {
+    func test_memberWithAFullDisk_isLeftOut_andDeletesFreeIt() throws {
         try mountDisk(at: dataPath("server2"), megabytes: 512)
         let ring = try TestRing(3, in: self)
         let client = try ring.client(0)
-        XCTAssertTrue(try fill(through: client).error.hasPrefix("refused: server2 has no room for more data on its disk"))
+        let count = 6_000
+        for number in 0..<count { try client.set("key-\(number)", value) }
         try ring[1].waitUntilItSays("takes no more data: server2 has no room for more data on its disk")
-        XCTAssertTrue(ring[1].process.isRunning)
-        ring.kill(1)
-        try poll(until: "the others go on") { try client.ask(LineClient.setRequest("more", "value")).isSuccess }
+        try ring[1].waitUntilItSays("it is degraded, because it is out of space")
+
+        for number in 10..<count { try client.delete("key-\(number)") }
+        try ring[1].waitUntilItSays("this node is no longer degraded")
+        ring.kill(2)
+        try poll(until: "it has caught up", within: .seconds(60)) {
+            try client.ask(LineClient.setRequest("more", "value")).isSuccess
+        }
+        for number in 0..<10 { XCTAssertEqual(try client.get("key-\(number)"), value) }
     }
 
     /// Of what others write nobody tells the node, nor can it stop them.

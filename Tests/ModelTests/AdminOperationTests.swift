@@ -9,6 +9,7 @@ final class AdminOperationTests: XCTestCase {
             .write: [
                 "REPLICAS 5", "RING timeout=1", "PIN 7 n1", "UNPIN 7", "LEAVE n1", "LEAVE n1 -cancel", "FORGET n1",
                 "FORGET n1 -even-if-alive", "REPAIR -accept-loss", "REPAIR -accept-incomplete", "REPAIR -take n1", "PURGE",
+                "DRAIN n1", "UNDRAIN n1", "RING leader-zone=eu%20west%", "RING leader-zone=",
             ],
         ]
         for (effect, texts) in commands {

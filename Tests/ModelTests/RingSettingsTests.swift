@@ -20,6 +20,17 @@ final class RingSettingsTests: XCTestCase {
         XCTAssertEqual(try RingSettings(full.bytes + [1, 2, 3]), full)
     }
 
+    func test_leaderRules_surviveTheHistorysEncoding_andKeepOlderNodesOut() throws {
+        var (history, rules) = (RingHistory(), LeaderRules())
+        (rules.zone, rules.drained) = ("eu west", [try XCTUnwrap(NodeID("n1"))])
+        for change: RingHistory.Change in [.replicas(3), .leaderRules(rules), .replicas(5)] {
+            history.add(change, "", at: Timestamp(milliseconds: 1))
+        }
+        let settings = try RingSettings(try XCTUnwrap(RingHistory(history.bytes).state.settings).bytes)
+        XCTAssertEqual(settings.leaderRules, rules)
+        XCTAssertEqual(settings.level, .six)
+    }
+
     func test_keyEvents_otherSettingsChange_stay() throws {
         var history = RingHistory()
         let pin = RingSettings.Pin(slot: RingHistory.slot, nodes: [])

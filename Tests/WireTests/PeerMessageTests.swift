@@ -77,6 +77,7 @@ final class PeerMessageTests: XCTestCase {
             .cache(.usage([PoolUsage(database: nil), PoolUsage(database: 0)])), .cache(.accessRequest([slot])),
             .cache(.accesses([KeyAccess(slot: slot, part: 3, record: 1 << 40)])),
             .health(HealthProbe(life: 1, sentAt: .zero)), .health(probe),
+            .excuses([ShardSize(shard: ShardID(7)!, bytes: 1 << 40)]),
             .stopping, .loading(true), .loading(false), .shortage(nil), .shortage(.disk), .shortage(.memory),
             .addressReport(AddressReport(address: NodeAddress(host: "web3", port: 8081), problem: "nobody answers")),
             .acknowledge([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),

@@ -12,7 +12,7 @@ function verdict() {
     if (state.refusal) return {tone: 'busy', title: 'This user may not look at the ring.', text: `${login.words(state.refusal)}. The page goes on when that is allowed.`};
     if (error) return {tone: 'busy', title: `${node ?? 'This node'} is not in a ring yet.`, text: `It says: ${error}.`};
     if (!cluster) return {tone: 'busy', title: 'Looking at the ring …', text: ''};
-    return troubleVerdict(cluster) ?? changeVerdict(cluster) ?? calmVerdict(cluster);
+    return troubleVerdict(cluster) ?? degradedVerdict(cluster) ?? changeVerdict(cluster) ?? calmVerdict(cluster);
 }
 
 function lostVerdict() {
@@ -53,6 +53,14 @@ function troubleVerdict(cluster) {
         tone: 'busy', title: `${names} ${are} down. All keys are served.`,
         text: isReplaced ? `The copies are complete again without ${them}.` : `${risk} Start ${them}, or check the network.`,
     };
+}
+
+/** The node's summary has the cause, the risk and the advice. Its first sentence names a node. */
+function degradedVerdict(cluster) {
+    const nodes = membersOf(cluster).filter(node => node.degraded || node.drained);
+    if (!nodes.length) return null;
+    const [title, ...rest] = cluster.summary.split(/(?<=\.) /);
+    return {tone: nodes.some(node => node.degraded) ? 'bad' : 'busy', title, text: rest.join(' ')};
 }
 
 function changeVerdict(cluster) {

@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Finds the degraded nodes: those that a majority finds clearly slower than the others, and those whose disk is stuck
+/// Finds the degraded nodes: those that a majority finds clearly slower than the others, and those whose disk is stuck or full
 /// (docs/design/degraded.md). It tells `Fitness`, which steers leadership away from them.
 ///
 /// Invariants:
@@ -33,6 +33,8 @@ final class HealthMonitor {
     private var processorTime: Duration = .zero
     /// What is wrong with this node, even if the ring cannot do without it.
     private(set) var ownCause: Degradation?
+    /// The drained nodes whose clients have somewhere else to go.
+    private(set) var drained: [NodeID] = []
 
     init(_ local: any LocalNode, host: any NodeHost, replicator: Replicator, life: UInt64) {
         (self.local, self.host, self.replicator, self.life) = (local, host, replicator, life)
@@ -44,6 +46,9 @@ final class HealthMonitor {
         peers[node]?.onProbe(probe, now: local.now)
         if hasRestarted, !replicator.fitness.mayLead(node) { judge(members) }
     }
+
+    /// Judges at once, since writes are refused until a full node counts as degraded.
+    func onShortageChange() { if roundCount > 0 { judge(members) } }
 
     func onTick(_ ticks: TickSchedule) {
         guard ticks.isKeepAliveDue(after: local.now.since(lastRoundAt)) else { return }
@@ -105,21 +110,29 @@ final class HealthMonitor {
             complaints[complaint, default: 0] += 1
         }
         let causes: [Degradation?] = members.map { cause(of: $0, complaints, memberCount: members.count) }
-        let unfit: [Bool] = zip(members, causes).map { $1 != nil || $0 != local.me && replicator.isSilent($0) }
-        let isMajorityFit: Bool = unfit.count(where: \.self) * 2 < members.count || local.has(.degradeMajorities)
+        let broken: [NodeID] = zip(members, causes).filter { $1 != nil || $0 != local.me && replicator.isSilent($0) }.map(\.0)
+        let full: [NodeID] = members.filter { replicator.capacity.nodesOutOfSpace.contains($0) && !broken.contains($0) }
         // A node of 0.2.0 would hand leadership straight back.
-        let maySteer: Bool =
-            isMajorityFit && members.allSatisfy { !local.isLinked($0) || local.features(of: $0).contains(.healthProbes) }
+        let maySteer: Bool = members.allSatisfy { !local.isLinked($0) || local.features(of: $0).contains(.healthProbes) }
+        // A full node still serves reads and deletes, so the ring gives up the broken ones first.
+        let unfit: [NodeID] =
+            [broken + full, broken].first { maySteer && ($0.count * 2 < members.count || local.has(.degradeMajorities)) } ?? []
         var verdict: Fitness.Verdict = Fitness.Verdict()
-        for (index, node) in members.enumerated() {
-            if maySteer, causes[index] != nil { verdict.degraded.insert(node) }
-            peers[node]?.probation.note(isUnfit: maySteer && unfit[index], now: local.now)
+        verdict.maySteer = maySteer
+        for (node, cause) in zip(members, causes) {
+            if unfit.contains(node), cause != nil || full.contains(node) { verdict.degraded.insert(node) }
+            peers[node]?.probation.note(isUnfit: unfit.contains(node), now: local.now)
             if peers[node]?.probation.mayLead(now: local.now) == false, !local.has(.skipProbation) {
                 verdict.onProbation.insert(node)
             }
         }
         replicator.fitness.onVerdict(verdict)
-        setOwnCause(members.firstIndex(of: local.me).flatMap { causes[$0] })
+        let own: Degradation? = members.firstIndex(of: local.me).flatMap { causes[$0] }
+        setOwnCause(own ?? (verdict.degraded.contains(local.me) ? .full : nil))
+        drained = replicator.targets.leaderRules.drained.filter { node in
+            let others: [NodeID] = members.filter { $0 != node && !broken.contains($0) && !unfit.contains($0) }
+            return others.count * 2 > members.count && !others.allSatisfy(replicator.targets.leaderRules.drained.contains)
+        }
     }
 
     private func cause(of node: NodeID, _ complaints: [HealthProbe.Complaint: Int], memberCount: Int) -> Degradation? {

@@ -225,7 +225,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         if wasIdle, !ticks.isIdle {
             for node in connectivity.peers(silentFor: TickSchedule.silenceMax) { membership?.onDisconnect(node, now: now) }
         }
-        replicator.capacity.onShortage(store.shortage)
+        if replicator.capacity.onShortage(store.shortage) { health.onShortageChange() }
         service.onTick(intervals: ticks.intervals)
         watchClocks()
         if settings.watchesReach, isInRing { connectivity.onTick(hasLeft: phase == .left) }

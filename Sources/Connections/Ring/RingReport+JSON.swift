@@ -49,7 +49,7 @@ extension RingHistory.Item {
         case .node(let record): node = record
         case .replicas(let count): replicas = count
         case .pin(let place): pin = place
-        case .parameter, .level, .automaticSharding: break
+        case .parameter, .level, .automaticSharding, .leaderRules: break
         }
         object.addObject("node", node) { $0.write(to: &$1) }
         object.add("replicas", replicas)
@@ -75,6 +75,8 @@ extension RingSettings {
             }
         }
         if let sharding = layout.sharding { object.add("sharding", sharding) }
+        if !leaderRules.zone.isEmpty { object.add("leader_zone", leaderRules.zone) }
+        if !leaderRules.drained.isEmpty { object.add("drained", leaderRules.drained.map(\.text)) }
     }
 }
 

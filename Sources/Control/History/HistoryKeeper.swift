@@ -195,6 +195,7 @@ extension RingHistory.State {
         case .parameter(let parameter): settings?.parameters.contains(parameter) == true
         case .level(let level): settings?.level ?? .one >= level
         case .automaticSharding: settings?.layout == .auto
+        case .leaderRules(let rules): settings?.leaderRules == rules
         }
     }
 }

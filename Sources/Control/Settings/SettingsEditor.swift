@@ -67,7 +67,9 @@ package final class SettingsEditor {
             throw RefusedChange(
                 reason: "\(shortfall); nothing was changed. REPLICAS \(wanted) -when-possible has it so once they are there")
         case .pin(let pin): try check(pin)
-        case .parameter: break
+        case .parameter, .drain(_, isDrained: false): break
+        case .leaderZone(let zone): try check(zone: zone)
+        case .drain(let node, _): try check(active: node)
         case .automaticSharding:
             guard settings.current?.layout == .single else { return }
             throw RefusedChange(
@@ -89,6 +91,11 @@ package final class SettingsEditor {
             record(.parameter(parameter), parameter.summary, in: &history)
         case .automaticSharding:
             if history.state.settings?.layout != .auto { record(.automaticSharding, "sharding is auto", in: &history) }
+        case .leaderZone(let zone):
+            var rules: LeaderRules = history.state.settings?.leaderRules ?? LeaderRules()
+            guard !exchange(&rules.zone, with: zone).utf8.elementsEqual(zone.utf8) else { return }
+            record(.leaderRules(rules), zone.isEmpty ? "any zone may lead" : "zone \(zone) is to lead", in: &history)
+        case .drain(let node, let isDrained): try write(node, isDrained: isDrained, into: &history)
         case .several(let changes): for part in changes { try write(part, into: &history) }
         }
     }
@@ -110,10 +117,32 @@ package final class SettingsEditor {
         return zones > 1 && zones < replicas ? "its nodes are in \(zones) zones" : nil
     }
 
-    private func check(_ pin: RingSettings.Pin) throws(RefusedChange) {
-        for node in pin.nodes where local.ring.record(of: node)?.takesPlaces != true {
-            throw RefusedChange(reason: "there is no active node \(node) in this ring; nothing was changed")
+    private func check(zone: String) throws(RefusedChange) {
+        let zones: [String] = local.ring.records.filter { $0.takesPlaces && !$0.zone.isEmpty }.map(\.zone)
+        guard !zone.isEmpty, !zones.contains(where: { $0.utf8.elementsEqual(zone.utf8) }) else { return }
+        let advice: String =
+            zones.isEmpty ? "start the nodes with -zone" : "use one of \(Set(zones).sorted().joined(separator: ", "))"
+        throw RefusedChange(reason: "no node is in zone \(zone): \(advice); nothing was changed")
+    }
+
+    private func check(active node: NodeID) throws(RefusedChange) {
+        guard local.ring.record(of: node)?.takesPlaces != true else { return }
+        throw RefusedChange(reason: "there is no active node \(node) in this ring; nothing was changed")
+    }
+
+    private func write(_ node: NodeID, isDrained: Bool, into history: inout RingHistory) throws(RefusedChange) {
+        var rules: LeaderRules = history.state.settings?.leaderRules ?? LeaderRules()
+        guard rules.drained.contains(node) != isDrained else { return try check(active: node) }
+        rules.drained.removeAll { $0 == node || local.ring.record(of: $0)?.status == .gone }
+        if isDrained { rules.drained = (rules.drained + [node]).sorted() }
+        guard !isDrained || local.ring.records.contains(where: { $0.takesPlaces && !rules.drained.contains($0.node) }) else {
+            throw RefusedChange(reason: "no other node is left to lead: UNDRAIN or add one first; nothing was changed")
         }
+        record(.leaderRules(rules), "\(node) is \(isDrained ? "drained" : "no longer drained")", in: &history)
+    }
+
+    private func check(_ pin: RingSettings.Pin) throws(RefusedChange) {
+        for node in pin.nodes { try check(active: node) }
         guard pin.nodes.count <= replicas else {
             throw RefusedChange(reason: "each key has \(replicas) copies, not \(pin.nodes.count); nothing was changed")
         }
@@ -137,7 +166,7 @@ package final class SettingsEditor {
 extension SettingsChange {
     fileprivate var affectsWrites: Bool {
         switch self {
-        case .replicas, .pin: false
+        case .replicas, .pin, .leaderZone, .drain: false
         case .parameter, .automaticSharding: true
         case .several(let changes): changes.contains(where: \.affectsWrites)
         }

@@ -7,9 +7,13 @@ package struct PlacementRules: Hashable, Sendable {
     package let pins: [RingSettings.Pin]
 
     package let layout: DatabaseLayout
+    package let leaders: LeaderRules
 
-    package init(replicas: Int, pins: [RingSettings.Pin] = [], layout: DatabaseLayout = .sharded) {
+    package init(
+        replicas: Int, pins: [RingSettings.Pin] = [], layout: DatabaseLayout = .sharded, leaders: LeaderRules = LeaderRules()
+    ) {
         self.layout = layout
+        self.leaders = leaders
         self.replicas = replicas
         self.pins = pins
     }
@@ -25,6 +29,6 @@ package struct PlacementRules: Hashable, Sendable {
 
     package init?(_ settings: RingSettings?) {
         guard let settings else { return nil }
-        self.init(replicas: settings.replicas, pins: settings.pins, layout: settings.layout)
+        self.init(replicas: settings.replicas, pins: settings.pins, layout: settings.layout, leaders: settings.leaderRules)
     }
 }

@@ -64,18 +64,26 @@ package struct Targets: Equatable, Sendable {
             (slot: pin.slot.index, nodes: pin.nodes.compactMap { node in records.firstIndex { $0.node == node } })
         }
         let placement = Placement(nodes: nodes, circle: circle, slots: Slot.count, replicas: replicas, pins: pins)
+        let choice: LeaderChoice = LeaderChoice(rules.leaders, records: records, replicas: replicas)
+        var chosen: [Int32] = placement.table
+        choice.preferZone(in: &chosen, pinned: placement.pinned)
         if let slot = rules.commonSlot(nodes: records.count) {
-            let row: [Int32] = Array(placement.table.dropFirst(slot * replicas).prefix(replicas))
+            var row: [Int32] = Array(chosen.dropFirst(slot * replicas).prefix(replicas))
+            choice.drain(&row)
             groups = []
             (relaxed, table) = (Relaxed(), Array(repeatElement(row, count: Slot.count).joined()))
             places = records.indices.map { row.contains(Int32($0)) ? Slot.count : 0 }
             leaderships = records.indices.map { row[0] == $0 ? Slot.count : 0 }
             return
         }
-        (relaxed, table) = (placement.relaxed, placement.table)
-        (places, leaderships) = (placement.places, placement.leaderships)
-        groups = rules.layout == .auto ? Self.groups(in: placement.table, replicas: replicas) : []
+        groups = rules.layout == .auto ? Self.groups(in: chosen, replicas: replicas) : []
+        choice.drain(&chosen)
+        var led: [Int] = Array(repeating: 0, count: records.count)
+        for start in stride(from: 0, to: chosen.count, by: replicas) { led[Int(chosen[start])] += 1 }
+        (relaxed, table, places, leaderships) = (placement.relaxed, chosen, placement.places, led)
     }
+
+    package var leaderRules: LeaderRules { rules.leaders }
 
     private static func groups(in table: [Int32], replicas: Int) -> [UInt16] {
         var numbers: [[Int32]: UInt16] = [:]

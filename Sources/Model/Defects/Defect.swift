@@ -239,6 +239,10 @@ package enum Defect: String, CaseIterable, Sendable {
     case judgeNodesAlone = "judge-nodes-alone"
     case degradeMajorities = "degrade-majorities"
     case skipProbation = "skip-probation"
+    case followWhileFull = "follow-while-full"
+    case spareNeededMembers = "spare-needed-members"
+    case ignoreShrunkShards = "ignore-shrunk-shards"
+    case replayAnyLogWhileFull = "replay-any-log-while-full"
 
     // Gateways
     case confirmByGateways = "confirm-by-gateways"

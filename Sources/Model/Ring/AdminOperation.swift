@@ -113,7 +113,7 @@ package enum AdminOperation: Equatable, Sendable {
 
     package static let usages: [String] = [
         "REPLICAS [n [-when-possible]]", "PIN slot id …", "UNPIN slot", "PINS", "HISTORY", "QUERY n", "FORGET id",
-        "LEAVE id [-cancel]", "RING [key=value …]", "REPAIR [-accept-loss|-accept-incomplete|-take id]",
+        "LEAVE id [-cancel]", "DRAIN id", "UNDRAIN id", "RING [key=value …]", "REPAIR [-accept-loss|-accept-incomplete|-take id]",
     ]
 
     /// The commands that `torc` offers and completes: those that have a line of help.
@@ -130,6 +130,9 @@ package enum AdminOperation: Equatable, Sendable {
         RING key=value …             changes some, such as notify-keyspace-events, read-leases, script-time-limit or timeout
         RING maxmemory=1gb           bounds all databases together; maxmemory-policy=allkeys-lru evicts at that bound
         RING db1.maxmemory=100mb     bounds one; also db1.maxmemory-policy and db1.durability; =default resets a setting
+        RING leader-zone=NAME        lets the nodes of that zone lead; an empty name prefers none
+        DRAIN id                     moves leadership and Sentinel clients away from a node, which keeps its data
+        UNDRAIN id                   ends that
         REPLICAS                     how many copies each key has
         REPLICAS n                   keeps each key on n nodes
         REPLICAS n -when-possible    … as soon as the ring has that many

@@ -24,6 +24,8 @@ package struct RingHistory: Equatable, Sendable {
         case level(FeatureLevel)
         /// Shards split and merge from then on.
         case automaticSharding
+        /// The leading zone and the drained nodes from then on.
+        case leaderRules(LeaderRules)
     }
 
     package struct Item: Equatable, Sendable {
@@ -71,6 +73,10 @@ package struct RingHistory: Equatable, Sendable {
                 let level: FeatureLevel = max(SettingsChange.automaticSharding.level, settings?.level ?? .two)
                 settings?.level = level
                 settings?.layout = .auto
+            case .leaderRules(let rules):
+                let level: FeatureLevel = max(SettingsChange.leaderZone(rules.zone).level, settings?.level ?? .two)
+                settings?.level = level
+                settings?.leaderRules = rules
             }
             settings?.number = item.number
         }
@@ -194,6 +200,9 @@ extension RingHistory.Item: WireFormat {
             writer.write(UInt8(7))
             writer.write(level.rawValue)
         case .automaticSharding: writer.write(UInt8(8))
+        case .leaderRules(let rules):
+            writer.write(UInt8(9))
+            writer.write(rules)
         }
         writer.write(words)
     }
@@ -212,6 +221,7 @@ extension RingHistory.Item: WireFormat {
         case 6: change = .parameter(try reader.read())
         case 7: change = .level(FeatureLevel(rawValue: try reader.readUInt8()))
         case 8: change = .automaticSharding
+        case 9: change = .leaderRules(try reader.read())
         default: throw .invalid("change")
         }
         words = try reader.readString(max: Self.wordsBytesMax)

@@ -30,6 +30,7 @@ package struct RingSettings: Equatable, Sendable {
     package internal(set) var level: FeatureLevel = .two
     package internal(set) var layout: DatabaseLayout = .sharded
     package internal(set) var parameters: Parameters = Parameters()
+    package internal(set) var leaderRules: LeaderRules = LeaderRules()
 
     /// The first settings of a ring with database 0 in one slot.
     package static func foundingSingle(replicas: Int) -> RingSettings {
@@ -74,6 +75,7 @@ package struct RingSettings: Equatable, Sendable {
         }
         if level >= .four, !reader.isAtEnd { layout = DatabaseLayout(code: try reader.readUInt8()) }
         if level >= .five, !reader.isAtEnd { parameters = try reader.read() }
+        if level >= .six, !reader.isAtEnd { leaderRules = try reader.read() }
         parameters.set(Parameter(.init(.keyEvents), UInt64(keyEvents)))
         parameters.set(Parameter(.init(.readLeases), readLeases ? 1 : 0))
         // Later releases may write more behind it.
@@ -94,6 +96,7 @@ package struct RingSettings: Equatable, Sendable {
         }
         if level >= .four { writer.write(layout.code) }
         if level >= .five { writer.write(parameters) }
+        if !leaderRules.isEmpty { writer.write(leaderRules) }
         return writer.bytes
     }
 }

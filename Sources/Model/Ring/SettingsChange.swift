@@ -7,6 +7,9 @@ package enum SettingsChange: Equatable, Sendable {
     case parameter(Parameter)
     /// `sharding=auto`. There is no way back.
     case automaticSharding
+    /// An empty name prefers no zone.
+    case leaderZone(String)
+    case drain(NodeID, isDrained: Bool)
     /// Changes that `RING` takes as `name=value`, made in one step.
     case several([SettingsChange])
 
@@ -16,7 +19,7 @@ package enum SettingsChange: Equatable, Sendable {
         case .replicas: Parameter.replicas.level
         case .pin: .two
         case .parameter(let parameter): parameter.key.name.spec.level
-        case .automaticSharding: .six
+        case .automaticSharding, .leaderZone, .drain: .six
         case .several(let changes): changes.map(\.level).max() ?? .two
         }
     }
@@ -32,6 +35,8 @@ extension SettingsChange {
         case .replicas(let count, let whenPossible): "REPLICAS \(count)" + (whenPossible ? " -when-possible" : "")
         case .parameter(let parameter): "RING \(parameter.assignment)"
         case .automaticSharding: "RING sharding=auto"
+        case .leaderZone(let zone): "RING \(LeaderRules.assignment(ofZone: zone))"
+        case .drain(let node, let isDrained): "\(isDrained ? "DRAIN" : "UNDRAIN") \(node)"
         case .several(let changes): (["RING"] + changes.map(\.assignment)).joined(separator: " ")
         case .pin(let pin) where pin.nodes.isEmpty: "UNPIN \(pin.slot)"
         case .pin(let pin): "PIN \(pin.slot) \(pin.nodes.map(\.text).joined(separator: " "))"
@@ -54,6 +59,11 @@ extension SettingsChange {
             }
             return .replicas(count, whenPossible: rest.count == 2)
         case "PIN" where rest.count > 1, "UNPIN" where rest.count == 1: return .pin(try pin(rest[0], Array(rest.dropFirst())))
+        case "DRAIN" where rest.count == 1, "UNDRAIN" where rest.count == 1:
+            guard let node = NodeID(rest[0]) else {
+                throw BadCommand("there is no active node \(rest[0]) in this ring; nothing was changed")
+            }
+            return .drain(node, isDrained: words[0].uppercased() == "DRAIN")
         case "RING" where !rest.isEmpty:
             return SettingsChange(all: try rest.map { word throws(BadCommand) in try assignment(word) }.compactMap(\.self))
         default: return nil
@@ -70,7 +80,11 @@ extension SettingsChange {
             guard parts[1].lowercased() != "auto" else { return .automaticSharding }
             throw BadCommand("sharding can only be changed to auto, not to \(parts[1]); nothing was changed")
         }
-        let names: [String] = Parameter.Name.ofRing.map(\.text) + Parameter.Name.ofDatabase.map { "dbN.\($0.text)" }
+        if parts.count == 2, parts[0].lowercased() == LeaderRules.zoneSetting {
+            return .leaderZone(LeaderRules.zone(in: parts[1]))
+        }
+        let names: [String] =
+            Parameter.Name.ofRing.map(\.text) + [LeaderRules.zoneSetting] + Parameter.Name.ofDatabase.map { "dbN.\($0.text)" }
         throw BadCommand(
             "it is replicas=N or name=value for one of \(names.joined(separator: ", ")), not \(word); nothing was changed")
     }

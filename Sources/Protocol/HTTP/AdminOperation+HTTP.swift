@@ -23,6 +23,10 @@ extension AdminOperation {
         case "/cluster/move":
             try message.mustPost()
             self = .change(try Self.pin(try HTTPQuery(target, known: ["slot", "copies"])))
+        case "/cluster/drain":
+            try message.mustPost()
+            let query: HTTPQuery = try HTTPQuery(target, known: ["id", "cancel"])
+            self = .change(.drain(try query.node("id"), isDrained: try !query.flag("cancel")))
         case "/cluster/replicas":
             try message.mustPost()
             self = .change(try Self.replicas("copies", try HTTPQuery(target, known: ["copies", "when-possible"])))
@@ -78,7 +82,8 @@ extension AdminOperation {
     private static func parameters(_ target: HTTPTarget) throws(HTTPFault) -> SettingsChange {
         let isOfDatabase: Bool = target.parameters.contains { $0.name == "database" }
         let names: [String] =
-            isOfDatabase ? Parameter.Name.ofDatabase.map(\.text) : Parameter.Name.ofRing.map(\.text) + ["sharding"]
+            isOfDatabase
+            ? Parameter.Name.ofDatabase.map(\.text) : Parameter.Name.ofRing.map(\.text) + ["sharding", LeaderRules.zoneSetting]
         let query: HTTPQuery = try HTTPQuery(target, known: ["database"] + names)
         let prefix: String = isOfDatabase ? "db\(try query.database().number)." : ""
         let words: [String] = names.compactMap { name in query.text(name).map { "\(prefix)\(name)=\($0)" } }

@@ -165,7 +165,7 @@ extension RedisNode {
         case .parameter(let parameter) where parameter.key.name.spec.scope == .ringOrMemory:
             applyInMemory(Change(optional: [parameter])) {}
         case .several(let changes): changes.forEach(onStored)
-        case .parameter, .replicas, .pin, .automaticSharding: break
+        case .parameter, .replicas, .pin, .automaticSharding, .leaderZone, .drain: break
         }
     }
 

@@ -22,9 +22,10 @@ extension RedisNode {
     }
 
     /// - Parameter reason: why the node is cut off from its ring, or nil if it is not.
-    package func onIsolation(_ reason: String?, now: Instant) {
+    /// - Parameter isAvoided: true if Sentinel sends clients to other nodes, because this one is degraded or drained.
+    package func onIsolation(_ reason: String?, isAvoided: Bool, now: Instant) {
         cutOffReason = reason
-        cutOffClients.onTick(of: self, now: now)
+        cutOffClients.onTick(of: self, isAvoided: isAvoided, now: now)
     }
 
     package func noteTurn(lasting span: Duration) {

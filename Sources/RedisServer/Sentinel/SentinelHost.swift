@@ -15,6 +15,8 @@ package protocol SentinelHost: RingView {
     /// Why the node cannot name any master, or nil if it can.
     var sentinelOutage: String? { get }
     func isReachable(_ member: Member) -> Bool
+    /// Whether clients should use another node, since this one is degraded or drained.
+    func isAvoided(_ member: Member) -> Bool
     /// The member that should lead the slot according to placement.
     func targetLeader(of slot: Slot) -> Member?
     /// The pin of the slot, or in a ring of one shard all pins.

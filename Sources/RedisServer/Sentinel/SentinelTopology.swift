@@ -47,7 +47,9 @@ package final class SentinelTopology {
         let own: Configuration? = slots.first {
             $0.members.contains(node.member) && (actingMaster(of: $0) != node.member) == asReplica
         }
-        guard node.outage == nil else { return .disconnected }
+        // A balancer takes every node that says master.
+        let isAvoided: Bool = !asReplica && node.isAvoided(node.member) && !slots.map(actingMaster).contains(node.member)
+        guard node.outage == nil, !isAvoided else { return .disconnected }
         guard let slot = own ?? slots.first else { return asReplica ? .disconnected : .master(replicas: []) }
         let master: Member = actingMaster(of: slot)
         if asReplica { return dataAddress(of: master).map { .replica(of: $0, id: master.clusterID) } ?? .disconnected }
@@ -59,25 +61,26 @@ package final class SentinelTopology {
     }
 
     private func master(_ name: SentinelName) -> SentinelView.Master? {
-        guard let slot = node.configuration(of: name.slot), let leader = instance(slot.primary, at: \.data) else { return nil }
+        guard let slot = node.configuration(of: name.slot), var leader = instance(slot.primary, at: \.data) else { return nil }
+        let acting: Member = actingMaster(of: slot)
+        if acting != slot.primary { leader = Instance(id: leader.id, address: leader.address, isDown: true) }
         var master: SentinelView.Master = SentinelView.Master(
             name: name.name, leader, epoch: slot.epoch, quorum: slot.majority,
             reachable: slot.members.count(where: node.isReachable))
-        let acting: Member = actingMaster(of: slot)
         if acting != slot.primary { master.successor = instance(acting, at: \.data) }
         master.replicas = slot.members.filter { $0 != acting }.compactMap { replica($0, in: slot) }
         return master
     }
 
-    /// The leader, or while that is down the member that will take over.
+    /// The leader, or while that is down or avoided the member that will take over.
     private func actingMaster(of slot: Configuration) -> Member {
         let reachable: [Member] = slot.members.filter(node.isReachable)
-        return reachable.count >= slot.majority ? reachable[0] : slot.primary
+        return reachable.count >= slot.majority ? reachable.first { !node.isAvoided($0) } ?? reachable[0] : slot.primary
     }
 
     private func replica(_ member: Member, in slot: Configuration) -> Instance? {
         guard let address = openReadOnlyPort(of: member) else { return nil }
-        var isDown: Bool = !node.isReachable(member)
+        var isDown: Bool = !node.isReachable(member) || node.isAvoided(member)
         if addresses(of: member)?.isReadOnlyAutomatic == true {
             if member == node.member {
                 // A connection to itself passes no firewall, so the node goes by what it finds at the others.
@@ -128,7 +131,7 @@ package final class SentinelTopology {
         if let wanted = node.targetLeader(of: slot), wanted != members.first, node.isReachable(wanted) {
             return take(RedisFault("INPROG Failover already in progress"))
         }
-        guard let next = members.dropFirst().first(where: node.isReachable)?.node else {
+        guard let next = members.dropFirst().first(where: { node.isReachable($0) && !node.isAvoided($0) })?.node else {
             return take(RedisFault("NOGOODSLAVE No suitable replica to promote"))
         }
         // An operator's pin of several nodes keeps them all.

@@ -6,8 +6,9 @@ import TorcWire
 
 /// Knows which nodes are out of disk space or memory.
 ///
-/// Invariants: a leader appends no client's write that adds data while a reachable member has reported a shortage. A node with a shortage
-/// starts no copy, and joins no shard. So clients cannot fill a node so far that the ring loses it.
+/// Invariants: a leader appends no client's write that adds data while a reachable member has reported a shortage, unless the shard can
+/// spare that member (`Excuses`). A node with a shortage starts no copy, and joins no shard. So clients cannot fill a node so far
+/// that the ring loses it.
 package final class Capacity: ReplicationPart {
     /// Of the reachable nodes, including this one.
     private var shortages: [NodeID: Shortage] = [:]
@@ -15,9 +16,10 @@ package final class Capacity: ReplicationPart {
     private var postponed: ShardSet = ShardSet()
 
     /// This node has run out of disk space or memory; nil if it has recovered.
-    package func onShortage(_ shortage: Shortage?) {
+    /// - Returns: true if that is news.
+    package func onShortage(_ shortage: Shortage?) -> Bool {
         let known = shortages[me.node]
-        guard known != shortage else { return }
+        guard known != shortage else { return false }
         note(shortage, of: me.node)
         for node in replicator.connectedPeers { send(.shortage(shortage), to: node) }
         if let shortage {
@@ -25,19 +27,28 @@ package final class Capacity: ReplicationPart {
         } else {
             notice(.info("has room for more data again"))
         }
-        guard shortage != .endOfDisk else { return }
-        replicator.review(postponed.take())
+        if shortage != .endOfDisk { replicator.review(postponed.take()) }
+        return true
     }
 
     func note(_ shortage: Shortage?, of node: NodeID) {
         shortages[node] = shortage
-        replicator.onCapacityChange(hasShortage: !shortages.isEmpty)
+        reconsider()
+    }
+
+    /// Call this in every tick, and when a node has become degraded or has recovered.
+    func reconsider() {
+        let mayRefuse: Bool =
+            shortages.keys.contains { !fitness.isDegraded($0) }
+            || !shortages.isEmpty && !replicator.ledReplicas.allSatisfy(hasSpace)
+        replicator.onCapacityChange(hasShortage: mayRefuse)
     }
 
     private func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
         for member in replica.configuration?.members ?? [] {
             // The node may have returned with a different disk, which does not hold this shard.
-            if let shortage = shortages[member.node], matches(shortage), isReachable(member) { return (member.node, shortage) }
+            guard let shortage = shortages[member.node], matches(shortage), isReachable(member) else { continue }
+            if !replicator.excuses.canSpare(member, in: replica) { return (member.node, shortage) }
         }
         return nil
     }
@@ -60,7 +71,7 @@ package final class Capacity: ReplicationPart {
     // MARK: Copies
 
     /// Whether this node may start or continue to copy the shard's table. A member that already has data may do so until its disk
-    /// is completely full: it lacks little, and the others depend on it.
+    /// is completely full: unless it is excused, the others depend on it.
     func hasSpaceForTable(of replica: Replica) -> Bool {
         guard !shortages.isEmpty, let shortage = shortages[me.node] else { return true }
         return shortage != .endOfDisk && replica.isMember(me) && replica.holding != .nothing
@@ -75,15 +86,22 @@ package final class Capacity: ReplicationPart {
     /// Whether `member` has space to join more shards.
     func hasSpace(_ member: Member) -> Bool { shortages.isEmpty || shortages[member.node] == nil }
 
+    /// Whether `member` should get these entries of a log. A comparison needs less space, since it skips what was deleted again.
+    func hasSpace(_ member: Member, forLogOf replica: Replica, after start: Version) -> Bool {
+        hasSpace(member) || !replica.log.exceeds(2 * settings.catchUpBytesMax, after: start) || has(.replayAnyLogWhileFull)
+    }
+
     func isPostponed(_ shard: ShardID) -> Bool { postponed.contains(shard) }
 
     func onSessionOpened(with node: NodeID) { if let shortage = shortages[me.node] { send(.shortage(shortage), to: node) } }
 
-    /// Names a reachable member whose shortage `forbids` a write; nil if there is none.
+    /// Names a reachable, needed member whose shortage `forbids` a write; nil if there is none.
     package func refusal(in replica: Replica, where forbids: (Shortage) -> Bool) -> String? {
         guard !shortages.isEmpty, !has(.fillShortMembers) else { return nil }
         return firstShortage(in: replica, where: forbids).map { describe($1, of: $0) }
     }
 
-    package func allMembersHaveSpace(_ replica: Replica) -> Bool { firstShortage(in: replica) { _ in true } == nil }
+    package func hasSpace(in replica: Replica) -> Bool {
+        firstShortage(in: replica) { _ in true } == nil
+    }
 }

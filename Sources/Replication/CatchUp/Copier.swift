@@ -49,6 +49,7 @@ package final class Copier: ReplicationPart {
     func endTurn() { learnerBatches.endTurn() }
 
     func step(_ replica: Replica) {
+        guard !replicator.fullMember.skips(replica) else { return endPull(of: replica) }
         guard let pull = replica.pull else { return wantsPull(replica) ? startPull(of: replica) : () }
         watch(replica)
         let patience: Duration = replica.holding == .partial ? supplier.patience(withCopyOf: replica) : .zero
@@ -85,6 +86,7 @@ package final class Copier: ReplicationPart {
     }
 
     private func startPull(of replica: Replica) {
+        guard !replicator.fullMember.awaitsExcuses else { return watch(replica) }
         // A whole copy may lack only the log, which needs no space, unless an earlier attempt has shown otherwise.
         let mayLackLogOnly = replica.holding == .whole && !capacity.isPostponed(replica.shard)
         guard mayLackLogOnly || capacity.hasSpaceForTable(of: replica) else { return capacity.postpone(replica) }

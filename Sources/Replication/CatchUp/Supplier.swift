@@ -125,7 +125,7 @@ package final class Supplier: ReplicationPart {
             start = min(position, base)
         }
         guard heldEpoch <= replica.epoch, start <= replica.log.position else { return .refused }
-        guard replica.log.reaches(start) else { return .copyNeeded }
+        guard replica.log.reaches(start), capacity.hasSpace(member, forLogOf: replica, after: start) else { return .copyNeeded }
         movePin(of: replica, for: member.node, to: start)
         let piece = replica.log.entries(after: start, bytesMax: settings.catchUpBytesMax)
         let isLast = piece.count == replica.log.count(after: start)

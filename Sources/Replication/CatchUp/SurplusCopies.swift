@@ -132,8 +132,10 @@ package final class SurplusCopies: ReplicationPart {
         let silent = others.filter { votes?.digest(of: $0) == nil }
         let isMajority = others.count - silent.count + 1 >= configuration.majority
         let differing = votes?.differing ?? []
-        if differing.isEmpty, isMajority, !silent.contains(where: isAlive) {
-            // A member that is away is compared when it returns, before any further copy goes.
+        if differing.isEmpty, isMajority,
+            !silent.contains(where: { isAlive($0) && (capacity.hasSpace($0) || leadership.isDeclared($0)) })
+        {
+            // A member that is away or excused is compared when it returns, before any further copy goes.
             if silent.isEmpty { leadership.proven = votes?.own ?? replica.digestReport }
             return nil
         }

@@ -9,6 +9,8 @@ package final class Fitness: ReplicationPart {
         package var degraded: Set<NodeID> = []
         /// The nodes that were degraded or silent too recently to lead.
         package var onProbation: Set<NodeID> = []
+        /// False while a node of 0.2.0 is connected.
+        package var maySteer: Bool = false
 
         package init() {}
     }
@@ -19,6 +21,7 @@ package final class Fitness: ReplicationPart {
     private var verdict: Verdict = Verdict()
     private var degradedSince: [NodeID: Instant] = [:]
 
+    var maySteer: Bool { verdict.maySteer }
     package var isAnyDegraded: Bool { !degradedSince.isEmpty }
     package func isDegraded(_ node: NodeID) -> Bool { isAnyDegraded && degradedSince[node] != nil }
     package func mayLead(_ node: NodeID) -> Bool { !isDegraded(node) && !verdict.onProbation.contains(node) }
@@ -28,6 +31,7 @@ package final class Fitness: ReplicationPart {
         verdict = new
         degradedSince = Dictionary(uniqueKeysWithValues: new.degraded.map { ($0, degradedSince[$0] ?? now) })
         for replica in replicator.configuredReplicas where replica.leadership != nil { replicator.agenda.review(replica.shard) }
+        capacity.reconsider()
     }
 
     /// Whether a leader should not hand over to that member, since it can stay, or a better member can follow it.

@@ -97,7 +97,9 @@ extension StatusReporter {
     }
 
     private func pullReason(_ replica: Replica, _ configuration: Configuration) -> String {
-        guard !capacity.isPostponed(replica.shard) else { return "room for more data at \(me.node)" }
+        if capacity.isPostponed(replica.shard) || replicator.fullMember.skips(replica) {
+            return "room for more data at \(me.node)"
+        }
         if copier.isFull {
             let sources = Set(copier.active.compactMap { self.replica($0).pull?.source.node })
             return "other copies to finish, from \(sources.map { $0.text }.sorted().joined(separator: ", "))"

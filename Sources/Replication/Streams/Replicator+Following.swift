@@ -68,7 +68,7 @@ extension Replicator {
         send(
             .memberState(
                 MemberState(
-                    shard: replica.shard, epoch: replica.epoch, isComplete: replica.isComplete,
+                    shard: replica.shard, epoch: replica.epoch, isComplete: replica.isComplete && !fullMember.skips(replica),
                     isSealed: replica.isSealed, position: replica.log.durable)),
             to: leader.node)
     }

@@ -17,6 +17,7 @@ extension Replicator {
         if isStopping { send(.stopping, to: member.node) }
         if loading.isUnderWay { loading.announce(to: member.node) }
         capacity.onSessionOpened(with: member.node)
+        fullMember.onSessionOpened()
         delegate?.onSessionOpened(with: member.node)
         spreader.sendDigests(to: member.node)
         forced.repeatOrders(to: member.node)
@@ -91,6 +92,8 @@ extension Replicator {
         peers[node].map { $0.lostSince(now: now, patience: silenceAllowed) != nil } ?? true
     }
 
+    var ledReplicas: [Replica] { configurations.led.shards(of: me).map(replica) }
+
     /// The shard's other members that are alive.
     func livingCopies(of replica: Replica) -> Int {
         replica.configuration?.members.count { $0 != me && isAlive($0) } ?? 0
@@ -147,6 +150,7 @@ extension Replicator {
         case .stopping: peers[node]?.isStopping = true
         case .loading(let isLoading): peers[node]?.isLoading = isLoading
         case .shortage(let shortage): capacity.note(shortage, of: node)
+        case .excuses(let sizes): fullMember.onExcuses(sizes, from: member)
         case .acknowledge(let list): onAcknowledgements(list, from: member)
         case .confirmRequest(let round): send(.confirmation(round: round), to: node)
         case .leaseRequest(let round): confirmations.onLeaseRequest(round, from: node)

@@ -37,6 +37,9 @@ extension Replicator {
         if batch.hasJustStalled(), peers.isEmpty {
             notice(.warning("writes wait for the disk, which has been behind for a second"))
         }
+        capacity.reconsider()
+        excuses.onTick()
+        fullMember.onTick()
         failover.watchLeaders()
         spreader.onTick()
         lastTick = now

@@ -13,6 +13,7 @@ struct RingSummary {
     private let fullNodes: [NodeID]
     private let observer: NodeID?
 
+    /// - Parameter fullNodes: those that make the ring refuse writes.
     /// - Parameter observer: the node that was asked, if those that it cannot reach may well be serving.
     init(_ nodes: [StatusReport.Node], redundancy: Redundancy, fullNodes: [NodeID], observer: NodeID? = nil) {
         self.observer = observer
@@ -46,6 +47,7 @@ struct RingSummary {
                 sentence("not answering") { $0.status == nil && $0.liveness != .dead },
                 sentence("leaving") { $0.status != nil && $0.record.status == .leaving },
                 sentence("catching up") { $0.status?.waiting.contains { $0.what == "readiness" } == true },
+                Self.subject(nodes(reporting: LeaderRules.drainedFigure)).map { "\($0) drained." },
             ].compactMap(\.self) + degraded.map { "\($0.node) is degraded: \($0.why.cause)." }
         return sentences.isEmpty
             ? [members.count == 1 ? "The only node is up." : "All \(members.count) nodes are up."] : sentences
@@ -76,7 +78,7 @@ struct RingSummary {
         guard !absent.isEmpty || nodes(reporting: Self.brokenLinksFigure).isEmpty else {
             return sentences + ["A link between nodes is broken."]
         }
-        let isWhole: Bool = absent.isEmpty && !degraded.contains { $0.why == .stuckDisk }
+        let isWhole: Bool = absent.isEmpty && degraded.allSatisfy(\.why.acknowledges)
         switch redundancy.failuresTolerated {
         case 0: sentences.append(isWhole ? "One failure stops writes." : "One more failure stops writes.")
         case 1: sentences.append(isWhole ? "Any one node may fail." : "One more node may fail.")

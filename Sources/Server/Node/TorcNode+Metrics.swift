@@ -31,8 +31,9 @@ extension TorcNode {
         let counts = counts
         text.add("torc_ready", .gauge, "1 where the node serves its keys.", unreadiness == nil ? 1 : 0)
         text.add(
-            "torc_degraded", .gauge, "1 where the node answers the others late, 2 where its disk is stuck.",
+            "torc_degraded", .gauge, "1 where the node answers the others late, 2 where its disk is stuck, 3 where it is full.",
             ringNode.degradation?.rawValue ?? 0)
+        text.add("torc_drained", .gauge, "1 where an operator has drained the node.", ringNode.isDrained ? 1 : 0)
         text.add("torc_ring_nodes", .gauge, "Nodes of the ring, as this one knows it.", nodes.count)
         text.add("torc_ring_nodes_alive", .gauge, "Those that live.", nodes.count { isAlive($0.node) })
         text.add("torc_peer_connections", .gauge, "Nodes that this one is connected to.", linkedNodes.count)

@@ -7,7 +7,7 @@ extension TorcNode {
 
     /// Every tick, and when a link opens.
     func followIsolation() {
-        redis.onIsolation(ringNode.isolation?.reason, now: now)
+        redis.onIsolation(ringNode.isolation?.reason, isAvoided: sentinel != nil && ringNode.isAvoided(ownID), now: now)
     }
 
     func measureReach(_ text: inout MetricsText) {

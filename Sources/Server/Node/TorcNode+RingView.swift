@@ -14,7 +14,7 @@ extension TorcNode: RingView {
     var isReady: Bool { ringNode.phase == .ready }
     var unreadiness: String? {
         switch ringNode.phase {
-        case .ready: ringNode.outage
+        case .ready: ringNode.outage ?? ringNode.diversion
         case .joining, .returning, .catchingUp:
             ringNode.isolation?.reason ?? "it waits for " + (ringNode.unreadiness ?? "the ring")
         case .leaving, .left: "it leaves the ring"

@@ -10,9 +10,8 @@ extension TorcNode: SentinelHost {
         ringNode.phase == .returning ? "it has not heard its ring since it started" : ringNode.isolation?.reason ?? outage
     }
 
-    func isReachable(_ member: Member) -> Bool {
-        ringNode.replicator.isReachable(member) && isAlive(member.node) && !ringNode.replicator.fitness.isDegraded(member.node)
-    }
+    func isReachable(_ member: Member) -> Bool { ringNode.replicator.isReachable(member) && isAlive(member.node) }
+    func isAvoided(_ member: Member) -> Bool { ringNode.isAvoided(member.node) }
     func targetLeader(of slot: Slot) -> Member? { ringNode.replicator.targets.first(of: slot) }
     func pins(placing slot: Slot) -> [RingSettings.Pin] {
         ringNode.sharedSettings?.pins.filter { $0.slot == slot || ringNode.service.isOneShard } ?? []

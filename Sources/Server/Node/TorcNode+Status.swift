@@ -28,12 +28,16 @@ extension TorcNode: NodeDesk {
     /// A node that has not answered counts as down, since gossip needs seconds to notice a failure. So does one that cannot sync.
     private func summarize(_ report: inout StatusReport) {
         let silent: Set<NodeID> = Set(report.nodes.filter { $0.status == nil || $0.degradation == .stuckDisk }.map(\.record.node))
-        let redundancy: Redundancy = ringNode.redundancy(without: silent)
         let full: [NodeID] = ringNode.replicator.capacity.nodesOutOfSpace.filter { record(of: $0)?.isReader == false }
+        let spared: [NodeID] = report.nodes.filter { $0.degradation != nil }.map(\.record.node).filter(full.contains)
+        var redundancy: Redundancy = ringNode.redundancy(without: silent)
+        let withSpace: Redundancy = ringNode.redundancy(without: silent.union(spared))
+        redundancy.failuresTolerated = withSpace.failuresTolerated
+        let refusing: [NodeID] = withSpace.withoutMajority > 0 ? full : full.filter { !spared.contains($0) }
         // A gateway does not gossip, so it cannot tell a dead node from a broken link either.
         let isViewLimited: Bool = ringNode.isolation != nil || options.role == .gateway
         report.summary =
-            RingSummary(report.nodes, redundancy: redundancy, fullNodes: full, observer: isViewLimited ? ownID : nil).text
+            RingSummary(report.nodes, redundancy: redundancy, fullNodes: refusing, observer: isViewLimited ? ownID : nil).text
         report.redundancy.failuresTolerated = redundancy.failuresTolerated
     }
 

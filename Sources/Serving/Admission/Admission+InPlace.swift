@@ -27,6 +27,7 @@ extension Admission {
     @inline(__always)
     package func mayShow(_ slot: Slot, of replica: Replica) -> Bool {
         replica.isTrusted && (!replicator.isReader || replicator.readReplicas.isFresh(replica))
+            && !replicator.fullMember.skips(replica)
             && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(slot, of: replica))
     }
 
@@ -83,6 +84,6 @@ extension Admission {
     /// Whether every member has room for more data, and this node may write.
     @inline(__always)
     func takesData(_ replica: Replica) -> Bool {
-        replicator.acceptsAllData || failure == nil && replicator.capacity.allMembersHaveSpace(replica)
+        replicator.acceptsAllData || failure == nil && replicator.capacity.hasSpace(in: replica)
     }
 }

@@ -24,13 +24,16 @@ final class ProbationTests: XCTestCase {
         XCTAssertEqual(quietSeconds(), 5)
     }
 
-    func test_slowRounds_complainFromTheFourth_untilTwelveGoodOnes() {
+    func test_slowRounds_complainFromTheFourth_untilManyGoodOnes_andAtOnceAfterARelapse() {
         var rounds = SlowRounds()
-        let states = Array("x...x...x...x...........x............xxx").map { mark in
-            rounds.add(isSlow: mark == "x")
-            return rounds.isComplaining ? "!" : " "
+        // For each group of a slow round and so many good ones, in how many of its rounds there is a complaint.
+        let counts = [3, 3, 3, 63, 64, 3, 3].map { good in
+            (0...good).count { index in
+                rounds.add(isSlow: index == 0)
+                return rounds.isComplaining
+            }
         }
-        XCTAssertEqual(states.joined(), String(repeating: " ", count: 12) + String(repeating: "!", count: 24) + "    ")
+        XCTAssertEqual(counts, [0, 0, 0, 24, 24, 0, 0])
     }
 
     func test_slowRounds_complainOfASecondSilence_onlyIfItComesSoon() {

@@ -23,6 +23,9 @@ extension Fault {
         case .healAll: "healAll"
         case .breakConnection: "breakConnection"
         case .slowWay: "slowWay"
+        case .losePackets: "losePackets"
+        case .loseLargePackets: "loseLargePackets"
+        case .drain: "drain"
         case .jumpClock: "jumpClock"
         case .missetClock: "missetClock"
         case .drift: "drift"
@@ -46,6 +49,7 @@ extension Fault {
         "crash", "power", "powerAll", "restart", "restartAll", "wipe", "renew", "backUp", "putBack", "clone", "move", "pause",
         "clog", "unclog",
         "isolate", "split", "healAll", "breakConnection", "slowWay", "jumpClock", "missetClock", "drift", "stallDisk",
-        "failDisk", "fillDisk", "join", "leave", "stop", "forget", "maim", "rot", "replicas", "pin",
+        "failDisk", "fillDisk", "join", "leave", "stop", "forget", "maim", "rot", "replicas", "pin", "losePackets",
+        "loseLargePackets", "drain",
     ]
 }

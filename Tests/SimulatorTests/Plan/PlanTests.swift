@@ -130,7 +130,7 @@ final class PlanTests: XCTestCase {
             .across, .aged, .shard, .reshape:
             []
         case .convert: ["convert"]
-        case .degrade: ["stallDisk", "slowWay", "pause"]
+        case .degrade: ["stallDisk", "slowWay", "pause", "fillDisk", "losePackets", "loseLargePackets", "drain"]
         case .lease: ["drift", "isolate"]
         case .slow: ["slowWay"]
         case .clock: ["jumpClock", "drift"]

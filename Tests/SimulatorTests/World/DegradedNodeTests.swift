@@ -8,7 +8,7 @@ import XCTest
 /// A node that is half broken, in rings of three and five.
 final class DegradedNodeTests: XCTestCase {
     private enum Trouble: CaseIterable {
-        case stuckDisk, delay, throttled, flapping
+        case stuckDisk, fullDisk, delay, loss, largePackets, throttled, flapping
     }
 
     private struct Scene {
@@ -42,6 +42,9 @@ final class DegradedNodeTests: XCTestCase {
             var (leaders, waits) = ([Int](), [Duration]())
             if trouble == .delay { slow(node, by: 300) }
             if trouble == .stuckDisk { world.perform(.stallDisk(node, for: .seconds(seconds))) }
+            if trouble == .fullDisk { world.perform(.fillDisk(node, for: .seconds(seconds))) }
+            if trouble == .loss { world.perform(.losePackets(node, for: .seconds(seconds))) }
+            if trouble == .largePackets { world.perform(.loseLargePackets(node, for: .seconds(seconds))) }
             for step in 0..<(2 * seconds) {
                 if trouble == .throttled { world.perform(.pause(node, for: .milliseconds(350))) }
                 if trouble == .flapping, step % 8 == 0 { world.perform(.pause(node, for: .seconds(2))) }
@@ -62,7 +65,7 @@ final class DegradedNodeTests: XCTestCase {
     private func changes(_ leaders: [Int], from first: Int) -> Int { zip([first] + leaders, leaders).count { $0 != $1 } }
 
     func test_degradedLeader_isReplacedWithinTenSeconds_once_andLeadsAgainWhenItIsWell() {
-        for (seed, nodes) in [(UInt64(1), 3), (2, 3), (3, 5)] {
+        for (seed, nodes) in (UInt64(1)...12).map({ ($0, $0 % 3 == 0 ? 5 : 3) }) {
             for trouble in Trouble.allCases {
                 let scene = Scene(seed: seed, nodes: nodes)
                 let (node, note) = (scene.leader.number, "\(trouble), seed \(seed)")
@@ -71,9 +74,14 @@ final class DegradedNodeTests: XCTestCase {
                 XCTAssertLessThanOrEqual(changes(leaders, from: node), 1, note)
                 XCTAssertEqual(waits.count, 48, note)
                 XCTAssertLessThan(waits.dropFirst(20).max() ?? .zero, .milliseconds(20), note)
-                XCTAssertEqual(scene.degraded, [node], note)
-                XCTAssertNotNil(scene.ring[node].process?.outage, note)
+                XCTAssertLessThan(waits.max() ?? .zero, .milliseconds(1_900), note)
+                // A node that loses large packets hears no probe, so it finds itself cut off instead.
+                XCTAssertEqual(scene.degraded.filter { $0 != node }, [], note)
+                XCTAssertNotNil(
+                    trouble == .largePackets ? scene.ring[node].process?.outage : scene.ring[node].process?.diversion, note)
                 scene.slow(node, by: 1)
+                // Each further silence has counted as a relapse.
+                if [.largePackets, .flapping].contains(trouble) { _ = scene.world.run(upTo: Probation.longest) { scene.leader.number == node } }
                 XCTAssertEqual(scene.run(seconds: 14, nil, of: node).leaders.last, node, note)
                 XCTAssertEqual(scene.degraded, [], note)
             }
@@ -163,7 +171,7 @@ final class DegradedNodeTests: XCTestCase {
             scene.world.perform(.crash((node + 2) % 3, afterEffects: nil))
             scene.run(seconds: 6, .stuckDisk, of: node)
             XCTAssertEqual(scene.ring[node].process?.degradation, .stuckDisk)
-            XCTAssertEqual(scene.ring[node].process?.outage == nil, defect == nil)
+            XCTAssertEqual(scene.ring[node].process?.diversion == nil, defect == nil)
         }
     }
 }

@@ -14,7 +14,7 @@ final class FaultCoverageTests: XCTestCase {
         let apart: [(kinds: Set<FaultKind>, names: Set<String>)] = [
             ([.restore, .crash], ["backUp", "putBack"]), ([.clone], ["clone"]), ([.maim, .join], ["maim"]),
             ([.fill], ["fillDisk"]), ([.settings], ["replicas", "pin"]), ([.forget], ["forget"]), ([.leave], ["renew"]),
-            ([.convert], ["convert"]),
+            ([.convert], ["convert"]), ([.degrade], ["losePackets", "loseLargePackets", "drain"]),
         ]
         let common = Fault.names.subtracting(apart.flatMap(\.names))
         for seed in 1...Self.seedsMax where !common.isSubset(of: effective) {
@@ -63,6 +63,11 @@ final class FaultCoverageTests: XCTestCase {
         case .breakConnection(let one, let other):
             return nodes[one].links[nodes[other].name]?.brokenAt == nil ? 0 : 1
         case .slowWay(_, _, let factor): return factor > 1 ? faults : 0
+        case .losePackets(let number, _), .loseLargePackets(let number, _):
+            var random = Random(seed: 1)
+            return (0..<100).count {
+                _ in world.network.damage.passage(bytes: 2_000, from: number, to: number, now: world.now, &random) > world.now
+            }
         case .jumpClock(let number, _, _), .missetClock(let number, _, _):
             return Int(nodes[number].clock.wall(world.now).milliseconds) - Int(world.now.microseconds / 1_000)
         case .drift(let number, _):
@@ -76,7 +81,7 @@ final class FaultCoverageTests: XCTestCase {
         case .maim: return world.counters.maimings
         case .forget(let number, _): return nodes[number].isRetired ? 1 : 0
         case .rot: return world.checks.rot.count
-        case .replicas(_, let by), .pin(_, _, let by): return nodes[by].isRunning ? faults : 0
+        case .replicas(_, let by), .pin(_, _, let by), .drain(_, _, let by): return nodes[by].isRunning ? faults : 0
         case .convert(let by): return world.settings.converts && nodes[by].isRunning ? faults : 0
         }
     }

@@ -46,6 +46,9 @@ extension RingNode {
             replicator.onSignOfLife(from: node, now: now)
             service.provisional.commitAcknowledged()
             dispatch(message, from: node)
+        case .shortage:
+            replicator.onMessage(message, from: node, now: now)
+            health.onShortageChange()
         default: replicator.onMessage(message, from: node, now: now)
         }
     }

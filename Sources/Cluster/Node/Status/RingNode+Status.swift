@@ -11,11 +11,16 @@ extension RingNode {
 
     /// Nil unless this node is cut off.
     package var isolation: Isolation? { coordinator.isolation }
-    package var outage: String? {
-        connectivity.outage
-            ?? (replicator.fitness.isDegraded(me) ? degradation.map { "this node is degraded: \($0.cause)" } : nil)
+    /// Why this node cannot serve clients; nil if it can.
+    package var outage: String? { connectivity.outage }
+    /// Why clients should use another node, although this one serves them.
+    package var diversion: String? {
+        guard isAvoided(me) else { return nil }
+        return degradation.map { "this node is degraded: \($0.cause)" } ?? "this node is drained: torc UNDRAIN \(me) ends that"
     }
     package var degradation: Degradation? { health.ownCause }
+    package var isDrained: Bool { replicator.targets.leaderRules.drained.contains(me) }
+    package func isAvoided(_ node: NodeID) -> Bool { replicator.fitness.isDegraded(node) || health.drained.contains(node) }
     package var brokenLinks: [(peer: NodeID, relay: NodeID?)] { connectivity.brokenLinks }
     package var keys: KeySurvey { KeySurvey(local: self, surveys: surveys, replicator: replicator) }
     /// The members of slots, each set with the number of its slots.
@@ -63,7 +68,7 @@ extension RingNode {
                 ?? [])
                 + gatewayFigures + healthFigures + service.memory.databaseFigures().flatMap(\.figures),
             warnings: networkWarnings + clockWarnings + replicator.capacity.shortageWarnings + service.admission.lockWarnings
-                + configurationWarnings + [degradation?.warning].compactMap(\.self))
+                + configurationWarnings + [degradation == .full ? nil : degradation?.warning].compactMap(\.self))
             + host.condition
     }
 
@@ -81,7 +86,8 @@ extension RingNode {
     }
 
     private var healthFigures: [StatusNotes.Figure] {
-        degradation.map { [StatusNotes.Figure(name: Degradation.figure, value: $0.rawValue)] } ?? []
+        (degradation.map { [StatusNotes.Figure(name: Degradation.figure, value: $0.rawValue)] } ?? [])
+            + (isDrained ? [StatusNotes.Figure(name: LeaderRules.drainedFigure, value: 1)] : [])
     }
 
     private var recovery: [NodeStatus.Waiting] {

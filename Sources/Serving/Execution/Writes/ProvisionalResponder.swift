@@ -102,7 +102,7 @@ package final class ProvisionalResponder: ServingPart {
         while let version = queue.writes.first?.version, version <= replica.log.commit, let write = queue.writes.popFirst() {
             responder.answer(write)
         }
-        guard !queue.writes.isEmpty, !mustCommitFirst else { return handBack(queue) }
+        guard !queue.writes.isEmpty, !mustCommitFirst, queue.flow.isInStep else { return handBack(queue) }
         let durable: Version = has(.respondBeforeLeaderSync) ? replica.log.position : replica.log.durable
         let count: Int = (0..<queue.writes.count).partition { queue.writes[$0].version <= durable }
         guard count > 0, case let position = queue.writes[count - 1].version else { return }

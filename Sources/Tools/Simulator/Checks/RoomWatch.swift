@@ -1,7 +1,7 @@
 import TorcModel
 import TorcReplication
 
-/// Whether primaries give more data to members of which they know that they have no room for it.
+/// Whether primaries give more data to members of which they know that they have no room for it, and that are not degraded.
 struct RoomWatch {
     /// By the number of the one who knows: who had no room when its latest turn ended.
     private var known: [Int: Set<NodeID>] = [:]
@@ -15,17 +15,25 @@ struct RoomWatch {
         else { return nil }
         let full = configuration.members.first { member in
             // A node may have come back with another disk than the one that the slot counts on.
-            known.contains(member.node) && process.replicator.capacity.nodesOutOfSpace.contains(member.node)
+            known.contains(member.node) && Self.neededFullNodes(at: node).contains(member.node)
                 && process.replicator.isReachable(member)
         }
         return full.map { "\(node) gave \(entry.version) of slot \(replica.shard) to \($0.node), which has no room" }
     }
 
     /// A node that hears of room may use it, even if the same turn brings news of the next shortage.
-    mutating func noteRoom(of other: NodeID, at node: SimulatedNode) { known[node.number]?.remove(other) }
+    /// With health checks, room at one node may also let the ring spare the others.
+    mutating func noteRoom(of other: NodeID, at node: SimulatedNode) {
+        if node.world.settings.watchesHealth { known[node.number] = nil } else { known[node.number]?.remove(other) }
+    }
 
     mutating func endTurn(of node: SimulatedNode) {
-        known[node.number] = node.process.map { Set($0.replicator.capacity.nodesOutOfSpace) }
+        known[node.number] = Self.neededFullNodes(at: node)
+    }
+
+    private static func neededFullNodes(at node: SimulatedNode) -> Set<NodeID> {
+        guard let replicator = node.process?.replicator else { return [] }
+        return Set(replicator.capacity.nodesOutOfSpace.filter { !replicator.fitness.isDegraded($0) })
     }
 
     /// A write of a string always counts, unless its workload also changes expiries or renames. Those, pops and the end of a

@@ -30,6 +30,10 @@ package enum Fault: Equatable, Sendable {
     case healAll
     case breakConnection(Int, Int)
     case slowWay(from: Int, to: Int, factor: Int)
+    /// A fifth of the packets that the node sends are lost.
+    case losePackets(Int, for: Duration)
+    /// Packets above 1,400 bytes neither reach nor leave the node.
+    case loseLargePackets(Int, for: Duration)
     case jumpClock(Int, by: Duration, isBack: Bool)
     /// Of one machine only, whichever is first.
     case missetClock(Int, by: Duration, isBack: Bool)
@@ -50,6 +54,8 @@ package enum Fault: Equatable, Sendable {
     case replicas(Int, by: Int)
     /// An operator has that node lead a slot, or leaves it to the ring again.
     case pin(slot: Int, to: Int?, by: Int)
+    /// An operator drains that node, or ends that.
+    case drain(Int, isDrained: Bool, by: Int)
     /// An operator sets `sharding=auto`.
     case convert(by: Int)
 }

@@ -63,11 +63,17 @@ struct FaultMaker {
         }
     }
 
-    /// Its disk hangs, its network is slow, or it runs only part of the time.
+    /// Its disk hangs or is full, its network is slow or loses packets, it runs only part of the time, or it is drained.
     private mutating func degrade(_ node: Int, _ at: Duration) {
         let length: Duration = min(random.duration(in: .seconds(3) ... .seconds(10)), span - at)
-        switch Int.random(in: 0..<4, using: &random) {
+        switch Int.random(in: 0..<8, using: &random) {
         case 0: add(.stallDisk(node, for: length), at)
+        case 4: add(.fillDisk(node, for: length), at)
+        case 5: add(.losePackets(node, for: length), at)
+        case 6: add(.loseLargePackets(node, for: length), at)
+        case 7:
+            add(.drain(node, isDrained: true, by: node), at)
+            add(.drain(node, isDrained: false, by: (node + 1) % nodes), at + length)
         case 1:
             for other in 0..<nodes where other != node {
                 add(.slowWay(from: node, to: other, factor: 150), at)

@@ -20,6 +20,9 @@ extension Fault: PlanValue {
         case "healAll": return .healAll
         case "breakConnection": return try .breakConnection(line.read(), line.read())
         case "slowWay": return try .slowWay(from: line.read(), to: line.read(), factor: line.read())
+        case "losePackets": return try .losePackets(line.read(), for: line.read())
+        case "loseLargePackets": return try .loseLargePackets(line.read(), for: line.read())
+        case "drain": return try .drain(line.read(), isDrained: line.read(), by: line.read())
         case "jumpClock": return try .jumpClock(line.read(), by: line.read(), isBack: line.read())
         case "missetClock": return try .missetClock(line.read(), by: line.read(), isBack: line.read())
         case "drift": return try .drift(line.read(), partsPerMillion: line.read())

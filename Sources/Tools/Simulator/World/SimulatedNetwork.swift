@@ -8,6 +8,7 @@ final class SimulatedNetwork {
     private var random: Random
     private var ways: [[Way]] = []
     private var lastNumber = 0
+    var damage: PacketDamage = PacketDamage()
     /// Connections that something may still happen to, in the order in which they were made.
     private var connections: [Connection] = []
 
@@ -30,6 +31,7 @@ final class SimulatedNetwork {
     func sendPacket(_ bytes: [UInt8], from: Int, to address: NodeAddress) {
         guard let to = world.node(at: address), !ways[from][to].isClogged else { return }
         if random.chance(permille: world.settings.packetLossPermille) { return }
+        if damage.passage(bytes: bytes.count, from: from, to: to, now: world.now, &random) > world.now { return }
         let copies = random.chance(permille: world.settings.packetTwicePermille) ? 2 : 1
         for _ in 0..<copies {
             world.schedule(after: latency(from: from, to: to)) { [unowned world] in
@@ -61,8 +63,9 @@ final class SimulatedNetwork {
         let to = connection.ends[end].node
         connection.ends[1 - end].lastSent = world.now
         if ways[from][to].isClogged { return connection.ends[end].parked.append(payload) }
-        let at = max(
-            connection.ends[end].lastArrival + .microseconds(1), world.now + latency(from: from, to: to))
+        let size: Int = if case .message(let bytes) = payload { bytes.count } else { 0 }
+        let passage: Instant = damage.passage(bytes: size, from: from, to: to, now: world.now, &random)
+        let at = max(connection.ends[end].lastArrival + .microseconds(1), passage + latency(from: from, to: to))
         connection.ends[end].lastArrival = at
         world.schedule(at: at) { self.arrive(payload, over: connection, at: end) }
     }

@@ -15,9 +15,10 @@ extension World {
         case .failDisk: if !isOldDiskOnTrial { performOnMachine(fault) }
         case .restart, .restartAll, .renew, .move, .pause: performOnProcess(fault)
         case .backUp, .putBack, .clone: performOnFolder(fault)
-        case .clog, .unclog, .isolate, .split, .healAll, .breakConnection, .slowWay: performOnNetwork(fault)
+        case .clog, .unclog, .isolate, .split, .healAll, .breakConnection, .slowWay, .losePackets, .loseLargePackets:
+            performOnNetwork(fault)
         case .jumpClock, .missetClock, .drift, .stallDisk, .fillDisk, .rot: performOnMachine(fault)
-        case .join, .leave, .forget, .replicas, .pin, .convert: performOnRing(fault)
+        case .join, .leave, .forget, .replicas, .pin, .drain, .convert: performOnRing(fault)
         case .maim(let slot, let first, let by): maim(slot, from: first, by: by)
         }
     }
@@ -130,6 +131,8 @@ extension World {
             if known(from) != nil, known(to) != nil { network.slow(from: from, to: to, factor: factor) }
             // It may be healed before the next sample.
             noteDelays()
+        case .losePackets(let node, let span): network.damage.losePackets(of: node, until: now + span)
+        case .loseLargePackets(let node, let span): network.damage.loseLargePackets(of: node, until: now + span)
         default: break
         }
     }
@@ -210,6 +213,10 @@ extension World {
         case .convert(let by):
             guard settings.converts, let node = known(by), node.isRunning else { return }
             node.receive { $0.administer("RING sharding=auto", token: 0) }
+        case .drain(let number, let isDrained, let by):
+            checks.watchHistory()
+            guard let target = known(number), let node = known(by), node.isRunning else { return }
+            node.receive { $0.administer("\(isDrained ? "DRAIN" : "UNDRAIN") \(target.name)", token: 0) }
         case .pin(let slot, let to, let by):
             checks.watchHistory()
             guard let node = known(by), node.isRunning else { return }

@@ -1,0 +1,77 @@
+import TorcBase
+import TorcModel
+import TorcWire
+
+/// Keeps a member that is out of space out of the shards whose leaders have excused it (`Excuses`). It reports itself incomplete
+/// there, so the leader neither streams to it nor counts it, and it fetches nothing. It still votes, and supplies what it has.
+///
+/// Invariants:
+/// - An excuse ends unless a leader renews it, so a shard that needs this member always gets it back.
+/// - Deleting keys frees it too: it follows a shard that has become smaller than its copy was, until that grows back.
+package final class FullMember: ReplicationPart {
+    private struct Excuse {
+        var until: Instant
+        /// The size of the copy when it was first excused.
+        let ceiling: UInt64
+        var hasShrunk: Bool = false
+    }
+
+    private static let lifetime: Duration = Excuses.interval * 3
+    /// A new leader needs a moment to find that it has a majority without this member.
+    private static let notice: Duration = .milliseconds(500)
+    /// After a link has opened, excuses get this long to arrive before anything is fetched.
+    private static let patience: Duration = .seconds(1)
+    /// A shard must shrink by this fraction, so that small changes do not cause one catch-up after another.
+    private static let shrinkFraction: UInt64 = 32
+
+    private var excuses: [ShardID: Excuse] = [:]
+    private var lastSessionAt: Instant = .zero
+
+    /// Whether this node stays out of the shard's stream.
+    @inline(__always)
+    package func skips(_ replica: Replica) -> Bool {
+        !excuses.isEmpty && excuses[replica.shard]?.hasShrunk == false && replica.primary != me
+    }
+
+    /// Whether a fetch should wait for an excuse that may be on its way.
+    var awaitsExcuses: Bool { !capacity.hasSpace(me) && fitness.maySteer && now.since(lastSessionAt) < Self.patience }
+
+    func onSessionOpened() { lastSessionAt = now }
+
+    /// - Parameter sizes: all shards of that leader which can do without this node.
+    func onExcuses(_ sizes: [ShardSize], from leader: Member) {
+        guard !capacity.hasSpace(me), !has(.followWhileFull) else { return }
+        for (shard, excuse) in excuses where replica(shard).primary == leader {
+            excuses[shard]?.until = min(excuse.until, now + Self.notice)
+        }
+        for size in sizes {
+            let replica: Replica = replica(size.shard)
+            guard replica.primary == leader, replica.isMember(me) else { continue }
+            var excuse: Excuse = excuses[size.shard] ?? Excuse(until: now, ceiling: replica.bytes)
+            excuse.until = now + Self.lifetime
+            let limit: UInt64 = excuse.hasShrunk ? excuse.ceiling : excuse.ceiling - excuse.ceiling / Self.shrinkFraction
+            excuse.hasShrunk = size.bytes < limit && !has(.ignoreShrunkShards)
+            set(excuse, for: replica)
+        }
+    }
+
+    func onTick() {
+        for (shard, var excuse) in excuses {
+            let replica: Replica = replica(shard)
+            let isLeaderLost: Bool = replica.primary.map { $0 == me || replicator.isSilent($0.node) } ?? true
+            if capacity.hasSpace(me) || now >= excuse.until || isLeaderLost {
+                set(nil, for: replica)
+            } else if excuse.hasShrunk, replica.pull == nil, replica.bytes > excuse.ceiling {
+                excuse.hasShrunk = false
+                set(excuse, for: replica)
+            }
+        }
+    }
+
+    /// The review tells the leader, and starts or ends a fetch.
+    private func set(_ excuse: Excuse?, for replica: Replica) {
+        let skipped: Bool = skips(replica)
+        excuses[replica.shard] = excuse
+        if skips(replica) != skipped { replicator.agenda.review(replica.shard, isIntroduction: true) }
+    }
+}

@@ -1,0 +1,145 @@
+import TorcBase
+import TorcCluster
+import TorcModel
+import XCTest
+
+@testable import TorcSimulator
+
+/// Members that are out of space, in a ring of three.
+final class FullMemberTests: XCTestCase {
+    private struct Scene {
+        let ring: SettledRing
+        var world: World { ring.world }
+        var slot: Slot { world.slots[0] }
+        var leader: Int { world.node(named: world.checks.model(of: slot)!.latest!.primary.node)!.number }
+        /// The first leader, then the others.
+        private(set) var nodes: [Int] = []
+
+        init(seed: UInt64 = 1, defect: Defect? = nil) {
+            ring = SettledRing(
+                .small(seed: seed) {
+                    ($0.watchesHealth, $0.replication.defect, $0.replication.appendBytesMax) = (true, defect, 1_024)
+                })
+            world.run(for: .seconds(2))
+            nodes = (0..<3).map { (leader + $0) % 3 }
+        }
+
+        func keys(at node: Int) -> UInt64? { ring[node].process?.replicator.replica(slot).keys }
+
+        func fill(_ node: Int, seconds: Int = 600) {
+            world.perform(.fillDisk(node, for: .seconds(seconds)))
+            world.run(for: .milliseconds(300))
+        }
+
+        /// - Returns: how many of the keys were written, one after the other.
+        @discardableResult
+        func write(_ action: Write.Action, _ keys: Range<UInt8>) -> Int {
+            keys.count { key in
+                var isDone: Bool?
+                ring[nodes[2]].receive {
+                    $0.coordinator.ask(.write(Write(action, for: .forever)), of: [7, key], in: slot) {
+                        if case .written = $0 { isDone = true } else { isDone = false }
+                    }
+                }
+                for _ in 0..<1_000 where isDone == nil { world.run(for: .milliseconds(3)) }
+                XCTAssertNil(world.failure)
+                return isDone == true
+            }
+        }
+
+        @discardableResult
+        func set(_ keys: Range<UInt8>) -> Int { write(.set([UInt8](repeating: 1, count: 500)), keys) }
+    }
+
+    func test_fullLeader_refusesNothing_takesNoData_andCatchesUpOnceItHasSpace() {
+        for seed in UInt64(1)...4 {
+            let scene = Scene(seed: seed)
+            let full = scene.nodes[0]
+            scene.set(0..<5)
+            scene.world.perform(.fillDisk(full, for: .seconds(8)))
+            XCTAssertEqual(scene.set(5..<100), 95)
+            XCTAssertNotEqual(scene.leader, full)
+            XCTAssertEqual(scene.ring[full].process?.degradation, .full)
+            let held = scene.keys(at: full)
+            XCTAssertEqual(scene.set(100..<200), 100)
+            XCTAssertEqual(scene.keys(at: full), held)
+            XCTAssertTrue(scene.world.run(upTo: .seconds(20)) { scene.keys(at: full) == 200 && scene.leader == full })
+            XCTAssertNil(scene.world.failure)
+        }
+    }
+
+    func test_fullMember_withTheMutant_keepsTakingData() {
+        let scene = Scene(defect: .followWhileFull)
+        scene.fill(scene.nodes[1])
+        scene.set(0..<20)
+        XCTAssertGreaterThan(scene.keys(at: scene.nodes[1]) ?? 0, 10)
+    }
+
+    func test_fullMajority_refusesNewData_andDeletes() {
+        let scene = Scene()
+        scene.fill(scene.nodes[0])
+        XCTAssertEqual(scene.set(0..<10), 10)
+        scene.fill(scene.nodes[1])
+        XCTAssertEqual(scene.set(10..<12), 0)
+        XCTAssertEqual(scene.write(.delete, 0..<4), 4)
+        scene.world.run(for: .seconds(1))
+        XCTAssertEqual(scene.nodes.map(scene.keys), [0, 6, 6], "the first stays out, since the others are a majority")
+    }
+
+    func test_fullMember_followsAgain_whenAnotherDies() {
+        let scene = Scene()
+        scene.fill(scene.nodes[1])
+        scene.set(0..<10)
+        scene.world.perform(.crash(scene.nodes[0], afterEffects: nil))
+        scene.world.run(for: .seconds(1))
+        XCTAssertEqual(scene.write(.delete, 0..<4), 4)
+        XCTAssertEqual(scene.set(10..<12), 0)
+    }
+
+    /// The ring has a fit majority, but this shard has none.
+    func test_twoFullMembers_ofFiveNodes_keepTheirShardDeleting() throws {
+        for defect in [nil, Defect.spareNeededMembers] {
+            let ring = SettledRing(.small(nodes: 5) { ($0.watchesHealth, $0.replication.defect) = (true, defect) })
+            let (world, slot) = (ring.world!, ring.world.slots[0])
+            let members = try XCTUnwrap(world.checks.model(of: slot)?.latest?.members).compactMap { world.node(named: $0.node) }
+            world.run(for: .seconds(2))
+            for member in members.dropFirst() { world.perform(.fillDisk(member.number, for: .seconds(60))) }
+            world.run(for: .seconds(1))
+            var isDone = false
+            members[0].receive {
+                $0.coordinator.ask(.write(Write(defect == nil ? .delete : .set([1]), for: .forever)), of: [7], in: slot) {
+                    if case .written = $0 { isDone = true }
+                }
+            }
+            world.run(for: .seconds(3))
+            XCTAssertEqual(members.dropFirst().map { $0.process?.degradation }, [.full, .full])
+            XCTAssertEqual(isDone, defect == nil)
+        }
+    }
+
+    /// - Returns: the most keys that the member held while it caught up, and how many it holds in the end.
+    private func deleteAfterMoreWrites(_ defect: Defect?) -> (most: UInt64, last: UInt64?) {
+        let scene = Scene(defect: defect)
+        let full = scene.nodes[1]
+        scene.set(0..<20)
+        scene.fill(full)
+        scene.set(20..<220)
+        var most: UInt64 = 0
+        scene.world.onMessage = { _, _, _ in most = max(most, scene.keys(at: full) ?? 0) }
+        defer { scene.world.onMessage = nil }
+        scene.write(.delete, 20..<220)
+        scene.write(.delete, 5..<20)
+        scene.world.run(for: .seconds(4))
+        let (last, peak) = (scene.keys(at: full), most)
+        scene.set(5..<220)
+        XCTAssertLessThan(scene.keys(at: full) ?? 0, 60, "it stops again near its former size")
+        return (peak, last)
+    }
+
+    func test_deletes_reachAFullMember_withoutTheDataThatCameBetween() {
+        let (most, last) = deleteAfterMoreWrites(nil)
+        XCTAssertEqual([most, last], [20, 5])
+        XCTAssertEqual(deleteAfterMoreWrites(.ignoreShrunkShards).last, 20)
+        XCTAssertGreaterThan(deleteAfterMoreWrites(.replayAnyLogWhileFull).most, 100)
+    }
+}
