@@ -16,6 +16,7 @@ class Machine:
     data_address: tuple
     sentinel_address: tuple
     prefix: tuple = ()  # of a command that runs there
+    disk: str | None = None  # the folder for its data, if that is on a disk of its own
 
 
 def joined(address): return f'{address[0]}:{address[1]}'
@@ -40,7 +41,7 @@ class Namespaces:
     subnets = itertools.cycle(range(1, 250))
 
     def __init__(self, delay_seconds):
-        if _ip((), 'route show'): raise RuntimeError('this changes routes, so it needs a network namespace of its own')
+        if ip((), 'route show'): raise RuntimeError('this changes routes, so it needs a network namespace of its own')
         self.subnet, self.machines = next(self.subnets), []
         devices = [f'lan{self.subnet}-{number}' for number in (1, 2, 3)]
         self.helpers = []
@@ -59,10 +60,10 @@ class Namespaces:
         prefix = ('nsenter', f'--net=/proc/{pid}/ns/net')
         host, clients, uplink = f'10.{self.subnet}.0.{number}', f'10.{self.subnet}.1.1', f'up{self.subnet}-{number}'
         # Routes in a table of their own leave the main one empty, which is how the next network knows that it is in a private namespace.
-        _ip((), 'link set lo up', f'link set {lan} netns {pid}', f'link add {uplink} type veth peer name uplink netns {pid}',
-            f'address add {clients}/32 dev {uplink}', f'link set {uplink} up', f'route add {host} dev {uplink} table default')
-        _ip(prefix, 'link set lo up', f'address add {host}/24 dev {lan}', f'link set {lan} mtu 9000 up', 'link set uplink up',
-            f'route add {clients} dev uplink src {host}')
+        ip((), 'link set lo up', f'link set {lan} netns {pid}', f'link add {uplink} type veth peer name uplink netns {pid}',
+           f'address add {clients}/32 dev {uplink}', f'link set {uplink} up', f'route add {host} dev {uplink} table default')
+        ip(prefix, 'link set lo up', f'address add {host}/24 dev {lan}', f'link set {lan} mtu 9000 up', 'link set uplink up',
+           f'route add {clients} dev uplink src {host}')
         self.machines.append(Machine((host, 6379), (host, 26379), prefix))
 
     def _isolate(self, number):
@@ -84,6 +85,6 @@ class Namespaces:
         for helper in self.helpers: helper.communicate()
 
 
-def _ip(prefix, *commands):
+def ip(prefix, *commands):
     return subprocess.run([*prefix, 'ip', '-batch', '-'], input='\n'.join(commands) + '\n', stdout=subprocess.PIPE, text=True,
                           check=True).stdout

@@ -23,7 +23,7 @@ class Configured(processes.Server):
         self.address, self.machine, self.folder = address, machine, processes.folder('torc-queues-redis.')
         self.file = os.path.join(self.folder, 'conf')
         self.command = [*(machine.prefix if machine else ()), program, self.file, *options]
-        self.start_empty(lines)
+        self.start_empty([*lines, f'dir {machine.disk}'] if machine and machine.disk and '--sentinel' not in options else lines)
 
     def start_empty(self, lines):
         shutil.rmtree(self.folder)

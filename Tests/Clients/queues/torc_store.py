@@ -25,9 +25,8 @@ class Member(Node):
         self.sentinel.address = machine.sentinel_address
 
     def start(self):
-        self.launch([*self.machine.prefix, self.ring.program, '-id', self.name, '-addr', joined(self.address), '-data', 'data',
-                     '-sentinel-addr', joined(self.sentinel.address), '-sentinel-name', f'{MASTER_NAME}=1', *self.ring.flags],
-                    self.folder)
+        self.launch([*self.machine.prefix, self.ring.program, '-id', self.name, '-addr', joined(self.address), '-data',
+                     self.machine.disk or 'data', '-sentinel-addr', joined(self.sentinel.address), *self.ring.flags], self.folder)
         return self
 
 
@@ -40,11 +39,12 @@ class Gateway(Node):
 
 
 class RingOnMachines(Ring):
-    def __init__(self, binaries, machines, *flags):
+    def __init__(self, binaries, machines, *flags, sentinel_name=f'{MASTER_NAME}=1'):
         self.machines = machines
         self.joining = ['-join', ','.join(joined(machine.data_address) for machine in machines)]
         if machines[0].data_address[0] != HOST: self.joining.append('-insecure')
-        super().__init__(binaries, len(machines), '-fsync', 'always', *self.joining, *flags, storage='rocksdb')
+        super().__init__(binaries, len(machines), '-fsync', 'always', '-sentinel-name', sentinel_name, *self.joining, *flags,
+                         storage='rocksdb')
 
     def found(self, count):
         for machine in self.machines: self.add(machine)
