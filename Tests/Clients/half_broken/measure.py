@@ -11,6 +11,7 @@ import settings
 
 from .faults import HALF_BROKEN, dead
 from .sites import MasterWatch, RedisSite, TorcSite
+from .workload import Worker, direct
 
 FAULTS = {'dead': dead} | HALF_BROKEN
 WARM_SECONDS, GRACE_SECONDS, MEASURED_SECONDS = 1, 10, 10
@@ -26,8 +27,9 @@ def figures(workers, start):
             f'{len(late) - done} failed, longest {max(request.seconds for request in requests):.2f} s')
 
 
-def trial(site, fault):
+def trial(site, fault, stays):
     groups, watch = site.start_workers(), MasterWatch(site.sentinel)
+    if stays and isinstance(site, TorcSite): groups['faulty node'] = [Worker(direct(site.victim.address))]
     workers = [worker for group in groups.values() for worker in group]
     time.sleep(WARM_SECONDS)
     with FAULTS[fault](site.machines, site.victim):
@@ -47,6 +49,7 @@ def main():
     parser = argparse.ArgumentParser('scripts/measure-degraded', description=__doc__)
     parser.add_argument('-bin', default=settings.binaries, help='the folder of torc-node')
     parser.add_argument('-stores', default='3,5,redis', help='sizes of rings, or redis')
+    parser.add_argument('-stay', action='store_true', help='adds a client that stays at the faulty node')
     parser.add_argument('faults', nargs='*', default=list(FAULTS), help=', '.join(FAULTS))
     options = parser.parse_args()
     if unknown := set(options.faults) - set(FAULTS): parser.error(f'no such fault: {", ".join(sorted(unknown))}')
@@ -54,7 +57,7 @@ def main():
     for fault in options.faults:
         for store in options.stores.split(','):
             site = RedisSite(processes.newer_oracle('redis')) if store == 'redis' else TorcSite(os.path.abspath(options.bin), int(store))
-            with contextlib.closing(site): print(fault, store, *trial(site, fault), sep=' | ', flush=True)
+            with contextlib.closing(site): print(fault, store, *trial(site, fault, options.stay), sep=' | ', flush=True)
 
 
 if __name__ == '__main__': main()
