@@ -5,16 +5,17 @@ import TorcStore
 final class TallyChanges {
     /// A length of one byte, then the value.
     private static let stride: Int = 64
+    private static let bytes: Int = Slot.count * stride
 
+    /// Not from `malloc`: glibc often cannot reuse a freed block for the next aligned one, so each checkpoint would leave a megabyte behind.
     private var memory: UnsafeMutableRawPointer?
     private var slots: SlotSet = SlotSet()
 
-    deinit { memory?.deallocate() }
+    deinit { if let memory { Pages.unmap(memory, Self.bytes) } }
 
     /// - Parameter run: the bytes of a `TallyRun`.
     func add(_ run: UnsafeRawBufferPointer) {
-        let memory: UnsafeMutableRawPointer =
-            self.memory ?? .allocate(byteCount: Slot.count * Self.stride, alignment: Self.stride)
+        let memory: UnsafeMutableRawPointer = self.memory ?? Pages.map(Self.bytes)
         self.memory = memory
         TallyRun.forEach(in: run) { slot, value in
             let place: UnsafeMutableRawPointer = memory + slot.index * Self.stride

@@ -20,8 +20,8 @@ from .mixed_load import MixedLoad
 from .sites import TorcSite
 
 # How much the last third of the run may exceed the second: a factor, and a constant for what comes in steps.
-GROWTH_MAX = 1.2
-SLACK = {'memory MiB': 16, 'disk MiB': 64, 'descriptors': 8}
+GROWTH_MAX = 1.1
+SLACK = {'memory MiB': 8, 'disk MiB': 16, 'descriptors': 8}
 
 
 @contextlib.contextmanager
