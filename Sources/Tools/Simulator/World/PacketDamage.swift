@@ -10,8 +10,13 @@ struct PacketDamage {
     private var lossyUntil: [Int: Instant] = [:]
     private var narrowUntil: [Int: Instant] = [:]
 
-    mutating func losePackets(of node: Int, until: Instant) { lossyUntil[node] = until }
-    mutating func loseLargePackets(of node: Int, until: Instant) { narrowUntil[node] = until }
+    mutating func losePackets(of node: Int, until: Instant) { lossyUntil[node] = max(until, lossyUntil[node] ?? until) }
+    mutating func loseLargePackets(of node: Int, until: Instant) { narrowUntil[node] = max(until, narrowUntil[node] ?? until) }
+
+    /// When the latest damage ends.
+    var end: Instant { (Array(lossyUntil.values) + narrowUntil.values).max() ?? .zero }
+
+    func affects(_ node: Int, now: Instant) -> Bool { now < max(lossyUntil[node] ?? .zero, narrowUntil[node] ?? .zero) }
 
     /// When a packet that is first sent `now` gets through. A datagram is lost if that is later.
     func passage(bytes: Int, from: Int, to: Int, now: Instant, _ random: inout Random) -> Instant {

@@ -131,8 +131,12 @@ extension World {
             if known(from) != nil, known(to) != nil { network.slow(from: from, to: to, factor: factor) }
             // It may be healed before the next sample.
             noteDelays()
-        case .losePackets(let node, let span): network.damage.losePackets(of: node, until: now + span)
-        case .loseLargePackets(let node, let span): network.damage.loseLargePackets(of: node, until: now + span)
+        case .losePackets(let node, let span):
+            network.damage.losePackets(of: node, until: now + span)
+            noteDelays()
+        case .loseLargePackets(let node, let span):
+            network.damage.loseLargePackets(of: node, until: now + span)
+            noteDelays()
         default: break
         }
     }

@@ -79,6 +79,11 @@ extension World {
     }
 
     private func settle() {
+        // A disk that is still full can become the only one later, and its node then hands over.
+        if settings.watchesHealth, nodes.contains(where: { $0.disk.shortage != nil }) {
+            _ = run(upTo: plan.settlingMax) { nodes.allSatisfy { $0.disk.shortage == nil } }
+            run(for: .seconds(1))
+        }
         // A leadership returns only after its node's probation.
         let probationMax: Duration = settings.watchesHealth ? Probation.longest : .zero
         let isSettled = run(upTo: plan.settlingMax + probationMax) {

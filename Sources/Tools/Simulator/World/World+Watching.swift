@@ -18,6 +18,9 @@ extension World {
     /// Records how long what is sent now may be under way.
     func noteDelays() {
         let slowness = network.slownessMax
+        if now < network.damage.end {
+            promptSince = max(promptSince, network.damage.end + settings.latency.upperBound * slowness)
+        }
         if slowness > 1 || !network.cloggedWays.isEmpty || nodes.contains(where: \.isPaused) {
             promptSince = max(promptSince, now + settings.latency.upperBound * slowness)
         }
@@ -42,6 +45,7 @@ extension World {
             return other.links[node.name] === link && link.brokenAt == nil
                 && !network.isClogged(from: node.number, to: other.number)
                 && !network.isClogged(from: other.number, to: node.number)
+                && ![node, other].contains { network.damage.affects($0.number, now: now) }
         }.map { ($0, $0.life) }
     }
 
