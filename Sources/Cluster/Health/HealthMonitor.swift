@@ -71,6 +71,7 @@ final class HealthMonitor {
         let lags: [Duration] = others.map { replicator.isSilent($0) ? Self.endless : peers[$0]?.lag ?? .zero }
         guard others.count >= 2 else { return }
         let (sorted, middle): ([Duration], Int) = (lags.sorted(), (others.count - 2) / 2)
+        let accused: Set<HealthProbe.Complaint> = Set(othersComplaints(others))
         for (index, node) in others.enumerated() {
             // The lower median of the other peers.
             let usual: Duration =
@@ -82,6 +83,7 @@ final class HealthMonitor {
                 peers[node]?.rounds.addSilence()
             } else if answered[index] {
                 peers[node]?.rounds.add(isSlow: isSlow)
+                if let life = peers[node]?.life, accused.contains(.init(node: node, life: life)) { peers[node]?.rounds.second() }
             }
         }
     }
@@ -104,9 +106,13 @@ final class HealthMonitor {
             .sorted { $0.node < $1.node }
     }
 
+    private func othersComplaints(_ members: [NodeID]) -> [HealthProbe.Complaint] {
+        members.flatMap { peers[$0]?.currentProbe(now: local.now)?.complaints ?? [] }
+    }
+
     private func judge(_ members: [NodeID]) {
         var complaints: [HealthProbe.Complaint: Int] = [:]
-        for complaint in ownComplaints + members.flatMap({ peers[$0]?.currentProbe(now: local.now)?.complaints ?? [] }) {
+        for complaint in ownComplaints + othersComplaints(members) {
             complaints[complaint, default: 0] += 1
         }
         let causes: [Degradation?] = members.map { cause(of: $0, complaints, memberCount: members.count) }

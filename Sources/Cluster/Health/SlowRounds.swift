@@ -1,6 +1,7 @@
 /// In which of the latest rounds a peer was clearly slower than the others, and whether that is reason to complain.
 ///
 ///     content ── slow in 4 of the last 20 rounds ──▶ complaining, until 24 rounds in a row are good
+///             ── slow in 2, and another node complains ──▶ the same
 ///             ── slow once within 40 after that ───▶ the same
 ///             ── silent again within 120 ──────────▶ complaining, until 12 rounds in a row are good
 ///
@@ -8,6 +9,7 @@
 struct SlowRounds {
     private static let window: UInt32 = (1 << 20) - 1
     private static let slowMin: Int = 4
+    private static let secondingMin: Int = 2
     private static let recoveryFromSlowness: Int = 24
     private static let recoveryFromSilence: Int = 12
     private static let relapseMemory: Int = 40
@@ -28,6 +30,12 @@ struct SlowRounds {
         goodInARow = isSlow ? 0 : goodInARow + 1
         if isSlow, slow.nonzeroBitCount >= Self.slowMin { recovery = Self.recoveryFromSlowness }
         if goodInARow >= recovery + (recovery == Self.recoveryFromSlowness ? Self.relapseMemory : 0) { recovery = 0 }
+    }
+
+    /// Another node complains of the peer. Less evidence is then enough, so that a verdict need not wait for the luckiest link.
+    mutating func second() {
+        guard recovery == 0, goodInARow < Self.recoveryFromSilence, slow.nonzeroBitCount >= Self.secondingMin else { return }
+        recovery = Self.recoveryFromSlowness
     }
 
     /// The peer has been silent for long enough to cause a failover. One such outage is no reason to complain, however long it lasts.

@@ -36,6 +36,15 @@ final class ProbationTests: XCTestCase {
         XCTAssertEqual(counts, [0, 0, 0, 24, 24, 0, 0])
     }
 
+    func test_slowRounds_secondAComplaint_afterTwoRecentSlowOnes() {
+        for (slow, good, isComplaining) in [(1, 0, false), (2, 11, true), (2, 12, false)] {
+            var rounds = SlowRounds()
+            for round in 0..<(slow + good) { rounds.add(isSlow: round < slow) }
+            rounds.second()
+            XCTAssertEqual(rounds.isComplaining, isComplaining, "\(slow), \(good)")
+        }
+    }
+
     func test_slowRounds_complainOfASecondSilence_onlyIfItComesSoon() {
         for (gap, isComplaining) in [(0, false), (8, true), (119, true), (120, false)] {
             var rounds = SlowRounds()
