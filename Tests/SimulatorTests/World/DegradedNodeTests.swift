@@ -81,7 +81,9 @@ final class DegradedNodeTests: XCTestCase {
                     trouble == .largePackets ? scene.ring[node].process?.outage : scene.ring[node].process?.diversion, note)
                 scene.slow(node, by: 1)
                 // Each further silence has counted as a relapse.
-                if [.largePackets, .flapping].contains(trouble) { _ = scene.world.run(upTo: Probation.longest) { scene.leader.number == node } }
+                if [.largePackets, .flapping].contains(trouble) {
+                    _ = scene.world.run(upTo: Probation.longest) { scene.leader.number == node }
+                }
                 XCTAssertEqual(scene.run(seconds: 14, nil, of: node).leaders.last, node, note)
                 XCTAssertEqual(scene.degraded, [], note)
             }
