@@ -138,9 +138,9 @@ final class LockTests: XCTestCase {
             .busy("slot \(places[1].slot) waits for the end of a SWAPDB between databases, which slot 0 has to decide"))
     }
 
-    func test_swap_whereANodeIsFull_changesNothing() {
-        nodes.hosts[1].store.shortage = .memory
-        nodes.run(for: .milliseconds(200))
+    func test_swap_whereAMajorityIsFull_changesNothing() {
+        for host in nodes.hosts.dropFirst() { host.store.shortage = .memory }
+        nodes.run(for: .seconds(1))
         guard case .full = ask(.relocation(.whole(swap)), 0) else { return XCTFail("it was not refused") }
         XCTAssertEqual(values, [[0], [1]])
     }

@@ -25,27 +25,28 @@ final class ShortageTests: XCTestCase {
 
     private func refusal(_ outcome: Outcome?) -> String? { if case .full(let reason)? = outcome { reason } else { nil } }
 
-    func test_memberWithoutRoom_isGivenNoMore_untilItHasRoom() throws {
+    func test_majorityWithoutRoom_isGivenNoMore_untilItHasRoom() throws {
         let hosts = nodes.makeRing(3)
         XCTAssertTrue(isWritten(set(hosts[0])))
-        for full in hosts {
-            full.store.shortage = .disk
-            nodes.run(for: .milliseconds(200))
-            let words = "\(full.id) has no room for more data on its disk: free space there, or delete keys"
-            for host in hosts { XCTAssertEqual(refusal(set(host)), words) }
+        for healthy in hosts {
+            let full = hosts.filter { $0 !== healthy }
+            for host in full { host.store.shortage = .disk }
+            nodes.run(for: .seconds(1))
+            let words: [String?] = full.map { "\($0.id) has no room for more data on its disk: free space there, or delete keys" }
+            for host in hosts { XCTAssertTrue(words.contains(refusal(set(host)))) }
             let primary = try primary(hosts)
             XCTAssertEqual(primary.writeTogether([(key, [2])], token: 90_000), 0, "the short way refuses as well")
-            full.store.shortage = nil
-            nodes.run(for: .milliseconds(200))
+            for host in full { host.store.shortage = nil }
+            nodes.run(for: .seconds(1))
             for host in hosts { XCTAssertTrue(isWritten(set(host))) }
         }
     }
 
-    func test_memberWithoutRoom_whatTakesDataAway_isDone_andReadsAre() throws {
+    func test_majorityWithoutRoom_whatTakesDataAway_isDone_andReadsAre() throws {
         let hosts = nodes.makeRing(3)
         XCTAssertTrue(isWritten(set(hosts[0])))
-        hosts[1].store.shortage = .memory
-        nodes.run(for: .milliseconds(200))
+        for host in hosts.dropFirst() { host.store.shortage = .memory }
+        nodes.run(for: .seconds(1))
         guard case .found? = nodes.ask(hosts[2], .get, key) else { return XCTFail("not read") }
         XCTAssertTrue(isWritten(nodes.ask(hosts[0], .write(Write(.keep, for: .milliseconds(60_000))), key)))
         XCTAssertTrue(isWritten(nodes.ask(hosts[0], .delete, key)))
@@ -72,16 +73,17 @@ final class ShortageTests: XCTestCase {
         }
     }
 
-    /// Else a node could not be told from one that is gone.
-    func test_memberWithoutRoom_thatIsGone_isInNobodysWay() throws {
+    func test_memberWithoutRoom_isInNobodysWay_andIsForgottenOnceItIsGone() throws {
         let hosts = nodes.makeRing(3)
         let full = try XCTUnwrap(hosts.first { $0 !== (try? primary(hosts)) })
         full.store.shortage = .disk
         nodes.run(for: .milliseconds(200))
         let other = try XCTUnwrap(hosts.first { $0 !== full })
-        XCTAssertNotNil(refusal(set(other)))
+        XCTAssertTrue(isWritten(set(other)))
+        XCTAssertEqual(other.node.map { Array($0.replicator.capacity.nodesOutOfSpace) }, [full.id])
         nodes.kill(full)
         nodes.run(for: .milliseconds(200))
+        XCTAssertEqual(other.node?.replicator.capacity.nodesOutOfSpace.count, 0)
         XCTAssertTrue(isWritten(set(other)))
     }
 
