@@ -105,6 +105,8 @@ package final class Replicator {
     package private(set) var failure: StoreError?
     /// Whether writes may take the fast path: the store has not failed, and no node is out of space.
     package private(set) var acceptsAllData = true
+    /// True while `fullMember` has an excuse. Every local read tests it, which is cheaper here.
+    package internal(set) var isExcused: Bool = false
     /// A stopping node transfers its leaderships.
     package private(set) var isStopping = false
     /// True while the disk may be an old copy (`DiskGuard`). The node then decides nothing, not even alone.

@@ -28,9 +28,9 @@ package final class FullMember: ReplicationPart {
     private var lastSessionAt: Instant = .zero
 
     /// Whether this node stays out of the shard's stream.
-    @inline(__always)
+    @inline(never)
     package func skips(_ replica: Replica) -> Bool {
-        !excuses.isEmpty && excuses[replica.shard]?.hasShrunk == false && replica.primary != me
+        excuses[replica.shard]?.hasShrunk == false && replica.primary != me
     }
 
     /// Whether a fetch should wait for an excuse that may be on its way.
@@ -72,6 +72,7 @@ package final class FullMember: ReplicationPart {
     private func set(_ excuse: Excuse?, for replica: Replica) {
         let skipped: Bool = skips(replica)
         excuses[replica.shard] = excuse
+        replicator.isExcused = !excuses.isEmpty
         if skips(replica) != skipped { replicator.agenda.review(replica.shard, isIntroduction: true) }
     }
 }

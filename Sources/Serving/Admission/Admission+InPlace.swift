@@ -27,7 +27,7 @@ extension Admission {
     @inline(__always)
     package func mayShow(_ slot: Slot, of replica: Replica) -> Bool {
         replica.isTrusted && (!replicator.isReader || replicator.readReplicas.isFresh(replica))
-            && !replicator.fullMember.skips(replica)
+            && !(replicator.isExcused && replicator.fullMember.skips(replica))
             && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(slot, of: replica))
     }
 
