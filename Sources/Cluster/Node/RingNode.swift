@@ -82,6 +82,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     let membershipSeed: UInt64
     /// Copied from the ring's settings, since every turn reads them.
     private(set) var placementRules: PlacementRules
+    /// The digest of the ring for which the targets are known to be current. It spares each turn a comparison of the rules.
+    private var placedDigest: UInt64?
     var isRingDirty = false
     private var isComputingTargets = false
     /// Whether what others know of the ring has been heard in this life.
@@ -268,6 +270,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     /// that a ring that goes on changing is followed all the same.
     package func onTargets(_ targets: Targets) {
         isComputingTargets = false
+        placedDigest = nil
         replicator.onTargets(targets)
     }
 
@@ -275,6 +278,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         // A node that joins would give the first epoch the shape of the new layout.
         if isInRing, sharedSettings?.layout ?? .sharded != layout { foundingPlan = nil }
         (layout, placementRules) = (sharedSettings?.layout ?? .sharded, replicatedSettings.placementRules)
+        placedDigest = nil
         replicator.confirmations.usesLeases =
             sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
         service.layout = layout
@@ -333,7 +337,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
 
     /// Has the table of targets follow the ring.
     private func updateTargets() {
-        guard isInRing, !isComputingTargets, !replicator.hasTargets(of: ring, placementRules) else { return }
+        guard placedDigest != ring.digest, isInRing, !isComputingTargets else { return }
+        guard !replicator.hasTargets(of: ring, placementRules) else { return placedDigest = ring.digest }
         isComputingTargets = true
         host.computeTargets(of: ring, placementRules)
     }
